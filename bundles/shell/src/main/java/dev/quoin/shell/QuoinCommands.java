@@ -8,6 +8,7 @@ import dev.quoin.api.server.Member;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * what they have to say: what a method returns Karaf shows at its prompt, but not to who runs one command over SSH.
  */
 public final class QuoinCommands {
+    private static final String HELP = "--help";
     private static final int STEPS_MAX = 64;
     private static final int SILENCE_SECONDS_MAX = 120;
 
@@ -108,12 +110,25 @@ public final class QuoinCommands {
 
     @Descriptor("saves the member's state as etcd's snapshot: snapshot FILE")
     public void snapshot(@Descriptor("the file to write") String file) throws OperationException, IOException {
-        say(look.snapshot(Path.of(file)));
+        say(file.equals(HELP) ? Usage.of("snapshot") : look.snapshot(Path.of(file)));
     }
 
     @Descriptor("lists the features of the distribution, and which are installed")
     public void features() {
         say(Tables.features(operations.features()));
+    }
+
+    /**
+     * Gogo calls the method of this name where no other fits the arguments.
+     *
+     * @param words the command's name, then its arguments
+     */
+    public void _main(String[] words) throws OperationException {
+        String usage = Usage.of(words[0]);
+        if (!List.of(words).contains(HELP)) {
+            throw new OperationException("these arguments do not fit\n" + usage, "");
+        }
+        say(usage);
     }
 
     /** Printed by the thread of the command, whose output the shell knows. */

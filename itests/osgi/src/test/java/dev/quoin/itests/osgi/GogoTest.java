@@ -88,6 +88,10 @@ final class GogoTest {
             assertThat(execute(framework, "felix:help")).contains("quoin:backend", "quoin:defragment");
             assertThat(execute(framework, "felix:help quoin:backend"))
                     .contains("while it serves", "as quoin:backends lists it");
+            assertThat(execute(framework, "quoin:defragment --help")).contains("gives space back");
+            assertThat(execute(framework, "quoin:snapshot --help")).contains("quoin:snapshot FILE");
+            assertThatThrownBy(() -> execute(framework, "quoin:backend mvstore"))
+                    .hasStackTraceContaining("quoin:backend ACTION ENGINE");
         }
     }
 

@@ -62,6 +62,7 @@ final class KarafTest {
     @Order(2)
     void hasTheCommandsInItsOwnShell() throws Exception {
         assertThat(karaf.shell("quoin:status")).contains("serves");
+        assertThat(karaf.shell("quoin:bundle --help")).contains("quoin:bundle ACTION NAME FILE");
         assertThat(karaf.shell("quoin:backends")).contains("xodus", "mvstore", "memory");
         assertThat(karaf.completed("quoin:backend switch ")).contains("xodus", "mvstore", "memory");
         assertThat(karaf.completed("quoin:bundle update ")).contains("dev.quoin.v3");
