@@ -110,6 +110,16 @@ final class TakenOverDirectoryTest {
         assertHolds(backend);
     }
 
+    /** A backend in memory is lost with every end of the process. */
+    @Test
+    void isRebuiltFromTheDatabaseThatWasTakenOverWhereTheBackendIsLost() throws Exception {
+        write(newest, DATABASE);
+        assertHolds(new KeptBackend());
+        disk = disk.crashed(Crash.LOSE_UNSYNCED, new Random(0));
+        disk.delete(SNAP.resolve("db.imported"));
+        assertHolds(new KeptBackend());
+    }
+
     @Test
     void isTakenOverByTheDatabaseThatCameWithTheSnapshotWhereItsOwnIsOlder() throws Exception {
         write(older, DATABASE);

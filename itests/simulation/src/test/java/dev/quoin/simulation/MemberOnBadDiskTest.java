@@ -4,10 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.env.Disk;
+import dev.quoin.api.raft.Snapshot;
+import dev.quoin.api.wal.SnapshotMark;
+import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.Crash;
 import dev.quoin.env.fixture.CrashableDisk;
 import dev.quoin.env.fixture.FaultyDisk;
+import dev.quoin.env.fixture.ForwardingDisk;
 import dev.quoin.server.SimulatedMember;
+import dev.quoin.snapshot.DurableSnapshotFiles;
+import dev.quoin.wal.SegmentedLogs;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +35,8 @@ class MemberOnBadDiskTest {
     private static final int CRASHES = 6;
     private static final int KEYS = 40;
     private static final long SNAPSHOT_COUNT = 60;
+    private static final Path SNAP = Path.of("/data/member/snap");
+    private static final String CHECKPOINT = ".checkpoint";
 
     /** Ten fixed seeds and ten of this build, or the one given; {@code -Dfull} multiplies by ten. */
     static LongStream seeds() {
@@ -106,6 +116,59 @@ class MemberOnBadDiskTest {
             assertThat(member.revision()).isEqualTo(revision);
             assertThat(member.hash()).isEqualTo(hash);
         }
+    }
+
+    /** Once it has its name it is taken for the one to rebuild from, and what is before it goes. */
+    @Test
+    void canBeRebuiltFromACheckpointFromTheMomentThatItHasItsName() throws Exception {
+        CrashableDisk disk = killedAsACheckpointIsNamed(true);
+        Path checkpoint = checkpoints(disk).get(0);
+        long index = Long.parseLong(checkpoint.getFileName().toString().replace(CHECKPOINT, ""), 16);
+        List<SnapshotMark> marks = new SegmentedLogs(disk, new SystemClock()).marks(SNAP.resolveSibling("wal"));
+        assertThat(new DurableSnapshotFiles(disk, new SystemClock()).newest(SNAP, marks))
+                .map(Snapshot::index)
+                .contains(index);
+    }
+
+    @Test
+    void deletesACheckpointThatAKillCutShort() throws Exception {
+        CrashableDisk disk = killedAsACheckpointIsNamed(false);
+        assertThat(checkpoints(disk)).hasSize(1);
+        SimulatedMember.start(disk, 1_000 * SNAPSHOT_COUNT).close();
+        assertThat(checkpoints(disk)).isEmpty();
+    }
+
+    /** The disk as a kill leaves it just after, or just before, the first checkpoint gets its name. */
+    private static CrashableDisk killedAsACheckpointIsNamed(boolean after) throws Exception {
+        CrashableDisk disk = new CrashableDisk();
+        CompletableFuture<CrashableDisk> killed = new CompletableFuture<>();
+        Disk watched = new ForwardingDisk(disk) {
+            @Override
+            public void rename(Path from, Path to) throws IOException {
+                if (to.toString().endsWith(CHECKPOINT)) {
+                    CrashableDisk left = disk.crashed(Crash.KEEP_UNSYNCED, new Random(0));
+                    if (after) {
+                        left.rename(from, to);
+                    }
+                    killed.complete(left);
+                }
+                super.rename(from, to);
+            }
+        };
+        try (SimulatedMember member = SimulatedMember.start(watched, SNAPSHOT_COUNT)) {
+            for (int i = 0; i < SNAPSHOT_COUNT; i++) {
+                member.put("k" + i, "v".repeat(10_000)).get(30, TimeUnit.SECONDS);
+            }
+            return killed.get(30, TimeUnit.SECONDS);
+        }
+    }
+
+    /** Finished or not. */
+    private static List<Path> checkpoints(CrashableDisk disk) {
+        return disk.list(SNAP).stream()
+                .filter(name -> name.contains(CHECKPOINT))
+                .map(SNAP::resolve)
+                .toList();
     }
 
     @ParameterizedTest(name = "replay with: mvn -f itests/simulation/pom.xml verify -Dseed={0}")

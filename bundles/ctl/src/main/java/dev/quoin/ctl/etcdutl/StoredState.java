@@ -71,7 +71,7 @@ record StoredState(
                 images.read(snap.resolve(String.format("%016x", start.get().index()) + CHECKPOINT)), null);
     }
 
-    /** The newest snapshot that has a checkpoint; none where the log reaches back to its first entry. */
+    /** The newest snapshot that has a checkpoint; none where the log holds the whole history. */
     static Optional<Snapshot> newestWithCheckpoint(
             Disk disk, SnapshotFiles snapshots, Path snap, List<SnapshotMark> marks)
             throws IOException, CommandException {
@@ -84,10 +84,10 @@ record StoredState(
         Optional<Snapshot> newest = snapshots.newest(
                 snap,
                 marks.stream().filter(mark -> indexes.contains(mark.index())).toList());
-        if (newest.isEmpty() && marks.stream().noneMatch(mark -> mark.index() == 0)) {
+        if (newest.isEmpty() && !SnapshotMark.wholeHistory(marks)) {
             throw new CommandException(
-                    "there is no checkpoint, and the log does not reach back to its first entry: start"
-                            + " the member once with --storage-backend=xodus and stop it");
+                    "there is no checkpoint, and the log does not hold the whole history; nothing was changed. Restore a"
+                            + " snapshot, or, in a cluster, remove this member and add an etcd in its place");
         }
         return newest;
     }

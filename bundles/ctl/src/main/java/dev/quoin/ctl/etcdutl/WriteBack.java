@@ -198,7 +198,7 @@ final class WriteBack {
     }
 
     private String finishEarlierRun() throws IOException, CommandException {
-        if (!disk.exists(snap.resolve(DATABASE)) && !logs.marks(wal).stream().anyMatch(mark -> mark.index() == 0)) {
+        if (!disk.exists(snap.resolve(DATABASE)) && !SnapshotMark.wholeHistory(logs.marks(wal))) {
             throw new CommandException("there is neither a Quoin backend nor an etcd database in " + snap
                     + ": start the member once, so that it rebuilds its backend");
         }

@@ -176,7 +176,7 @@ public final class Bootstrap {
             Optional<Snapshot> start = newest;
             if (rebuiltByPeer != null) {
                 KeptIndex.forget(parts.disk(), directory.keptIndex());
-                tidyReceived(newest);
+                tidy(newest);
                 fetched.taken(indexOf(newest), checkpoints);
                 return replay(start, store);
             }
@@ -189,7 +189,7 @@ public final class Bootstrap {
             } else {
                 etcdDatabase.setAsideUnneeded();
             }
-            tidyReceived(newest);
+            tidy(newest);
             return replay(start, store);
         } catch (IOException | BootException | RuntimeException e) {
             store.close();
@@ -210,12 +210,13 @@ public final class Bootstrap {
     }
 
     /** The store holds what came with the newest snapshot; what came with others was never accepted. */
-    private void tidyReceived(Optional<Snapshot> newest) throws IOException {
+    private void tidy(Optional<Snapshot> newest) throws IOException {
         if (newest.isPresent() && received.has(indexOf(newest))) {
             received.taken(indexOf(newest), checkpoints);
         }
         received.deleteUpTo(EVERY_INDEX);
         received.deleteUnfinished();
+        checkpoints.deleteUnfinished();
     }
 
     private boolean mustRebuild(StateStore store, long snapshotIndex) throws BackendException {
@@ -260,7 +261,7 @@ public final class Bootstrap {
         }
     }
 
-    /** Where a lost backend is rebuilt from: etcd's own database, a checkpoint, or the log alone if it reaches back. */
+    /** Where a lost backend is rebuilt from: etcd's own database, a checkpoint, or the log alone if it holds all. */
     private Optional<Snapshot> chooseSource(Optional<Snapshot> newest, List<SnapshotMark> marks)
             throws IOException, BootException {
         if (received.has(indexOf(newest)) || etcdDatabase.exists()) {
@@ -275,7 +276,7 @@ public final class Bootstrap {
                 return same;
             }
         }
-        if (marks.stream().anyMatch(mark -> mark.index() == 0)) {
+        if (SnapshotMark.wholeHistory(marks)) {
             return Optional.empty();
         }
         throw new BootException(
@@ -295,7 +296,7 @@ public final class Bootstrap {
             } else if (source.isPresent() && received.has(indexOf(source))) {
                 importReceived(store, indexOf(source));
             } else if (etcdDatabase.exists()) {
-                etcdDatabase.takeOver(store, indexOf(source));
+                etcdDatabase.takeOver(store, indexOf(source), checkpoints);
             } else if (source.isPresent()) {
                 LOG.atWarn().addKeyValue("index", indexOf(source)).log("rebuilding the backend from a checkpoint");
                 try (BackendSnapshot image = checkpoints.open(indexOf(source))) {

@@ -12,13 +12,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Complete database images at the index of a {@code .snap}, from which the member rebuilds a lost backend by itself. The
- * older one goes only when the newer one and the log's mark for it are durable, and the log is kept from the newest one on.
+ * Complete database images at the index of a {@code .snap}, from which the member rebuilds a lost backend by itself.
+ *
+ * <p>A file gets a checkpoint's name only when it is whole, and its {@code .snap} and the log's mark are durable: the log is kept
+ * from the newest one on, and older ones go.
  */
 public final class Checkpoints {
 
     private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
     private static final String SUFFIX = ".checkpoint";
+    private static final String UNFINISHED = ".tmp";
     private static final int INDEX_DIGITS = 16;
 
     private final DataDirectory directory;
@@ -62,22 +65,51 @@ public final class Checkpoints {
 
     /** Writes a checkpoint of a pinned state and makes it durable. */
     void write(long index, BackendSnapshot pinned) throws IOException {
-        Path file = directory.checkpoint(index);
-        Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
-        disk.delete(temporary);
+        Path temporary = begin(index);
         var image = images.prepare(pinned);
         try (DiskFile target = disk.create(temporary)) {
             image.writeTo(new SyncedPieces(target), bytes -> written = new Written(bytes, image.size()));
             target.sync();
+        } catch (IOException e) {
+            // Mostly the disk is full, and the log needs the room.
+            disk.discard(temporary);
+            throw e;
         } finally {
             written = Written.NOTHING;
         }
-        disk.rename(temporary, file);
-        disk.syncDirectory(directory.snap());
+        finish(index, temporary);
         LOG.atInfo()
                 .addKeyValue("index", index)
                 .addKeyValue("bytes", image.size())
                 .log("saved checkpoint");
+    }
+
+    /** Makes a durable database that has reached an index the checkpoint of that index. It keeps its own name too. */
+    void adopt(long index, Path database) throws IOException {
+        Path temporary = begin(index);
+        disk.link(database, temporary);
+        finish(index, temporary);
+    }
+
+    private Path begin(long index) throws IOException {
+        Path file = directory.checkpoint(index);
+        Path temporary = file.resolveSibling(file.getFileName() + UNFINISHED);
+        disk.delete(temporary);
+        return temporary;
+    }
+
+    private void finish(long index, Path temporary) throws IOException {
+        disk.rename(temporary, directory.checkpoint(index));
+        disk.syncDirectory(directory.snap());
+    }
+
+    /** Deletes what a crash cut short, each as large as the store at most. Before any is written. */
+    void deleteUnfinished() throws IOException {
+        for (String name : disk.list(directory.snap())) {
+            if (name.endsWith(SUFFIX + UNFINISHED)) {
+                disk.delete(directory.snap().resolve(name));
+            }
+        }
     }
 
     Written written() {

@@ -40,11 +40,12 @@ final class EtcdDatabase {
     }
 
     /**
-     * Copies it into an empty store.
+     * Copies it into an empty store, and makes it the checkpoint of the newest snapshot: what it holds may be in no entry of the
+     * log, and the store may be one that keeps nothing.
      *
      * @param snapshotIndex index of the newest {@code .snap}, which it must have reached
      */
-    void takeOver(StateStore store, long snapshotIndex) throws IOException, BootException {
+    void takeOver(StateStore store, long snapshotIndex, Checkpoints checkpoints) throws IOException, BootException {
         LOG.atInfo().addKeyValue("path", file).log("taking over an etcd's database");
         try (BackendSnapshot image = images.read(file)) {
             ImageImport.copy(image, store);
@@ -54,6 +55,10 @@ final class EtcdDatabase {
         if (ConsistentIndex.read(store) < snapshotIndex) {
             throw new BootException("the database " + file + " ends at index " + ConsistentIndex.read(store)
                     + ", before the newest snapshot at " + snapshotIndex + "; start etcd once on this directory first");
+        }
+        if (snapshotIndex > 0) {
+            checkpoints.adopt(snapshotIndex, file);
+            checkpoints.deleteBefore(snapshotIndex);
         }
         setAside();
     }

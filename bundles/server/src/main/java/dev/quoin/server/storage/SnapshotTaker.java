@@ -32,9 +32,9 @@ import org.slf4j.LoggerFactory;
  * Cuts the log: every so many applied entries, or bytes of the log, it saves the state so far and lets the entries behind it
  * go.
  *
- * <p>The order that a crash may interrupt anywhere: the checkpoint (where one is due), the store and the {@code .snap} file
- * become durable; only then the log's mark is written; only then entries and segments are released, and never those after
- * the newest checkpoint.
+ * <p>The order that a crash may interrupt anywhere: the store and the {@code .snap} file become durable; only then the log's
+ * mark is written; only then the checkpoint, where one is due; only then segments are released, and never those after the
+ * newest checkpoint.
  */
 public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
 
@@ -310,7 +310,6 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
             try (BackendSnapshot store = pinned.pinned()) {
                 if (named) {
                     saveCheckpoint(point.index(), store);
-                    checkpoints.deleteBefore(point.index());
                 } else {
                     save(pinned.snapshot(), store, loop);
                 }
@@ -333,12 +332,10 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         long logBytes = log.bytesWritten();
         checkpoints.write(index, new UnhurriedSnapshot(pinned, parts.clock(), () -> closed, LockSupport::parkNanos));
         checkpointRule.saved(logBytes);
+        checkpoints.deleteBefore(index);
     }
 
     private void save(Snapshot snapshot, @Nullable BackendSnapshot pinned, RaftLoop loop) throws IOException {
-        if (pinned != null) {
-            saveCheckpoint(snapshot.index(), pinned);
-        }
         store.commit(Durability.SYNCED);
         parts.snapshots().save(settings.directory().snap(), snapshot);
         ConfState confState = settings.markWithConfState() ? snapshot.metadata().confState() : null;
@@ -348,13 +345,13 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
             return;
         }
         latest = new Snapshot(snapshot.metadata(), NO_TREE);
-        if (pinned != null) {
-            checkpoints.deleteBefore(snapshot.index());
-        }
         LOG.atInfo().addKeyValue("snapshot-index", snapshot.index()).log("saved snapshot");
         long unneeded = window.advance(snapshot.index(), log.bytesWritten(), keepsLog.getAsBoolean());
         if (unneeded > 0) {
             loop.compact(unneeded);
+        }
+        if (pinned != null) {
+            saveCheckpoint(snapshot.index(), pinned);
         }
         log.release(Math.min(snapshot.index(), checkpoints.newest()), settings.maxWals());
         purge();

@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,15 +71,33 @@ class FilesTest {
 
     @Test
     void etcdStartsOnARestoredSnapshotOfAMember() throws IOException {
-        restoreSnapshotOf(Server.Kind.QUOIN, Server.Kind.ETCD);
+        State before = restoreSnapshotOf(Server.Kind.QUOIN);
+        assertThat(goOnWith(Server.Kind.ETCD)).isEqualTo(before);
     }
 
     @Test
     void startsOnARestoredSnapshotOfAnEtcd() throws IOException {
-        restoreSnapshotOf(Server.Kind.ETCD, Server.Kind.QUOIN);
+        State before = restoreSnapshotOf(Server.Kind.ETCD);
+        assertThat(goOnWith(Server.Kind.QUOIN)).isEqualTo(before);
     }
 
-    private void restoreSnapshotOf(Server.Kind kind, Server.Kind other) throws IOException {
+    /** The log of a restored snapshot reaches back to its first entry, and holds none of the keys. */
+    @Test
+    void keepsARestoredSnapshotInMemoryAndNeverTakesItsLogForAll() throws Exception {
+        State before = restoreSnapshotOf(Server.Kind.ETCD);
+        assertThat(goOnWith(Server.Kind.QUOIN, "--storage-backend=memory")).isEqualTo(before);
+        assertThat(goOnWith(Server.Kind.QUOIN)).isEqualTo(before);
+        for (Path checkpoint : filesIn(snap(), ".checkpoint")) {
+            Files.delete(checkpoint);
+        }
+        try (Server server = Server.launch(Server.Kind.QUOIN, taken, Map.of())) {
+            assertThat(server.process().waitFor(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(server.process().exitValue()).isEqualTo(1);
+            assertThat(server.log()).contains("there is no checkpoint to rebuild it from");
+        }
+    }
+
+    private State restoreSnapshotOf(Server.Kind kind) throws IOException {
         Path file = directory.resolve("snapshot");
         State before;
         try (Server server = Server.start(kind, written);
@@ -100,7 +120,7 @@ class FilesTest {
                     "--data-dir=" + taken);
             assertThat(restored.status()).as(restored.text()).isEqualTo(0);
         }
-        assertThat(goOnWith(other)).isEqualTo(before);
+        return before;
     }
 
     private static String revision(State state) {
@@ -117,8 +137,8 @@ class FilesTest {
         }
     }
 
-    private State goOnWith(Server.Kind kind) throws IOException {
-        try (Server server = Server.start(kind, taken)) {
+    private State goOnWith(Server.Kind kind, String... options) throws IOException {
+        try (Server server = Server.start(kind, taken, options)) {
             State state = State.above(server, 0);
             server.stop();
             return state;
