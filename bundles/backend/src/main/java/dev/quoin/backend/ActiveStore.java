@@ -156,6 +156,18 @@ final class ActiveStore implements ActiveBackend {
         }
         // Before the marker is read: a move that cannot be canceled any more changes it.
         before.replacing(true);
+        try {
+            BufferedStore opened = startNext(directory, choice, beginning);
+            next = opened;
+            return opened;
+        } catch (BackendException e) {
+            before.replacing(false);
+            throw e;
+        }
+    }
+
+    private BufferedStore startNext(StoreDirectory directory, Choice choice, Beginning beginning)
+            throws BackendException {
         Marker marker = directory.marker();
         if (marker == null) {
             throw new BackendException("the backend's marker is gone");
@@ -164,9 +176,7 @@ final class ActiveStore implements ActiveBackend {
         String name = marker.afterNext(factory.name());
         directory.remove(name);
         beginning.at(name);
-        BufferedStore opened = start(directory.open(factory, name), directory);
-        next = opened;
-        return opened;
+        return start(directory.open(factory, name), directory);
     }
 
     @Override

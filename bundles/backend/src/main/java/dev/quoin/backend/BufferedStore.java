@@ -78,15 +78,15 @@ final class BufferedStore implements StateStore {
     void replacing(boolean replaced) {
         replacing = replaced;
         if (replaced) {
-            cancelMove();
+            cancelMove("a snapshot from the leader has come");
         }
     }
 
     /** Ends a move that goes on, one way or the other. */
-    private void cancelMove() {
+    private void cancelMove(String reason) {
         Relocation current = moving.get();
         if (current != null) {
-            current.cancel();
+            current.cancel(reason);
             try {
                 current.await();
             } catch (BackendException e) {
@@ -99,7 +99,7 @@ final class BufferedStore implements StateStore {
     void leaves(BackendFactory factory) {
         Relocation current = moving.get();
         if (current != null && current.target() == factory) {
-            cancelMove();
+            cancelMove("that engine's bundle stops");
         }
     }
 
@@ -124,7 +124,7 @@ final class BufferedStore implements StateStore {
 
     /** Ends what its owner began; returns whether another one could go on with it, since nobody writes and nothing failed. */
     boolean rests() {
-        cancelMove();
+        cancelMove("the member stops");
         checkpoint = null;
         return queue.rests();
     }
@@ -341,7 +341,7 @@ final class BufferedStore implements StateStore {
         if (closed.getAndSet(true)) {
             return;
         }
-        cancelMove();
+        cancelMove("the member stops");
         queue.close();
         writer.awaitEnd(CLOSE_MILLIS_MAX);
     }

@@ -44,6 +44,7 @@ final class Relocation implements StoreMove {
     private final CompletableFuture<@Nullable Void> told = new CompletableFuture<>();
 
     private volatile @Nullable BackendException failure;
+    private volatile String canceledFor = "";
 
     /** Lets the marker change unless another store has taken it over. */
     interface MarkerGuard {
@@ -129,6 +130,12 @@ final class Relocation implements StoreMove {
         return fate.compareAndSet(Fate.OPEN, Fate.CANCELED) || fate.get() == Fate.CANCELED;
     }
 
+    /** Cancels it unasked: whoever waits for it is told why. */
+    void cancel(String reason) {
+        canceledFor = ", since " + reason;
+        cancel();
+    }
+
     @Override
     public @Nullable BackendException failure() {
         return report.latest().step() == Step.FAILED ? failure : null;
@@ -155,7 +162,7 @@ final class Relocation implements StoreMove {
 
     private void checkGoingOn() throws BackendException {
         if (fate.get() == Fate.CANCELED) {
-            throw new MoveCanceledException("the move to " + target.name() + " was canceled");
+            throw new MoveCanceledException("the move to " + target.name() + " was canceled" + canceledFor);
         }
         BackendException broken = parts.queue().failure();
         if (broken != null) {

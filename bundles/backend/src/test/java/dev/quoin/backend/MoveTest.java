@@ -405,7 +405,9 @@ class MoveTest extends ThreeEngines {
                 }
             }
         });
-        assertThatThrownBy(move::await).isInstanceOf(MoveCanceledException.class);
+        assertThatThrownBy(move::await)
+                .isInstanceOf(MoveCanceledException.class)
+                .hasMessage("the move to other was canceled, since the member stops");
         closer.get().join();
         try (StateStore reopened = active.open(root)) {
             assertThat(reopened.engine()).isEqualTo("xodus");

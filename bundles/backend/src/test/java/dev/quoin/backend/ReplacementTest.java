@@ -111,6 +111,19 @@ class ReplacementTest {
     }
 
     @Test
+    void aStoreWhoseReplacementCouldNotBeOpenedCanBeDefragmentedAgain() throws Exception {
+        ActiveStore active = active();
+        try (StateStore open = active.open(root)) {
+            put(open, "old");
+            assertThatThrownBy(() -> active.openNext(root, new CopiedFiles(root, "other")))
+                    .isInstanceOf(EngineMissingException.class);
+            open.defragment(Long.MAX_VALUE, pairs -> {});
+            assertThat(get(open)).isEqualTo("old");
+            assertThat(stores()).contains("xodus-2");
+        }
+    }
+
+    @Test
     void aStoreThatIsBeingReplacedIsNotDefragmented() throws Exception {
         ActiveStore active = active();
         try (StateStore open = active.open(root);

@@ -51,7 +51,7 @@ final class FoundMove implements Operation {
 
     private String failure() {
         BackendException failure = move.failure();
-        return failure == null ? "failed" : MoveWords.failed(failure);
+        return failure == null ? "failed" : MoveWords.givenUp(failure);
     }
 
     @Override

@@ -25,8 +25,8 @@ final class MoveWords {
         return isRewriting(move) ? "the store was rewritten" : "the member's state is on " + move.to();
     }
 
-    static String failed(BackendException failure) {
-        return failure.getMessage() + "; the store is as it was";
+    static String givenUp(BackendException cause) {
+        return cause.getMessage() + "; the store is as it was";
     }
 
     /** Whether the store stays on its engine. */

@@ -87,10 +87,10 @@ final class StoreMoves {
         } catch (MoveRefusedException e) {
             throw new OperationException(String.valueOf(e.getMessage()), advice(e.reason()), e);
         } catch (MoveCanceledException e) {
-            operation.end(Outcome.CANCELLED, MoveWords.CANCELLED, "");
+            operation.end(Outcome.CANCELLED, MoveWords.givenUp(e), "");
             return null;
         } catch (BackendException e) {
-            throw new OperationException(MoveWords.failed(e), MoveWords.AFTER_FAILURE, e);
+            throw new OperationException(MoveWords.givenUp(e), MoveWords.AFTER_FAILURE, e);
         }
     }
 

@@ -133,7 +133,9 @@ final class StoreMovesTest {
         operation.listen(heard::add);
         assertThat(operation.cancel()).isTrue();
         gate.complete("");
-        assertThat(end(heard).outcome()).isEqualTo(Outcome.CANCELLED);
+        Step end = end(heard);
+        assertThat(end.outcome()).isEqualTo(Outcome.CANCELLED);
+        assertThat(end.text()).isEqualTo("ended as CANCELED; the store is as it was");
     }
 
     @Test
