@@ -15,15 +15,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Begins an operation and shows it to its end. Where the bundle behind the socket is itself replaced, the connection ends and
- * the operation does not: it is asked for again.
+ * the operation does not: it is asked for again. A member that was started anew knows nothing of it, and the end of another
+ * operation there is not taken for its end.
  */
 final class Follower {
-    private static final long AWAY_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
+    private static final int AWAY_SECONDS_MAX = 60;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Path socket;
     private final ProgressView view;
-    private boolean begun;
+
+    /** The operation's name, from its first event on. */
+    private @Nullable String followed;
 
     Follower(Path socket, ProgressView view) {
         this.socket = socket;
@@ -34,7 +37,10 @@ final class Follower {
     OperationEvent run(Function<AdminGrpc.AdminBlockingStub, Iterator<OperationEvent>> beginning)
             throws CommandException {
         OperationEvent end = once(beginning);
-        long limit = System.nanoTime() + AWAY_NANOS_MAX;
+        if (end == null) {
+            view.remark("the connection has ended; asking again for up to " + AWAY_SECONDS_MAX + " s");
+        }
+        long limit = System.nanoTime() + TimeUnit.SECONDS.toNanos(AWAY_SECONDS_MAX);
         while (end == null) {
             if (System.nanoTime() > limit) {
                 throw new CommandException("the member does not answer any more\nIts log says what became of it.");
@@ -52,7 +58,10 @@ final class Follower {
             Iterator<OperationEvent> events = call.apply(connection.operations());
             while (events.hasNext()) {
                 OperationEvent event = events.next();
-                begun = true;
+                if (followed != null && !followed.equals(event.getOperation())) {
+                    throw forgotten();
+                }
+                followed = event.getOperation();
                 view.show(event);
                 if (event.getOutcome() != OperationEvent.Outcome.UNDER_WAY) {
                     return event;
@@ -60,13 +69,19 @@ final class Follower {
             }
             return null;
         } catch (StatusRuntimeException e) {
-            boolean away = e.getStatus().getCode() == Status.Code.UNAVAILABLE
-                    || e.getStatus().getCode() == Status.Code.CANCELLED
-                    || e.getStatus().getCode() == Status.Code.NOT_FOUND;
-            if (begun && away) {
+            Status.Code code = e.getStatus().getCode();
+            if (followed != null && code == Status.Code.NOT_FOUND) {
+                throw forgotten();
+            }
+            if (followed != null && (code == Status.Code.UNAVAILABLE || code == Status.Code.CANCELLED)) {
                 return null;
             }
             throw Refusals.explain(e);
         }
+    }
+
+    private CommandException forgotten() {
+        return new CommandException("the member answers again, but knows nothing of '" + followed + "' any more"
+                + "\nquoin status and its log say what became of it.");
     }
 }

@@ -59,6 +59,13 @@ final class ProgressView {
         last = event.getStep();
     }
 
+    /** Tells a person, between the steps, what is no event; who reads JSON gets events only. */
+    void remark(String text) {
+        if (!json) {
+            say("  " + text);
+        }
+    }
+
     /** Writes a line of its own. */
     synchronized void say(String line) {
         endLine();
