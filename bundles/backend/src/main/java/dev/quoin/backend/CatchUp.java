@@ -6,8 +6,8 @@ import dev.quoin.api.backend.WriteBatch;
 
 /**
  * Replays into a copy what was written while it was made. In pieces as small as the copy's own: to sync all of it at once would
- * hold up the log's syncs, and with them every write, for as long as that takes. It rests as a copy does, unless more batches
- * come than go.
+ * hold up the log's syncs, and with them every write, for as long as that takes. It rests as a copy does while two batches go
+ * for each that comes, and else not at all: so it takes no longer than the copy did, if the engine is fast enough for that.
  */
 final class CatchUp {
 
@@ -32,18 +32,14 @@ final class CatchUp {
 
     /** Returns when next to nothing is left, and all before that is durable. */
     void run() throws BackendException {
-        int leftBefore = tee.size();
+        int atFirst = tee.size();
+        long replayed = 0;
         for (int i = 0; i < ROUNDS_MAX && tee.size() > LEFT_BATCHES_MAX; i++) {
             while (tee.size() > LEFT_BATCHES_MAX) {
-                int left = tee.size();
-                if (left > leftBefore) {
-                    pace.goingOnAtOnce();
-                    replayOne(true);
-                } else {
-                    replayOne(false);
-                    pace.goingOn();
-                }
-                leftBefore = left;
+                boolean hurried = tee.size() > atFirst - replayed / 2;
+                replayOne(hurried);
+                replayed++;
+                pace.replayed(hurried);
             }
             // Made durable before the pause, so that little is left to sync in it.
             to.sync();

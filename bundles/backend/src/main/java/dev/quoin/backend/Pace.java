@@ -65,7 +65,7 @@ final class Pace implements PairCopy.Progress {
     private boolean checking;
 
     /**
-     * @param written how many batches were written to the store since the copy began
+     * @param written how many batches that were written to the store since the copy began are not in the copy yet
      */
     Pace(ProgressReport report, Schedule schedule, Room room, boolean onDisk, Question question, IntSupplier written) {
         this.written = written;
@@ -83,18 +83,28 @@ final class Pace implements PairCopy.Progress {
         }
     }
 
-    /** Instead of {@link #goingOn} where there is no time for a rest. */
-    void goingOnAtOnce() throws BackendException {
-        question.check();
-        workBegunNanos = System.nanoTime();
+    /** After each batch of those that were written meanwhile. No rest is owed for one that was {@code hurried}. */
+    void replayed(boolean hurried) throws BackendException {
+        report.behind(written.getAsInt());
+        requireRoom();
+        if (hurried) {
+            question.check();
+            workBegunNanos = System.nanoTime();
+        } else {
+            goingOn();
+        }
+    }
+
+    private void requireRoom() throws BackendException {
+        if (onDisk) {
+            room.requireReserve();
+        }
     }
 
     @Override
     public void copied(long keys, long bytes) throws BackendException {
         report.copied(keys, bytes);
-        if (onDisk) {
-            room.requireReserve();
-        }
+        requireRoom();
         rest(onDisk ? bytes * TimeUnit.SECONDS.toNanos(1) / BYTES_PER_SECOND_MAX : 0);
         pieceBegunNanos = workBegunNanos;
     }

@@ -22,6 +22,9 @@ final class ProgressReport {
     private long bytes;
     private long checked;
     private long toSave;
+    private long catchUpBegunNanos;
+    private int behindAtFirst;
+    private int behind;
     private volatile MoveProgress latest = new MoveProgress(Step.COPY, 0, 0, 0, 0, 0, -1);
 
     ProgressReport(Consumer<MoveProgress> listener) {
@@ -72,6 +75,19 @@ final class ProgressReport {
         tell(false);
     }
 
+    /** The copy is whole but for so many batches, which were written meanwhile. */
+    void catchingUp(int batches) {
+        catchUpBegunNanos = System.nanoTime();
+        behindAtFirst = batches;
+        behind = batches;
+        step(Step.CATCH_UP);
+    }
+
+    void behind(int batches) {
+        behind = batches;
+        tell(false);
+    }
+
     /** How much of the copy is made and read back, from 0 to 1. For the thread that writes. */
     double share() {
         return (copied + checked) / Math.max(1.0, 2.0 * total);
@@ -99,21 +115,21 @@ final class ProgressReport {
                 millisLeft(nanos));
     }
 
-    /** Each pair is copied and read back; what comes after is short. */
+    /** Each pair is copied and read back. How long it takes to catch up is not known before that begins. */
     private long millisLeft(long nanos) {
-        if (step.compareTo(Step.CATCH_UP) >= 0) {
-            return 0;
-        }
-        return step == Step.CHECKPOINT
-                ? millisLeft(nanos, bytes, toSave)
-                : millisLeft(nanos, copied + checked, 2 * total);
+        return switch (step) {
+            case CHECKPOINT -> millisLeft(nanos - copyBegunNanos, bytes, toSave);
+            case COPY, CHECK -> millisLeft(nanos - copyBegunNanos, copied + checked, 2 * total);
+            case CATCH_UP -> millisLeft(nanos - catchUpBegunNanos, behindAtFirst - behind, behindAtFirst);
+            case DONE, CANCELED, FAILED -> 0;
+        };
     }
 
-    private long millisLeft(long nanos, long done, long all) {
-        if (done == 0) {
+    private static long millisLeft(long nanosSoFar, long done, long all) {
+        if (done <= 0) {
             return -1;
         }
-        double nanosEach = (double) (nanos - copyBegunNanos) / done;
+        double nanosEach = (double) nanosSoFar / done;
         return TimeUnit.NANOSECONDS.toMillis((long) (nanosEach * Math.max(0, all - done)));
     }
 }

@@ -226,7 +226,7 @@ final class Relocation implements StoreMove {
         } finally {
             copied.release();
         }
-        report.step(Step.CATCH_UP);
+        report.catchingUp(tee.size());
         CatchUp written = new CatchUp(tee, to.backend, pace);
         written.run();
         checkGoingOn();

@@ -9,7 +9,8 @@ package dev.quoin.api.backend;
  * @param bytes bytes of keys and values copied so far; while a checkpoint is written, its bytes
  * @param bytesPerSecond bytes copied or written in a second, on average since that began; 0 before the first
  * @param millis milliseconds since the move began
- * @param millisLeft milliseconds until its end, or that of the checkpoint, estimated; -1 where nothing can be said yet
+ * @param millisLeft milliseconds until the checkpoint is written, the copy compared or caught up, whichever comes next,
+ *     estimated; -1 where nothing can be said
  */
 public record MoveProgress(
         Step step, long keys, long keysTotal, long bytes, long bytesPerSecond, long millis, long millisLeft) {
