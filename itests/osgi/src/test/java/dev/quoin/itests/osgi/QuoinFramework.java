@@ -75,7 +75,8 @@ final class QuoinFramework implements AutoCloseable {
         return installed(settings(data, port), Map.of(), features);
     }
 
-    private static MemberSettings settings(Path data, int port) {
+    /** Those of a member alone. */
+    static MemberSettings settings(Path data, int port) {
         return new MemberSettings(data.toString(), "http://127.0.0.1:" + port);
     }
 

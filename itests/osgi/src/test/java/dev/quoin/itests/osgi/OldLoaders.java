@@ -1,0 +1,66 @@
+package dev.quoin.itests.osgi;
+
+import static org.awaitility.Awaitility.await;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.io.IOException;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.management.ManagementFactory;
+import java.lang.runtime.ObjectMethods;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+import org.awaitility.core.ConditionTimeoutException;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.wiring.BundleWiring;
+
+/** Class loaders that are to be collected once their bundles are replaced or gone. */
+final class OldLoaders {
+    private record Displacing(Path component) {}
+
+    private final Map<ClassLoader, String> names = new WeakHashMap<>();
+
+    /** Adds the one that the bundle has now. */
+    void add(Bundle bundle) {
+        names.put(bundle.adapt(BundleWiring.class).getClassLoader(), bundle.getSymbolicName());
+    }
+
+    /** Waits, for a bounded time, until all are collected. Else it fails, and leaves a heap dump that tells who holds them. */
+    void awaitCollected() throws IOException {
+        displaceLastRecord();
+        try {
+            await().atMost(Client.PATIENCE).until(() -> {
+                System.gc();
+                return names.isEmpty();
+            });
+        } catch (ConditionTimeoutException e) {
+            throw new AssertionError("something holds the class loaders of " + names.values() + ": " + dumpHeap(), e);
+        }
+    }
+
+    /**
+     * JDK 17 holds the record whose generated methods it linked last, and a type of its components: they are in the
+     * {@code asType} caches of {@link ObjectMethods}' handles, which have one place each. A record of the test's own takes
+     * these places. Calling its methods would do so only once in a JVM, so they are linked by hand.
+     */
+    private static void displaceLastRecord() {
+        try {
+            MethodHandles.Lookup lookup = MethodHandles.lookup();
+            MethodHandle getter = lookup.findGetter(Displacing.class, "component", Path.class);
+            for (String method : List.of("equals", "hashCode", "toString")) {
+                ObjectMethods.bootstrap(lookup, method, MethodHandle.class, Displacing.class, "component", getter);
+            }
+        } catch (Throwable e) {
+            throw new LinkageError("a record's methods cannot be linked", e);
+        }
+    }
+
+    private static Path dumpHeap() throws IOException {
+        Path dump = Files.createTempDirectory(Path.of("target"), "leak").resolve("heap.hprof");
+        ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class).dumpHeap(dump.toString(), true);
+        return dump.toAbsolutePath();
+    }
+}
