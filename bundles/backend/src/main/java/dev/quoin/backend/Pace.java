@@ -56,19 +56,19 @@ final class Pace implements PairCopy.Progress {
     private final Room room;
     private final boolean onDisk;
     private final Question question;
-    private final IntSupplier written;
+    private final IntSupplier behind;
     private long workBegunNanos = System.nanoTime();
     private long pieceBegunNanos = workBegunNanos;
-    private int writtenBefore;
+    private int behindBefore;
     private long writtenNanos = workBegunNanos - QUIET_NANOS;
     private long workNanos = WORK_NANOS_MAX;
     private boolean checking;
 
     /**
-     * @param written how many batches that were written to the store since the copy began are not in the copy yet
+     * @param behind how many batches that were written to the store since the copy began are not in the copy yet
      */
-    Pace(ProgressReport report, Schedule schedule, Room room, boolean onDisk, Question question, IntSupplier written) {
-        this.written = written;
+    Pace(ProgressReport report, Schedule schedule, Room room, boolean onDisk, Question question, IntSupplier behind) {
+        this.behind = behind;
         this.report = report;
         this.schedule = schedule;
         this.room = room;
@@ -85,7 +85,7 @@ final class Pace implements PairCopy.Progress {
 
     /** After each batch of those that were written meanwhile. No rest is owed for one that was {@code hurried}. */
     void replayed(boolean hurried) throws BackendException {
-        report.behind(written.getAsInt());
+        report.behind(behind.getAsInt());
         requireRoom();
         if (hurried) {
             question.check();
@@ -153,9 +153,9 @@ final class Pace implements PairCopy.Progress {
     }
 
     private boolean isWrittenTo(long now) {
-        int batches = written.getAsInt();
-        if (batches != writtenBefore) {
-            writtenBefore = batches;
+        int batches = behind.getAsInt();
+        if (batches != behindBefore) {
+            behindBefore = batches;
             writtenNanos = now;
         }
         return now - writtenNanos < QUIET_NANOS;

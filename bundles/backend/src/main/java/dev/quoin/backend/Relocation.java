@@ -136,8 +136,9 @@ final class Relocation implements StoreMove {
         cancel();
     }
 
-    @Override
-    public @Nullable BackendException failure() {
+    /** Why it failed, once {@link #progress()} says so; else null. */
+    @Nullable
+    BackendException failure() {
         return report.latest().step() == Step.FAILED ? failure : null;
     }
 

@@ -123,7 +123,6 @@ class MoveTest extends ThreeEngines {
                 });
                 assertThatThrownBy(move::await).isInstanceOf(MoveCanceledException.class);
                 assertThat(move.progress().step()).isEqualTo(Step.CANCELED);
-                assertThat(move.failure()).isNull();
                 assertThat(store.engine()).isEqualTo("xodus");
                 assertThat(files(directory)).containsExactly("active", "xodus-1");
                 fill(store, last, 30);
@@ -295,7 +294,7 @@ class MoveTest extends ThreeEngines {
             fill(store, last, 50);
             StoreMove tooEarly = moves(active).switchTo("memory", MoveTest::nobody);
             assertThatThrownBy(tooEarly::await).hasMessageContaining("nobody can write a checkpoint");
-            assertThat(tooEarly.failure()).isNotNull();
+            assertThat(tooEarly.progress().step()).isEqualTo(Step.FAILED);
             store.checkpointBy(watcher -> {
                 throw new BackendException("no checkpoint now");
             });

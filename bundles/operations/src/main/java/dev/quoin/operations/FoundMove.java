@@ -38,9 +38,9 @@ final class FoundMove implements Operation {
     public Step step() {
         MoveProgress progress = move.progress();
         return switch (progress.step()) {
-            case DONE -> step(progress, MoveWords.done(move), Outcome.DONE, "");
-            case CANCELED -> step(progress, MoveWords.CANCELLED, Outcome.CANCELLED, "");
-            case FAILED -> step(progress, failure(), Outcome.FAILED, MoveWords.AFTER_FAILURE);
+            case DONE -> step(progress, ending(), Outcome.DONE, "");
+            case CANCELED -> step(progress, ending(), Outcome.CANCELLED, "");
+            case FAILED -> step(progress, ending(), Outcome.FAILED, MoveWords.AFTER_FAILURE);
             default -> step(progress, MoveWords.doing(progress.step()), Outcome.UNDER_WAY, "");
         };
     }
@@ -49,9 +49,14 @@ final class FoundMove implements Operation {
         return new Step(name(), text, outcome, advice, MoveWords.amount(progress), progress.millis());
     }
 
-    private String failure() {
-        BackendException failure = move.failure();
-        return failure == null ? "failed" : MoveWords.givenUp(failure);
+    /** Of a move whose last step is told: that is all it may still wait for. */
+    private String ending() {
+        try {
+            move.await();
+            return MoveWords.done(move);
+        } catch (BackendException e) {
+            return MoveWords.givenUp(e);
+        }
     }
 
     @Override

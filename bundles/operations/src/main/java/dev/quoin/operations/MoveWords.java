@@ -7,7 +7,6 @@ import dev.quoin.api.operations.Step.Amount;
 
 /** How a move of the store is told to a person. */
 final class MoveWords {
-    static final String CANCELLED = "cancelled; the store is as it was";
     static final String AFTER_FAILURE = "The log of the member says more.";
 
     private MoveWords() {}

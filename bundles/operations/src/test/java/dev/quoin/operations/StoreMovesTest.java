@@ -62,11 +62,6 @@ final class StoreMovesTest {
         }
 
         @Override
-        public @Nullable BackendException failure() {
-            return null;
-        }
-
-        @Override
         public MoveProgress await() throws BackendException {
             throw new MoveCanceledException("ended as " + end.join());
         }
@@ -150,7 +145,7 @@ final class StoreMovesTest {
         assertThat(first.text()).isEqualTo("copies");
         assertThat(first.amount()).isEqualTo(new Step.Amount(1, 2, 3, 4, 6));
         assertThat(operation.cancel()).isTrue();
-        assertThat(end(heard).text()).isEqualTo("cancelled; the store is as it was");
+        assertThat(end(heard).text()).isEqualTo("ended as CANCELED; the store is as it was");
         assertThat(moves.underWay()).isEmpty();
     }
 }

@@ -1,6 +1,5 @@
 package dev.quoin.api.backend;
 
-import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** The store on its way to another directory, on another engine or the same. Any thread. */
@@ -22,10 +21,6 @@ public interface StoreMove {
      * @return false where it is too late: the new store counts, or is about to
      */
     boolean cancel();
-
-    /** Why it failed, once {@link #progress()} says so; else null. */
-    @Nullable
-    BackendException failure();
 
     /**
      * Waits for the end.
