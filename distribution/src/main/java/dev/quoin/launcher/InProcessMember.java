@@ -123,14 +123,9 @@ public final class InProcessMember implements AutoCloseable {
         serving.completeExceptionally(new IllegalStateException(CANNOT_START + reason));
     }
 
-    /** Done when the member serves for the first time; failed with an {@link IllegalStateException} if it gives up before. */
+    /** Done when the member first serves on its ports; failed with an {@link IllegalStateException} if it gives up before. */
     public CompletableFuture<Void> serving() {
         return serving.copy();
-    }
-
-    /** Done with the reason when the member gives up, before or after it served. */
-    public CompletableFuture<String> failure() {
-        return framework.failure().copy();
     }
 
     /** Components, each with the services that it waits for: why nothing serves where a feature is missing. */

@@ -95,7 +95,7 @@ final class ServerFramework {
         return properties;
     }
 
-    /** What to do whenever the member begins to serve; on a thread of the member's, so it must be short. */
+    /** What to do whenever the member begins to serve on open ports; on a bundle's thread, so it must be short. */
     void whenServing(Runnable action) {
         whenServing = action;
     }
@@ -122,6 +122,8 @@ final class ServerFramework {
             beforeBundles.accept(context);
             offerFailure(context);
             offerExchange(context);
+            context.registerService(
+                    Runnable.class, whenServing, FrameworkUtil.asDictionary(Map.of("quoin.role", "serving")));
             context.addBundleListener((SynchronousBundleListener) this::bundleChanged);
             context.addServiceListener(
                     (AllServiceListener) this::serviceChanged, "(" + Constants.OBJECTCLASS + "=" + READY + ")");
@@ -152,7 +154,6 @@ final class ServerFramework {
     private void serviceChanged(ServiceEvent event) {
         if (event.getType() == ServiceEvent.REGISTERED) {
             serving.set(true);
-            whenServing.run();
         } else if (event.getType() == ServiceEvent.UNREGISTERING) {
             serving.set(false);
         }

@@ -11,6 +11,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -91,7 +92,10 @@ class DistributionIT {
             Process etcd = start(clientUrl, Map.of("NOTIFY_SOCKET", name));
             try {
                 assertThat(manager.receive()).isEqualTo("READY=1");
-                awaitLog("ready to serve client requests");
+                assertThat(URI.create(clientUrl + "/health").toURL().openStream())
+                        .asString(StandardCharsets.UTF_8)
+                        .contains("\"health\":\"true\"");
+                assertThat(log()).containsSubsequence("serving client traffic", "ready to serve client requests");
             } finally {
                 etcd.destroyForcibly().waitFor();
             }
@@ -105,7 +109,9 @@ class DistributionIT {
             try {
                 assertThat(etcd.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
                 assertThat(etcd.exitValue()).describedAs(log()).isEqualTo(1);
-                assertThat(log()).contains("\"level\":\"fatal\"", "address already in use");
+                assertThat(log())
+                        .contains("\"level\":\"fatal\"", "address already in use")
+                        .doesNotContain("ready to serve");
             } finally {
                 etcd.destroyForcibly().waitFor();
             }

@@ -2,10 +2,8 @@ package dev.quoin.endpoint;
 
 import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.metrics.Meters;
-import dev.quoin.api.server.Member;
 import dev.quoin.endpoint.absence.MissingBundles;
 import io.grpc.BindableService;
-import java.util.function.Consumer;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -34,8 +32,11 @@ public final class EndpointComponent {
             @Reference CallMetering calls,
             @Reference MissingBundles missing,
             @Reference HandOver handOver,
-            @Reference KeptSockets sockets) {
-        endpoint = new LiveEndpoint(isolation.gate(), calls.metering(), handOver::begin, missing::reason, sockets);
+            @Reference KeptSockets sockets,
+            @Reference Readiness readiness,
+            @Reference FailureReport failure) {
+        endpoint = new LiveEndpoint(
+                isolation.gate(), calls.metering(), handOver::begin, missing::reason, sockets, readiness, failure);
     }
 
     @Activate
@@ -83,18 +84,5 @@ public final class EndpointComponent {
 
     void unbindMeters(Meters meters) {
         endpoint.measureNoMore(meters);
-    }
-
-    @Reference(
-            target = Member.FATAL_FILTER,
-            cardinality = ReferenceCardinality.OPTIONAL,
-            policy = ReferencePolicy.DYNAMIC,
-            policyOption = ReferencePolicyOption.GREEDY)
-    void bindFatal(Consumer<String> fatal) {
-        endpoint.reportTo(fatal);
-    }
-
-    void unbindFatal(Consumer<String> fatal) {
-        endpoint.reportNoMore(fatal);
     }
 }

@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,14 +30,13 @@ final class LiveEndpoint implements AutoCloseable {
     private final PathTable paths = new PathTable();
     private final Metering metering;
     private final Runnable handOver;
+    private final Readiness readiness;
+    private final FailureReport failure;
     private final ServiceTable services;
     private final Surroundings around;
     private @Nullable ExecutorService worker;
     private @Nullable EndpointSettings settings;
     private @Nullable Meters meters;
-    private @Nullable Consumer<String> fatal;
-    /** A failure that nobody was there to hear of. */
-    private @Nullable String unheard;
     /** Belongs to the worker. */
     private @Nullable Endpoint endpoint;
 
@@ -49,8 +47,19 @@ final class LiveEndpoint implements AutoCloseable {
      *     another, and what they had handed to this one would be lost
      * @param absence while it is not empty, who is gone may be back
      * @param sockets what may keep listening when this is closed
+     * @param readiness hears when all ports are open, and before they close
+     * @param failure hears why they cannot be opened
      */
-    LiveEndpoint(Gate peers, Metering metering, Runnable handOver, Supplier<String> absence, KeptSockets sockets) {
+    LiveEndpoint(
+            Gate peers,
+            Metering metering,
+            Runnable handOver,
+            Supplier<String> absence,
+            KeptSockets sockets,
+            Readiness readiness,
+            FailureReport failure) {
+        this.readiness = readiness;
+        this.failure = failure;
         this.handOver = handOver;
         this.metering = metering;
         this.services = new ServiceTable(metering::register);
@@ -68,7 +77,7 @@ final class LiveEndpoint implements AutoCloseable {
         try {
             listen(EndpointSettings.read(config));
         } catch (EndpointException | RuntimeException e) {
-            fail(String.valueOf(e.getMessage()));
+            failure.tell(String.valueOf(e.getMessage()));
         }
     }
 
@@ -104,24 +113,6 @@ final class LiveEndpoint implements AutoCloseable {
         }
     }
 
-    void reportTo(Consumer<String> next) {
-        String reason;
-        synchronized (this) {
-            fatal = next;
-            reason = unheard;
-            unheard = null;
-        }
-        if (reason != null) {
-            next.accept(reason);
-        }
-    }
-
-    synchronized void reportNoMore(Consumer<String> gone) {
-        if (fatal == gone) {
-            fatal = null;
-        }
-    }
-
     @Override
     public void close() {
         ExecutorService closing;
@@ -154,33 +145,21 @@ final class LiveEndpoint implements AutoCloseable {
         closeEndpoint();
         try {
             endpoint = Endpoint.open(next, around);
+            readiness.portsOpened();
         } catch (EndpointException e) {
             LOG.atError().addKeyValue("error", e.getMessage()).log("cannot listen");
-            fail(String.valueOf(e.getMessage()));
+            failure.tell(String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
             LOG.error("cannot listen", e);
-            fail(e.toString());
+            failure.tell(e.toString());
         }
     }
 
     private void closeEndpoint() {
         if (endpoint != null) {
+            readiness.portsClose();
             endpoint.close();
             endpoint = null;
-        }
-    }
-
-    /** The listener is told without the lock: it may stop this very component. */
-    private void fail(String reason) {
-        Consumer<String> listener;
-        synchronized (this) {
-            listener = fatal;
-            if (listener == null) {
-                unheard = reason;
-            }
-        }
-        if (listener != null) {
-            listener.accept(reason);
         }
     }
 

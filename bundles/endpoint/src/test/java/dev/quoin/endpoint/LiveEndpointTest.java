@@ -37,6 +37,7 @@ final class LiveEndpointTest {
 
     private final ConcurrentMap<SocketAddress, ServerSocketChannel> kept = new ConcurrentHashMap<>();
 
+    private final FailureReport report = new FailureReport();
     private final LiveEndpoint endpoint = open(new KeptSockets());
     private final BlockingQueue<String> failures = new LinkedBlockingQueue<>();
 
@@ -46,7 +47,8 @@ final class LiveEndpointTest {
     }
 
     private LiveEndpoint open(KeptSockets sockets) {
-        return new LiveEndpoint(new Gate(), new Metering(), () -> handOver.get().run(), () -> "", sockets);
+        return new LiveEndpoint(
+                new Gate(), new Metering(), () -> handOver.get().run(), () -> "", sockets, new Readiness(), report);
     }
 
     @Test
@@ -117,14 +119,14 @@ final class LiveEndpointTest {
     void failureIsToldToWhoeverComesToHearIt() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             endpoint.configure(Running.config(Map.of("listen-client-urls", url(taken.getLocalPort()))));
-            endpoint.reportTo(failures::add);
+            report.bindFatal(failures::add);
             assertThat(failures.poll(DEADLINE_SECONDS, TimeUnit.SECONDS)).endsWith("bind: address already in use");
         }
     }
 
     @Test
     void badSettingsAreAFailureToo() throws Exception {
-        endpoint.reportTo(failures::add);
+        report.bindFatal(failures::add);
         endpoint.configure(Running.config(Map.of("listen-client-urls", "ftp://127.0.0.1:1")));
         assertThat(failures.poll(DEADLINE_SECONDS, TimeUnit.SECONDS))
                 .isEqualTo("URL scheme must be http, https, unix, or unixs: ftp://127.0.0.1:1");

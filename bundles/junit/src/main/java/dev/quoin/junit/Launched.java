@@ -37,11 +37,6 @@ final class Launched {
         return (CompletableFuture<?>) invoke("serving");
     }
 
-    /** Done with the reason when the member gives up. */
-    CompletableFuture<?> failure() throws Exception {
-        return (CompletableFuture<?>) invoke("failure");
-    }
-
     /** What components wait for that nothing offers. */
     Object waiting() throws Exception {
         return invoke("waiting");

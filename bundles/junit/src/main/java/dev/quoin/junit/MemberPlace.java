@@ -55,10 +55,6 @@ final class MemberPlace {
         return url("http", metricsPort);
     }
 
-    int clientPort() {
-        return clientPort;
-    }
-
     /** Where the framework keeps its own files. */
     Path directory() {
         return directory;

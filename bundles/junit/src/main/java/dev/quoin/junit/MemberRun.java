@@ -1,8 +1,6 @@
 package dev.quoin.junit;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.List;
@@ -11,15 +9,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a member, from its framework's start to its end. Not for several threads at once. */
 final class MemberRun {
     private static final long START_SECONDS_MAX = 60;
-    private static final int CONNECT_MILLIS_MAX = 1_000;
-    private static final long POLL_NANOS = 2_000_000;
     private static final int LOG_LINES_TOLD = 20;
     private static final String ENDPOINT = "dev.quoin.endpoint";
     private static final String BACKENDS = "dev.quoin.api.backend.Backends";
@@ -46,11 +41,9 @@ final class MemberRun {
     /** Starts the framework and waits until the member serves on its port. */
     void start() throws Exception {
         CompletableFuture<?> serving = launched.serving();
-        CompletableFuture<?> failure = launched.failure();
         try {
             launched.start();
             serving.get(START_SECONDS_MAX, TimeUnit.SECONDS);
-            awaitPort(failure);
         } catch (ExecutionException | TimeoutException | IllegalStateException e) {
             throw new ClusterException(reason(e) + tail(), e);
         }
@@ -63,26 +56,6 @@ final class MemberRun {
         }
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
         return place.name() + ": " + cause.getMessage();
-    }
-
-    /** The listeners open beside the member, which may be ready first. */
-    private void awaitPort(CompletableFuture<?> failure) throws IOException {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS_MAX);
-        InetSocketAddress address = new InetSocketAddress(place.clientUrl().getHost(), place.clientPort());
-        while (true) {
-            try (Socket socket = new Socket()) {
-                socket.connect(address, CONNECT_MILLIS_MAX);
-                return;
-            } catch (IOException e) {
-                if (failure.isDone()) {
-                    throw new IllegalStateException(String.valueOf(failure.getNow(null)), e);
-                }
-                if (System.nanoTime() > end) {
-                    throw e;
-                }
-            }
-            LockSupport.parkNanos(POLL_NANOS);
-        }
     }
 
     private String tail() {

@@ -99,7 +99,6 @@ final class MemberRun implements MemberEvents.Observer, AutoCloseable {
         synchronized (state) {
             if (!closing && withdrawal == null) {
                 withdrawal = announcements.serves(member);
-                LOG.info("ready to serve client requests");
             }
         }
     }

@@ -1,0 +1,72 @@
+package dev.quoin.endpoint;
+
+import dev.quoin.api.server.Ready;
+import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Says that clients may come, once the member is ready and the ports are open. These begin side by side, and either may be
+ * first; scripts connect as soon as they read etcd's line, and do not try twice. Any thread.
+ */
+@Component(service = Readiness.class)
+public final class Readiness {
+    private static final Logger LOG = LoggerFactory.getLogger(Readiness.class);
+
+    /** Whoever launched the framework; it does not block. */
+    @Reference(
+            target = "(quoin.role=serving)",
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policyOption = ReferencePolicyOption.GREEDY)
+    private volatile @Nullable Runnable launcher;
+
+    private @Nullable Ready member;
+    private boolean listening;
+
+    /** Wires. */
+    public Readiness() {}
+
+    Readiness(Runnable launcher) {
+        this.launcher = launcher;
+    }
+
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    synchronized void bindMember(Ready ready) {
+        member = ready;
+        announceIfServing();
+    }
+
+    synchronized void unbindMember(Ready gone) {
+        if (member == gone) {
+            member = null;
+        }
+    }
+
+    synchronized void portsOpened() {
+        listening = true;
+        announceIfServing();
+    }
+
+    synchronized void portsClose() {
+        listening = false;
+    }
+
+    private void announceIfServing() {
+        if (member == null || !listening) {
+            return;
+        }
+        LOG.info("ready to serve client requests");
+        Runnable present = launcher;
+        if (present != null) {
+            present.run();
+        }
+    }
+}
