@@ -216,8 +216,24 @@ final class BufferedStore implements StateStore {
 
     @Override
     public void defragment(long nanosLeft, LongConsumer progress) throws BackendException {
-        rewrite(Schedule.within(nanosLeft), copied -> progress.accept(copied.keys()))
+        rewriteInTurn(Schedule.within(nanosLeft), copied -> progress.accept(copied.keys()))
                 .await();
+    }
+
+    /** The move under way cannot stand in for it: that one copies what was deleted since it began, too. */
+    private Relocation rewriteInTurn(Schedule asked, Consumer<MoveProgress> listener) throws BackendException {
+        while (true) {
+            Relocation other = moving.get();
+            boolean inTime = other == null || other.await(asked.nanosLeft());
+            try {
+                return rewrite(Schedule.within(asked.nanosLeft()), listener);
+            } catch (MoveRefusedException e) {
+                // Another one that waited may have been first.
+                if (!inTime || e.reason() != Reason.BUSY) {
+                    throw e;
+                }
+            }
+        }
     }
 
     /** Begins to move to a new directory of the same engine. */

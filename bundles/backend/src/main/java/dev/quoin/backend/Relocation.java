@@ -9,6 +9,9 @@ import dev.quoin.api.backend.MoveProgress.Step;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreMove;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -150,6 +153,22 @@ final class Relocation implements StoreMove {
             throw cause;
         }
         return end;
+    }
+
+    /** As {@link #await()}, for so many nanoseconds at most; false where it still goes on then. */
+    boolean await(long nanos) throws BackendException {
+        try {
+            ended.get(nanos, TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("a failure is one of its ends, too", e);
+        }
+        await();
+        return true;
     }
 
     BackendFactory target() {

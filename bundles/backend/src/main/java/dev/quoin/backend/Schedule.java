@@ -19,6 +19,11 @@ record Schedule(long begunNanos, long nanos) {
         return nanos == Long.MAX_VALUE ? NONE : new Schedule(System.nanoTime(), nanos);
     }
 
+    /** For how long somebody still waits: 0 once nobody does, {@link Long#MAX_VALUE} where there is no limit. */
+    long nanosLeft() {
+        return nanos == Long.MAX_VALUE ? nanos : Math.max(0, nanos - (System.nanoTime() - begunNanos));
+    }
+
     /**
      * How long the copy may rest without being late; once nobody waits any more, as long as it likes.
      *

@@ -2,6 +2,7 @@ package dev.quoin.backend;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
@@ -12,8 +13,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /** A history of which every state can be recognized, and the directory of its store. */
@@ -21,8 +22,7 @@ final class Transactions {
 
     static final byte[] INDEX = "consistent_index".getBytes(UTF_8);
 
-    private static final int LOOKS_MAX = 1_000;
-    private static final long LOOK_NANOS = 10_000_000;
+    private static final Duration LOOK = Duration.ofMillis(10);
 
     private Transactions() {}
 
@@ -75,10 +75,8 @@ final class Transactions {
     }
 
     /** A store that was left is removed a moment later. */
-    static void awaitFiles(Path directory, String... names) throws IOException {
-        for (int looks = 0; looks < LOOKS_MAX && !files(directory).equals(List.of(names)); looks++) {
-            LockSupport.parkNanos(LOOK_NANOS);
-        }
-        assertThat(files(directory)).containsExactly(names);
+    static void awaitFiles(Path directory, String... names) {
+        await().pollInterval(LOOK)
+                .untilAsserted(() -> assertThat(files(directory)).containsExactly(names));
     }
 }

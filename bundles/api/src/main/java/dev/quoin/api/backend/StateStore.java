@@ -54,7 +54,8 @@ public interface StateStore extends AutoCloseable {
 
     /**
      * Rewrites the store into a new directory while it serves, and goes over to it; returns when it has. {@link Backends}
-     * tells more of the way.
+     * tells more of the way. Where another move is under way it waits for its turn, as etcd's {@code Defragment} does: it is
+     * refused if that one outlasts {@code nanosLeft}, and fails with it if that one is canceled or fails.
      *
      * @param nanosLeft nanoseconds for which somebody waits: a store that is written to is copied slowly, for its writers' sake,
      *     but no more slowly than that leaves time for; {@link Long#MAX_VALUE} for no limit

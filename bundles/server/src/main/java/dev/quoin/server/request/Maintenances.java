@@ -1,6 +1,8 @@
 package dev.quoin.server.request;
 
 import dev.quoin.api.backend.BackendSnapshot;
+import dev.quoin.api.backend.MoveCanceledException;
+import dev.quoin.api.backend.MoveRefusedException;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.metrics.Histogram;
@@ -141,7 +143,13 @@ public final class Maintenances implements MaintenanceRequests {
         }
         workers.maintain(reply, () -> {
             LOG.info("starting defragment");
-            state.store().defragment(reply.nanosLeft(), new DefragmentLog(clock));
+            try {
+                state.store().defragment(reply.nanosLeft(), new DefragmentLog(clock));
+            } catch (MoveRefusedException | MoveCanceledException e) {
+                // The store is as it was, and well.
+                LOG.atWarn().addKeyValue("error", e.getMessage()).log("failed to defragment");
+                throw new MemberException("etcdserver: " + e.getMessage());
+            }
             LOG.info("finished defragment");
             return DefragmentResponse.getDefaultInstance();
         });
