@@ -78,7 +78,8 @@ final class Exchange
         if (target == null) {
             throw new BundleException("the bundle is gone");
         }
-        List<Bundle> running = running(target);
+        List<Bundle> running = users(target, Bundle.ACTIVE);
+        List<Bundle> stopped = users(target, Bundle.RESOLVED);
         String before = target.getVersion().toString();
         WaitingParts parts = new WaitingParts(context);
         Set<String> waited = parts.find().keySet();
@@ -86,6 +87,7 @@ final class Exchange
         try {
             long away = turn(target, running, (Path) request.get("jar"), served);
             parts.requireNoneBut(waited);
+            requireResolved(stopped);
             keep(request);
             String replaced = before + " was replaced by " + target.getVersion();
             long others = running.stream().filter(bundle -> bundle != target).count();
@@ -95,18 +97,29 @@ final class Exchange
         } catch (BundleException | IOException | IllegalStateException e) {
             discard(request);
             goBack(target, running, (Path) request.get("former"), served, e);
+            wiring.resolveBundles(stopped);
             throw new BundleException(e.getMessage() + "; the former version runs again", e);
         } finally {
             serving.end();
         }
     }
 
-    /** Who runs and is to be stopped, in the order of starting. */
-    private List<Bundle> running(Bundle target) {
+    /** Who is in this state and loses its wires, in the order of starting. */
+    private List<Bundle> users(Bundle target, int state) {
         Collection<Bundle> closure = wiring.getDependencyClosure(List.of(target));
-        List<Bundle> running = new ArrayList<>(order.bundles());
-        running.removeIf(bundle -> !closure.contains(bundle) || bundle.getState() != Bundle.ACTIVE);
-        return running;
+        List<Bundle> users = new ArrayList<>(order.bundles());
+        users.removeIf(bundle -> !closure.contains(bundle) || bundle.getState() != state);
+        return users;
+    }
+
+    /** The next start of the process starts them too, and would fail for one that does not resolve. */
+    private void requireResolved(List<Bundle> stopped) throws BundleException {
+        for (Bundle bundle : stopped) {
+            if (!wiring.resolveBundles(List.of(bundle))) {
+                throw new BundleException(
+                        bundle.getSymbolicName() + ", which is stopped, would not find what it imports any more");
+            }
+        }
     }
 
     /** Returns for how many milliseconds nobody served what came in. */

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.jar.Attributes;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -83,6 +84,24 @@ final class BadUpdateTest {
     @Test
     void anExporterWithoutItsImportsIsTakenBack() throws IOException {
         assertTakenBack("api", unresolvable("api"), "not.there");
+    }
+
+    /** Nothing that runs misses the package, but the next start of the process would. */
+    @Test
+    void anExporterThatAStoppedBundleCouldNotUseIsTakenBack() throws IOException {
+        Path withoutExports = Repacked.changed("h2-mvstore", directory.resolve("h2-hidden.jar"), attributes -> {
+            attributes.putValue("Bundle-Version", VERSION);
+            attributes.remove(new Attributes.Name("Export-Package"));
+        });
+        member.done("bundle", "stop", "backend.mvstore");
+
+        Output refused = member.quoin("bundle", "update", "com.h2database.mvstore", withoutExports.toString());
+
+        assertThat(refused.text())
+                .contains("dev.quoin.backend.mvstore, which is stopped", "the former version runs again");
+        assertThat(refused.status()).isEqualTo(1);
+        assertThat(member.done("bundles")).containsPattern("backend\\.mvstore .*stopped");
+        assertThat(member.done("bundle", "start", "backend.mvstore")).contains("started");
     }
 
     @Test
