@@ -16,10 +16,14 @@ final class Tables {
 
     static String status(MemberState member) {
         MemberState.Figures figures = member.figures();
-        return new TextTable("MEMBER", member.name())
+        TextTable table = new TextTable("MEMBER", member.name())
                 .row("state", member.ready() ? "serves" : "does not serve: " + member.reason())
-                .row("version", member.version())
-                .row("data directory", member.dataDirectory())
+                .row("data directory", member.dataDirectory());
+        if (figures.memberId() == 0) {
+            // The zeros of a member that is away would read as a store that has lost everything.
+            return table.toString();
+        }
+        return table.row("version", member.version())
                 .row("id", Long.toHexString(figures.memberId()))
                 .row("leader", figures.leaderId() == 0 ? "none" : Long.toHexString(figures.leaderId()))
                 .row("term, applied index", figures.term() + ", " + figures.appliedIndex())

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.api.backend.InstalledBackend;
 import dev.quoin.api.operations.BundleState;
 import dev.quoin.api.operations.BundleState.Condition;
+import dev.quoin.api.operations.MemberState;
 import dev.quoin.api.operations.Step;
 import dev.quoin.api.operations.Step.Amount;
 import dev.quoin.api.operations.Step.Outcome;
@@ -26,6 +27,17 @@ final class TablesTest {
                 .isEqualTo("""
                         NAME   ACTIVE  KEPT ON DISK  BYTES  IN USE
                         xodus  yes     yes           10     5
+                        """);
+    }
+
+    @Test
+    void aMemberThatIsAwayHasNoFigures() {
+        MemberState away = new MemberState(
+                "m", "", "/data", false, "wal is not running", MemberState.Figures.NONE, "", List.of("wal"));
+        assertThat(Tables.status(away)).isEqualTo("""
+                        MEMBER          m
+                        state           does not serve: wal is not running
+                        data directory  /data
                         """);
     }
 

@@ -23,14 +23,17 @@ final class StatusCommand implements Callable<Integer> {
     static String table(StatusResponse status) {
         TextTable table = new TextTable("MEMBER", status.getName());
         table.row("state", status.getReady() ? "serves" : "does not serve: " + status.getReason());
-        table.row("version", status.getVersion());
         table.row("data directory", status.getDataDir());
-        table.row("id", status.getMemberId());
-        table.row("leader", leader(status));
-        table.row("term, applied index", status.getTerm() + ", " + status.getAppliedIndex());
-        table.row("revision", Long.toString(status.getRevision()));
-        table.row("backend", status.getBackend());
-        table.row("size, in use", Sizes.bytes(status.getSizeOnDisk()) + ", " + Sizes.bytes(status.getSizeInUse()));
+        // The zeros of a member that is away would read as a store that has lost everything.
+        if (!status.getMemberId().isEmpty()) {
+            table.row("version", status.getVersion());
+            table.row("id", status.getMemberId());
+            table.row("leader", leader(status));
+            table.row("term, applied index", status.getTerm() + ", " + status.getAppliedIndex());
+            table.row("revision", Long.toString(status.getRevision()));
+            table.row("backend", status.getBackend());
+            table.row("size, in use", Sizes.bytes(status.getSizeOnDisk()) + ", " + Sizes.bytes(status.getSizeInUse()));
+        }
         if (status.hasOperation()) {
             table.row(
                     "under way",

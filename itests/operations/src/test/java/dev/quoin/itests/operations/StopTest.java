@@ -49,7 +49,9 @@ final class StopTest {
             assertThat(refused.getDescription()).contains("dev.quoin." + name);
             member.awaitAnswer("/readyz", "dev.quoin." + name + " is not running (quoin bundle start " + name + ")");
             assertThat(member.log()).contains("the member does not serve: dev.quoin." + name);
-            assertThat(member.done("status")).contains("does not serve: dev.quoin." + name);
+            assertThat(member.done("status"))
+                    .contains("does not serve: dev.quoin." + name)
+                    .doesNotContainPattern("revision +0");
             assertThat(member.done("bundles")).containsPattern("dev\\.quoin\\." + name + " .*stopped");
 
             assertThat(member.done("bundle", "start", name)).contains("started, and the member serves again");
