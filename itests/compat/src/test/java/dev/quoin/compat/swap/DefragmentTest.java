@@ -90,14 +90,17 @@ class DefragmentTest {
             try (load) {
                 LockSupport.parkNanos(Seeds.full() ? SETTLED_NANOS_FULL : BEFORE_NANOS);
                 load.settle();
+                ProcessorTimes settled = ProcessorTimes.now();
                 LockSupport.parkNanos(Seeds.full() ? BEFORE_NANOS_FULL : BEFORE_NANOS);
                 Histogram quiet = load.times().sinceLast();
+                ProcessorTimes begun = ProcessorTimes.now();
                 LatencyChart chart = new LatencyChart();
                 long from = load.times().elapsedMillis();
                 client.maintenance()
                         .withDeadlineAfter(CALL_MINUTES_MAX, TimeUnit.MINUTES)
                         .defragment(DefragmentRequest.getDefaultInstance());
                 long to = load.times().elapsedMillis();
+                ProcessorTimes ended = ProcessorTimes.now();
                 load.awaitAnswers();
                 Histogram meanwhile = load.times().sinceLast();
                 after = bytesOnceTidied(data, before);
@@ -108,6 +111,10 @@ class DefragmentTest {
                                 kind + ": the longest put of each tenth of a second",
                                 load.times().course()));
                 say(kind, quiet, meanwhile, to - from, before, after);
+                // One percent more of it is one put in a hundred that waits: enough to decide the comparison.
+                Figures.say(
+                        "neighbours took %.1f percent of the processors before, and %.1f meanwhile",
+                        begun.percentStolenSince(settled), ended.percentStolenSince(begun));
                 if (!load.failures().isEmpty()) {
                     Figures.say("%s answered some with a failure: %s", kind, load.failures());
                 }

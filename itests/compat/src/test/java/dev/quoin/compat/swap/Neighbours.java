@@ -2,25 +2,18 @@ package dev.quoin.compat.swap;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.LongStream;
 
 /**
  * What other machines on the same host take of this one's processors, as Linux counts it, and of its disk. A put that waits for
  * them tells nothing of the server. Where nobody counts, nothing was taken.
  */
 final class Neighbours implements AutoCloseable {
-
-    private static final Path COUNTERS = Path.of("/proc/stat");
-    private static final int TIMES = 8;
-    private static final int STOLEN = 7;
 
     /** Long enough for 50 counts of each processor. */
     private static final long EVERY_MILLIS = 500;
@@ -48,16 +41,14 @@ final class Neighbours implements AutoCloseable {
 
     private void run() {
         try {
-            long[] before = counters();
+            ProcessorTimes before = ProcessorTimes.now();
             long due = times.elapsedMillis() + EVERY_MILLIS;
             while (!stopping) {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(DISK_EVERY_MILLIS));
                 disk.look();
                 if (times.elapsedMillis() >= due) {
-                    long[] now = counters();
-                    long all = Math.max(
-                            1, LongStream.of(now).sum() - LongStream.of(before).sum());
-                    percents.put(times.elapsedMillis(), 100 * (now[STOLEN] - before[STOLEN]) / all);
+                    ProcessorTimes now = ProcessorTimes.now();
+                    percents.put(times.elapsedMillis(), (long) now.percentStolenSince(before));
                     before = now;
                     due += EVERY_MILLIS;
                 }
@@ -65,19 +56,6 @@ final class Neighbours implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    /** Hundredths of a second of all processors since the machine began, by what they did. */
-    private static long[] counters() throws IOException {
-        if (!Files.exists(COUNTERS)) {
-            return new long[TIMES];
-        }
-        String[] words = Files.readAllLines(COUNTERS).get(0).split(" +");
-        return Arrays.stream(words)
-                .skip(1)
-                .limit(TIMES)
-                .mapToLong(Long::parseLong)
-                .toArray();
     }
 
     /** The most that they took in half a second between the two. */
