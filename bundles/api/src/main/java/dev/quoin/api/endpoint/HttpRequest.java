@@ -26,6 +26,12 @@ public record HttpRequest(
         String remoteAddress,
         String commonName) {
 
+    /** First value of a header, by its lower-case name, or the empty string. */
+    public String header(String name) {
+        List<String> values = headers.getOrDefault(name, List.of());
+        return values.isEmpty() ? "" : values.get(0);
+    }
+
     /** First value of a query parameter, or the empty string. */
     public String parameter(String name) {
         List<String> values = query.getOrDefault(name, List.of());

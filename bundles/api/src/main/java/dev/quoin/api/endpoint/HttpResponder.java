@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Map;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Takes the answer to one request. Any thread. */
+/**
+ * Takes the response to one request, over HTTP/1.1 or HTTP/2. Any thread, at any later time: a request that waits holds no
+ * thread and has no time limit.
+ */
 @ProviderType
 public interface HttpResponder {
 
@@ -20,6 +23,35 @@ public interface HttpResponder {
 
     /** Begins an answer of unknown length. */
     HttpBody stream(int status, Map<String, String> headers);
+
+    /**
+     * Runs a task once, on the event loop, if the client goes away (or is disconnected) before the response has ended; also
+     * if it is gone already. A long poll cancels its wait here. Several tasks may be registered.
+     */
+    default void onDisconnect(Runnable task) {}
+
+    /** Drops the connection (in HTTP/2, resets the stream), so that the client sees a partial response as an error. */
+    default void abort() {}
+
+    /** The request's path and query as the client sent them, not decoded; empty where that is not known. */
+    default String requestTarget() {
+        return "";
+    }
+
+    /** Whether the request came over TLS. */
+    default boolean secure() {
+        return false;
+    }
+
+    /**
+     * Accepts a request for which {@link WebSocket#requested} holds, instead of a response. A malformed handshake is answered
+     * with status 400, and the listener is told that the socket is closed.
+     *
+     * @param headers added to the response 101, for example {@code Sec-WebSocket-Protocol}
+     */
+    default WebSocket upgrade(Map<String, String> headers, WebSocket.Listener listener) {
+        throw new UnsupportedOperationException("this responder cannot upgrade to WebSocket");
+    }
 
     /** The rest of an answer. */
     @ProviderType
