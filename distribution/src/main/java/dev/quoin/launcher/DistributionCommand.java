@@ -1,6 +1,10 @@
 package dev.quoin.launcher;
 
-import dev.quoin.launcher.Refusal.Form;
+import dev.quoin.launcher.flags.Refusal;
+import dev.quoin.launcher.flags.Refusal.Form;
+import dev.quoin.launcher.framework.FeatureList;
+import dev.quoin.launcher.packaging.CustomDistribution;
+import dev.quoin.launcher.packaging.OwnBundle;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -40,7 +44,7 @@ public final class DistributionCommand {
     }
 
     /** Returns the exit status: 0, 1 where it cannot be done, 2 where the command line cannot be read. */
-    static int run(String[] arguments, Map<String, String> environment, PrintStream out, PrintStream errors) {
+    public static int run(String[] arguments, Map<String, String> environment, PrintStream out, PrintStream errors) {
         try {
             DistributionCommand command = new DistributionCommand(environment);
             if (!command.read(arguments)) {

@@ -1,6 +1,15 @@
 package dev.quoin.launcher;
 
-import dev.quoin.launcher.FeatureFile.BundleEntry;
+import dev.quoin.launcher.embedded.SharedActivators;
+import dev.quoin.launcher.embedded.SharedLibraries;
+import dev.quoin.launcher.flags.Launch;
+import dev.quoin.launcher.flags.Refusal;
+import dev.quoin.launcher.framework.CacheDirectory;
+import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
+import dev.quoin.launcher.framework.FeatureList;
+import dev.quoin.launcher.framework.FrameworkFacts;
+import dev.quoin.launcher.framework.NamedService;
+import dev.quoin.launcher.process.ServerFramework;
 import dev.quoin.lib.log.EtcdLog;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -1,6 +1,15 @@
 package dev.quoin.launcher;
 
-import dev.quoin.launcher.FeatureFile.BundleEntry;
+import dev.quoin.launcher.flags.Build;
+import dev.quoin.launcher.flags.Launch;
+import dev.quoin.launcher.flags.LaunchLog;
+import dev.quoin.launcher.flags.Refusal;
+import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
+import dev.quoin.launcher.framework.FeatureList;
+import dev.quoin.launcher.framework.FrameworkFacts;
+import dev.quoin.launcher.process.JulLines;
+import dev.quoin.launcher.process.ServerProcess;
+import dev.quoin.launcher.process.ServiceManager;
 import dev.quoin.lib.log.EtcdLog;
 import dev.quoin.lib.log.LogLevel;
 import java.io.IOException;

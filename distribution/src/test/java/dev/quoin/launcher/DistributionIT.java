@@ -3,7 +3,10 @@ package dev.quoin.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.env.fixture.Ports;
-import dev.quoin.launcher.FeatureFile.BundleEntry;
+import dev.quoin.launcher.flags.Refusal;
+import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
+import dev.quoin.launcher.framework.FeatureList;
+import dev.quoin.launcher.process.DatagramListener;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -78,7 +81,7 @@ class DistributionIT {
         } finally {
             etcd.destroyForcibly().waitFor();
         }
-        for (String name : List.of("dev.quoin.server.EtcdMember", "io.netty.channel.Channel", "io.grpc.Server")) {
+        for (String name : List.of("dev.quoin.server.MemberComponent", "io.netty.channel.Channel", "io.grpc.Server")) {
             assertThat(Files.readAllLines(classes))
                     .anyMatch(line -> line.contains(name + " source: shared objects file"));
         }

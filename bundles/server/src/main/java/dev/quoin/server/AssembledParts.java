@@ -12,8 +12,8 @@ import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.SnapshotFiles;
 import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.api.wal.WriteAheadLogs;
-import dev.quoin.server.loop.ThreadedLanes;
-import dev.quoin.server.storage.MemberParts;
+import dev.quoin.server.config.MemberParts;
+import dev.quoin.server.loop.ThreadExecutors;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
@@ -56,7 +56,7 @@ public final class AssembledParts {
                 clock,
                 meters,
                 peers,
-                new ThreadedLanes(),
+                new ThreadExecutors(),
                 new Random());
     }
 

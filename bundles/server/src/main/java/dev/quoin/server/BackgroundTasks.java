@@ -4,8 +4,9 @@ import dev.quoin.server.background.AutoCompaction;
 import dev.quoin.server.background.Compactor;
 import dev.quoin.server.background.DiskSpaceWatch;
 import dev.quoin.server.background.LeaseExpiry;
+import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.config.MemberParts;
 import dev.quoin.server.loop.Ticker;
-import dev.quoin.server.storage.MemberParts;
 
 /** What a member does from time to time, and how often. */
 final class BackgroundTasks implements AutoCloseable {

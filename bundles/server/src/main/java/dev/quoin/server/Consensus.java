@@ -1,19 +1,21 @@
 package dev.quoin.server;
 
+import dev.quoin.server.config.SnapshotSettings;
 import dev.quoin.api.raft.Raft;
 import dev.quoin.api.raft.RaftConfig;
 import dev.quoin.api.raft.RaftStart;
 import dev.quoin.api.raft.Rafts;
+import dev.quoin.server.bootstrap.Booted;
+import dev.quoin.server.config.LevelSettings;
+import dev.quoin.server.config.MemberParts;
 import dev.quoin.server.loop.ApplyLoop;
 import dev.quoin.server.loop.DiskStall;
 import dev.quoin.server.loop.LogWriter;
 import dev.quoin.server.loop.PunctualHeartbeats;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.loop.Transport;
-import dev.quoin.server.storage.Booted;
-import dev.quoin.server.storage.Checkpoints;
-import dev.quoin.server.storage.MemberParts;
-import dev.quoin.server.storage.SnapshotTaker;
+import dev.quoin.server.snapshot.Checkpoints;
+import dev.quoin.server.snapshot.SnapshotTaker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -38,7 +40,7 @@ record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall) {
             Consumer<Throwable> failed)
             throws IOException {
         Path directory = settings.options().directory().snap();
-        SnapshotTaker.Settings snapshotSettings = settings.snapshots();
+        SnapshotSettings snapshotSettings = settings.snapshots();
         DiskStall stall = new DiskStall(parts.clock(), settings.stallMillis());
         LogWriter log = new LogWriter(
                 booted.log(),

@@ -7,24 +7,25 @@ import dev.quoin.rpc.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.server.apply.Headers;
-import dev.quoin.server.background.CompactionHashCheck;
-import dev.quoin.server.background.CorruptionCheck;
-import dev.quoin.server.background.Fencing;
-import dev.quoin.server.background.HistoryComparison;
-import dev.quoin.server.background.Judgement;
-import dev.quoin.server.background.ReplicaComparison;
-import dev.quoin.server.background.ReplicaHashes;
-import dev.quoin.server.background.Scrub;
+import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.config.MemberParts;
+import dev.quoin.server.integrity.CompactionHashCheck;
+import dev.quoin.server.integrity.CorruptionCheck;
+import dev.quoin.server.integrity.DivergenceCheck;
+import dev.quoin.server.integrity.FenceMarker;
+import dev.quoin.server.integrity.Fencing;
+import dev.quoin.server.integrity.HistoryComparison;
+import dev.quoin.server.integrity.PeerHashes;
+import dev.quoin.server.integrity.ReplicaComparison;
+import dev.quoin.server.integrity.ReplicaHashes;
+import dev.quoin.server.integrity.Scrub;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.loop.Ticker;
 import dev.quoin.server.membership.MemberInquiry;
 import dev.quoin.server.membership.Membership;
-import dev.quoin.server.membership.PeerHashes;
 import dev.quoin.server.request.Proposals;
 import dev.quoin.server.request.ReadIndexes;
 import dev.quoin.server.request.Workers;
-import dev.quoin.server.storage.Fence;
-import dev.quoin.server.storage.MemberParts;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +40,7 @@ final class Integrity {
 
     final CorruptionCheck corruption;
     final Fencing fencing;
-    final Judgement judgement;
+    final DivergenceCheck judgement;
     final ReplicaComparison comparison;
     final Scrub scrub;
 
@@ -81,10 +82,10 @@ final class Integrity {
                 workers,
                 differs -> raiseCorrupt(namesMembers ? differs : 0));
         compactions = new CompactionHashCheck(state.keyValues(), hashes, loop, namesMembers, this::raiseCorrupt);
-        fencing = new Fencing(new Fence(options.directory(), parts.disk()), workers, parts.meters(), keepAway);
+        fencing = new Fencing(new FenceMarker(options.directory(), parts.disk()), workers, parts.meters(), keepAway);
         PeerHashes patient =
                 new PeerHashes(self, membership, new MemberInquiry(ways.peers(), headers.clusterId(), READING));
-        judgement = new Judgement(state.keyValues(), patient, workers, parts.clock(), fencing);
+        judgement = new DivergenceCheck(state.keyValues(), patient, workers, parts.clock(), fencing);
         Duration turn = Duration.ofMillis(ReplicaComparison.INTERVAL_MILLIS);
         ReplicaHashes others =
                 new ReplicaHashes(self, membership, new MemberInquiry(ways.peers(), headers.clusterId(), turn));

@@ -7,6 +7,8 @@ import dev.quoin.api.raft.ReadState;
 import dev.quoin.api.raft.SoftState;
 import dev.quoin.server.apply.EntryApplier;
 import dev.quoin.server.apply.Headers;
+import dev.quoin.server.background.ClusterVersions;
+import dev.quoin.server.background.MemberPublisher;
 import dev.quoin.server.loop.RaftListener;
 import dev.quoin.server.membership.MemberIds;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -24,7 +26,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
     private static final long REMOVED_STOPS_AFTER_MILLIS = 1_000;
 
     private final Observer observer;
-    private final Publication publication;
+    private final MemberPublisher publication;
     private final ClusterVersions versions;
     private final Headers headers;
     private final ReplicatedState state;
@@ -63,7 +65,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
 
     MemberEvents(
             Observer observer,
-            Publication publication,
+            MemberPublisher publication,
             ClusterVersions versions,
             Headers headers,
             ReplicatedState state,

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A running member as its pages see it. */
-record MemberHealth(RunningMember member) implements Health {
+record MemberHealth(EtcdServer member) implements Health {
 
     @Override
     public @Nullable String alarm(Collection<String> excluded) {

@@ -13,7 +13,7 @@ final class MemberMeters {
         this.meters = meters;
     }
 
-    void register(RunningMember member, Quota quota) {
+    void register(EtcdServer member, Quota quota) {
         meters.gauge(
                 "etcd_server_has_leader",
                 "Whether or not a leader exists. 1 is existence, 0 is not.",
@@ -66,7 +66,7 @@ final class MemberMeters {
                 MemberIds.hex(member.headers.memberId()));
     }
 
-    private void registerPeers(RunningMember member) {
+    private void registerPeers(EtcdServer member) {
         meters.gauge(
                 "etcd_server_snapshot_apply_in_progress_total",
                 "1 if the server is applying the incoming snapshot. 0 if none.",

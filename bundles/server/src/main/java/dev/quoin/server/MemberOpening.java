@@ -4,12 +4,13 @@ import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.EngineMissingException;
 import dev.quoin.api.server.CompatibilityLevel;
-import dev.quoin.server.storage.BootException;
-import dev.quoin.server.storage.Booted;
-import dev.quoin.server.storage.Bootstrap;
-import dev.quoin.server.storage.Checkpoints;
-import dev.quoin.server.storage.MemberParts;
-import dev.quoin.server.storage.RemoteCluster;
+import dev.quoin.server.bootstrap.BootException;
+import dev.quoin.server.bootstrap.Booted;
+import dev.quoin.server.bootstrap.Bootstrap;
+import dev.quoin.server.bootstrap.RemoteCluster;
+import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.config.MemberParts;
+import dev.quoin.server.snapshot.Checkpoints;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -27,7 +28,7 @@ record MemberOpening(MemberOptions options, MemberParts parts, MemberEvents.Obse
      *
      * @param closing whether the result is no longer wanted
      */
-    RunningMember open(BooleanSupplier closing) throws IOException, BootException {
+    EtcdServer open(BooleanSupplier closing) throws IOException, BootException {
         Checkpoints checkpoints = new Checkpoints(options.directory(), parts.disk(), parts.images());
         Bootstrap bootstrap = new Bootstrap(options, parts, checkpoints);
         try {
@@ -45,9 +46,9 @@ record MemberOpening(MemberOptions options, MemberParts parts, MemberEvents.Obse
         }
     }
 
-    private RunningMember build(Booted booted, Checkpoints checkpoints) throws IOException, BootException {
+    private EtcdServer build(Booted booted, Checkpoints checkpoints) throws IOException, BootException {
         try {
-            return new RunningMember(options, parts, booted, level(booted), checkpoints, observer);
+            return new EtcdServer(options, parts, booted, level(booted), checkpoints, observer);
         } catch (IOException | BootException | RuntimeException e) {
             booted.log().close();
             booted.store().close();

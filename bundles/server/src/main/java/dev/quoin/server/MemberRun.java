@@ -1,9 +1,10 @@
 package dev.quoin.server;
 
 import dev.quoin.api.server.Member;
-import dev.quoin.server.storage.BootException;
-import dev.quoin.server.storage.KeptIndex;
-import dev.quoin.server.storage.MemberParts;
+import dev.quoin.server.bootstrap.BootException;
+import dev.quoin.server.bootstrap.KeptIndex;
+import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.config.MemberParts;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
@@ -43,7 +44,7 @@ final class MemberRun implements MemberEvents.Observer, AutoCloseable {
     /** Guards what follows, and is held only for moments: the member's own threads take it. */
     private final Object state = new Object();
 
-    private volatile @Nullable RunningMember running;
+    private volatile @Nullable EtcdServer running;
     private @Nullable Runnable withdrawal;
     private volatile @Nullable KeptIndex index;
     private volatile boolean closing;
@@ -80,7 +81,7 @@ final class MemberRun implements MemberEvents.Observer, AutoCloseable {
     }
 
     @Nullable
-    RunningMember running() {
+    EtcdServer running() {
         return running;
     }
 
@@ -166,7 +167,7 @@ final class MemberRun implements MemberEvents.Observer, AutoCloseable {
     /** Not under {@link #state}: a lane that is about to say it is ready would wait for it, and this for the lane. */
     private void closeWhatRuns(NextMember next) {
         Runnable withdraw;
-        RunningMember stopped;
+        EtcdServer stopped;
         synchronized (state) {
             withdraw = withdrawal;
             withdrawal = null;
@@ -183,13 +184,13 @@ final class MemberRun implements MemberEvents.Observer, AutoCloseable {
 
     /** Hands leadership over, and goes on as a follower. */
     void handOver() {
-        RunningMember serving = running;
+        EtcdServer serving = running;
         if (serving != null) {
             handOver(serving);
         }
     }
 
-    private void end(RunningMember stopped, NextMember next) {
+    private void end(EtcdServer stopped, NextMember next) {
         try {
             handOver(stopped);
             KeptIndex kept = next == NextMember.NONE ? null : index;
@@ -201,7 +202,7 @@ final class MemberRun implements MemberEvents.Observer, AutoCloseable {
     }
 
     /** What Raft gives up after an election time-out need not be waited for much longer. */
-    private static void handOver(RunningMember stopped) {
+    private static void handOver(EtcdServer stopped) {
         CountDownLatch done = new CountDownLatch(1);
         stopped.handOver(done::countDown);
         try {
@@ -261,7 +262,7 @@ final class MemberRun implements MemberEvents.Observer, AutoCloseable {
 
     /** Whether it could be opened. */
     private boolean openInTurn() {
-        RunningMember started;
+        EtcdServer started;
         MemberOptions opening = options;
         try {
             KeptIndex kept = new KeptIndex(parts.keyValues(), opening.directory(), parts.disk());
@@ -291,7 +292,7 @@ final class MemberRun implements MemberEvents.Observer, AutoCloseable {
         return true;
     }
 
-    private static RunningMember checked(RunningMember opened) throws IOException, BootException {
+    private static EtcdServer checked(EtcdServer opened) throws IOException, BootException {
         try {
             opened.checkData();
             return opened;

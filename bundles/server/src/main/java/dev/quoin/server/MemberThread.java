@@ -2,7 +2,8 @@ package dev.quoin.server;
 
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.Member;
-import dev.quoin.server.storage.MemberParts;
+import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.config.MemberParts;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -39,13 +40,13 @@ final class MemberThread implements AutoCloseable {
     }
 
     @Nullable
-    RunningMember running() {
+    EtcdServer running() {
         return run.running();
     }
 
     /** What the member answers while it serves, else {@code absent}. */
-    <T> T serving(Function<RunningMember, ? extends T> answer, T absent) {
-        RunningMember present = running();
+    <T> T serving(Function<EtcdServer, ? extends T> answer, T absent) {
+        EtcdServer present = running();
         return present == null ? absent : answer.apply(present);
     }
 

@@ -12,8 +12,10 @@ import dev.quoin.server.apply.Headers;
 import dev.quoin.server.apply.Quota;
 import dev.quoin.server.apply.SlowRequests;
 import dev.quoin.server.apply.TxnApplier;
-import dev.quoin.server.http.PeerPages;
-import dev.quoin.server.http.QuoinPages;
+import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.config.MemberParts;
+import dev.quoin.server.http.PeerHandlers;
+import dev.quoin.server.http.QuoinHandlers;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.loop.Ticker;
 import dev.quoin.server.membership.AllowedEntries;
@@ -27,9 +29,9 @@ import dev.quoin.server.request.KeyValues;
 import dev.quoin.server.request.LeaderCalls;
 import dev.quoin.server.request.LeaseCalls;
 import dev.quoin.server.request.Leases;
+import dev.quoin.server.request.LessorTerm;
 import dev.quoin.server.request.Maintenances;
 import dev.quoin.server.request.NoSpaceAlarm;
-import dev.quoin.server.request.Primacy;
 import dev.quoin.server.request.Promotions;
 import dev.quoin.server.request.Proposals;
 import dev.quoin.server.request.QuotaCheck;
@@ -41,7 +43,6 @@ import dev.quoin.server.request.Timeouts;
 import dev.quoin.server.request.Transfers;
 import dev.quoin.server.request.Watches;
 import dev.quoin.server.request.Workers;
-import dev.quoin.server.storage.MemberParts;
 
 /** From a request to the log or to a read, and from its outcome to the answer. */
 final class RequestPath {
@@ -52,7 +53,7 @@ final class RequestPath {
     final Timeouts timeouts;
     final Proposals proposals;
     final ReadIndexes reads;
-    final Primacy primacy = new Primacy();
+    final LessorTerm primacy = new LessorTerm();
     final NoSpaceAlarm noSpace;
     final Transfers transfers;
     final KeyValues keyValues;
@@ -60,13 +61,13 @@ final class RequestPath {
     final Watches watches;
     final Clusters clusters;
     final Maintenances maintenances;
-    final PeerPages pages;
+    final PeerHandlers pages;
     final Integrity integrity;
 
     private final Guard guard;
     final Workers workers;
     private final LeaderCalls leader;
-    private final QuoinPages quoinPages;
+    private final QuoinHandlers quoinPages;
     private final Membership membership;
     private final RaftLoop loop;
 
@@ -124,7 +125,7 @@ final class RequestPath {
         Promotions promotions = new Promotions(loop, membership, rules, proposals, leader, meters);
         clusters = new Clusters(
                 membership, rules, promotions, proposals, reads, guard, headers, () -> clock.wallMillis() / 1_000);
-        pages = new PeerPages(
+        pages = new PeerHandlers(
                 membership, promotions, store, caughtUp, renewals, reads, workers, level, headers.clusterId());
         integrity = new Integrity(
                 options,
@@ -134,7 +135,7 @@ final class RequestPath {
                 headers,
                 new Integrity.Ways(loop, proposals, reads, workers, peers.requests()),
                 this::fence);
-        quoinPages = new QuoinPages(state.hashes(), state.store(), headers.clusterId());
+        quoinPages = new QuoinHandlers(state.hashes(), state.store(), headers.clusterId());
         maintenances = maintenances(parts, level, state, loop, headers, quota);
     }
 
@@ -161,7 +162,7 @@ final class RequestPath {
 
     /** Answers another member's request. An event loop. */
     void answerPeer(HttpRequest request, HttpResponder responder) {
-        if (request.path().startsWith(QuoinPages.PATH)) {
+        if (request.path().startsWith(QuoinHandlers.PATH)) {
             quoinPages.handle(request, responder);
         } else {
             pages.handle(request, responder);

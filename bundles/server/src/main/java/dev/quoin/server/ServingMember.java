@@ -16,11 +16,11 @@ interface ServingMember extends Member {
     AbsentMember ABSENT = new AbsentMember();
 
     /** Asks the member that runs, or answers otherwise. */
-    <T> T serving(Function<RunningMember, T> question, T otherwise);
+    <T> T serving(Function<EtcdServer, T> question, T otherwise);
 
     @Override
     default ResponseHeader header() {
-        return serving(RunningMember::header, ResponseHeader.getDefaultInstance());
+        return serving(EtcdServer::header, ResponseHeader.getDefaultInstance());
     }
 
     @Override

@@ -43,6 +43,7 @@ import dev.quoin.server.apply.RequestApplier;
 import dev.quoin.server.apply.SlowRequests;
 import dev.quoin.server.apply.TxnApplier;
 import dev.quoin.server.apply.UnknownEntryException;
+import dev.quoin.server.config.LevelSettings;
 import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakePeers;
 import dev.quoin.server.fixture.KeyValueState;

@@ -22,11 +22,11 @@ import dev.quoin.rpc.etcdserverpb.MemberAddResponse;
 import dev.quoin.rpc.etcdserverpb.MemberRemoveRequest;
 import dev.quoin.rpc.etcdserverpb.MemberRemoveResponse;
 import dev.quoin.server.apply.ConsistentIndex;
+import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.fixture.FutureReply;
 import dev.quoin.server.fixture.WiredPeers;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MembershipJson;
-import dev.quoin.server.storage.BootException;
 import dev.quoin.snapshot.BboltImages;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -354,7 +354,7 @@ final class ClusterTest {
     }
 
     private PeerResponse page(PeerRequest request) {
-        RunningMember member = members.get(0).member;
+        EtcdServer member = members.get(0).member;
         String body = request.path().equals("/version")
                 ? "{\"etcdserver\":\"3.4.23\",\"etcdcluster\":\"3.4.0\"}"
                 : MembershipJson.members(member.state.membership().members());

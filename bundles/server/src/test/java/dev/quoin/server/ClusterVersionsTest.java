@@ -3,6 +3,7 @@ package dev.quoin.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.server.background.ClusterVersions;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.FakePeers;
 import dev.quoin.server.fixture.ScriptedLoop;

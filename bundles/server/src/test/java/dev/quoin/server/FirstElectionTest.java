@@ -7,14 +7,14 @@ import dev.quoin.api.raft.Rafts;
 import dev.quoin.backend.MemoryBackends;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.CrashableDisk;
+import dev.quoin.server.config.MemberParts;
 import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.ManualClock;
-import dev.quoin.server.fixture.ManualLanes;
+import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.WiredPeers;
-import dev.quoin.server.loop.Lane;
-import dev.quoin.server.loop.Lanes;
-import dev.quoin.server.loop.ThreadedLanes;
-import dev.quoin.server.storage.MemberParts;
+import dev.quoin.server.loop.MemberExecutors;
+import dev.quoin.server.loop.SerialExecutor;
+import dev.quoin.server.loop.ThreadExecutors;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,13 +36,13 @@ final class FirstElectionTest {
     private static final String CLUSTER = "a=http://a:1,b=http://b:1,c=http://c:1";
 
     private final WiredPeers network = new WiredPeers(new SystemClock());
-    private final ManualLanes timers = new ManualLanes(new ManualClock());
+    private final ManualExecutors timers = new ManualExecutors(new ManualClock());
     private final AtomicInteger ticks = new AtomicInteger();
-    private final List<RunningMember> members = new ArrayList<>();
+    private final List<EtcdServer> members = new ArrayList<>();
 
     @AfterEach
     void closeAll() {
-        members.forEach(RunningMember::close);
+        members.forEach(EtcdServer::close);
     }
 
     @ParameterizedTest
@@ -51,26 +51,26 @@ final class FirstElectionTest {
         for (String name : List.of("a", "b", "c")) {
             members.add(start(name, advance));
         }
-        for (RunningMember member : members) {
+        for (EtcdServer member : members) {
             while (member.peers.peers.active() < 2) {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
             }
         }
         timers.pass(Duration.ZERO);
-        for (RunningMember member : members) {
+        for (EtcdServer member : members) {
             settle(member);
         }
         assertThat(ticks).hasValue(members.size() * ticksEach);
     }
 
     /** Waits until Raft's thread has done what it was asked so far. */
-    private static void settle(RunningMember member) throws InterruptedException {
+    private static void settle(EtcdServer member) throws InterruptedException {
         CountDownLatch asked = new CountDownLatch(1);
         member.loop().inspect(raft -> asked.countDown());
         asked.await();
     }
 
-    private RunningMember start(String name, boolean advance) throws Exception {
+    private EtcdServer start(String name, boolean advance) throws Exception {
         Map<String, Object> settings = WiredMember.settings(name, CLUSTER);
         settings.put("initial$_$election$_$tick$_$advance", advance);
         CrashableDisk disk = new CrashableDisk();
@@ -87,9 +87,9 @@ final class FirstElectionTest {
                 usual.clock(),
                 usual.meters(),
                 usual.peers(),
-                new StandingTimers(new ThreadedLanes(), timers),
+                new StandingTimers(new ThreadExecutors(), timers),
                 usual.random());
-        RunningMember member = new MemberOpening(Flags.options(settings), parts, new Witness()).open(() -> false);
+        EtcdServer member = new MemberOpening(Flags.options(settings), parts, new Witness()).open(() -> false);
         member.start();
         return member;
     }
@@ -120,10 +120,10 @@ final class FirstElectionTest {
     }
 
     /** Work goes on by itself; time does not. */
-    private record StandingTimers(Lanes work, Lanes time) implements Lanes {
+    private record StandingTimers(MemberExecutors work, MemberExecutors time) implements MemberExecutors {
 
         @Override
-        public Lane lane(String name, Runnable afterBurst) {
+        public SerialExecutor lane(String name, Runnable afterBurst) {
             return work.lane(name, afterBurst);
         }
 

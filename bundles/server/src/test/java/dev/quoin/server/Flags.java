@@ -1,5 +1,7 @@
 package dev.quoin.server;
 
+import dev.quoin.server.config.MemberConfig;
+import dev.quoin.server.config.MemberOptions;
 import java.lang.reflect.Proxy;
 import java.util.Map;
 

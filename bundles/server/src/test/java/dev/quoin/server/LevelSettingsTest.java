@@ -3,6 +3,8 @@ package dev.quoin.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.server.config.LevelSettings;
+import dev.quoin.server.config.MemberOptions;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.server.Member;
-import dev.quoin.server.storage.MemberParts;
+import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.config.MemberParts;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.List;

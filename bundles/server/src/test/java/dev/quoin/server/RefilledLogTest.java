@@ -6,11 +6,11 @@ import dev.quoin.api.raft.LogPosition;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.Crash;
 import dev.quoin.env.fixture.CrashableDisk;
+import dev.quoin.server.bootstrap.LostEntriesMarker;
+import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.fixture.KeptBackend;
 import dev.quoin.server.fixture.LogRecord;
 import dev.quoin.server.fixture.WiredPeers;
-import dev.quoin.server.storage.DataDirectory;
-import dev.quoin.server.storage.OwedEntries;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -125,7 +125,7 @@ final class RefilledLogTest {
     }
 
     private LogPosition owed() throws IOException {
-        return new OwedEntries(DataDirectory.of(Path.of("/" + name), ""), disk).end();
+        return new LostEntriesMarker(DataDirectory.of(Path.of("/" + name), ""), disk).end();
     }
 
     private void put(String prefix) throws Exception {

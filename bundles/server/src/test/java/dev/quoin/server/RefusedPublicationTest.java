@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.server.apply.Headers;
+import dev.quoin.server.background.MemberPublisher;
 import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.ManualClock;
@@ -35,7 +36,7 @@ class RefusedPublicationTest {
 
     @Test
     void aStoppedMemberDoesNotTryAgain() throws Exception {
-        Publication publication = publication(CompatibilityLevel.V3_5);
+        MemberPublisher publication = publication(CompatibilityLevel.V3_5);
         proposals.close();
         publication.publish(() -> {
             throw new AssertionError("published");
@@ -48,7 +49,7 @@ class RefusedPublicationTest {
     @Test
     @Timeout(60)
     void aMemberThatLagsTriesAgainWhenItHasCaughtUp() throws Exception {
-        Publication publication = publication(CompatibilityLevel.V3_6);
+        MemberPublisher publication = publication(CompatibilityLevel.V3_6);
         publication.publish(() -> {});
         refuseWhatWaits();
         publication.publishRefused();
@@ -71,12 +72,12 @@ class RefusedPublicationTest {
         proposals.expire();
     }
 
-    private Publication publication(CompatibilityLevel level) {
+    private MemberPublisher publication(CompatibilityLevel level) {
         RequestSizes sizes = new RequestSizes(1 << 20, () -> Integer.MAX_VALUE);
         proposals = new Proposing(scripted, members.membership, clock, sizes, level, new CountedMeters()).proposals;
         Headers headers = new Headers(3, ScriptedLoop.ID, () -> 2);
-        return new Publication(
-                PublicationTest.OPTIONS,
+        return new MemberPublisher(
+                MemberPublisherTest.OPTIONS,
                 headers,
                 members.membership,
                 proposals,

@@ -14,13 +14,13 @@ import dev.quoin.mvcc.SmallStores;
 import dev.quoin.raft.RaftCores;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
+import dev.quoin.server.bootstrap.BootException;
+import dev.quoin.server.config.MemberParts;
 import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FutureReply;
 import dev.quoin.server.fixture.StallingDisk;
 import dev.quoin.server.fixture.WiredPeers;
-import dev.quoin.server.loop.ThreadedLanes;
-import dev.quoin.server.storage.BootException;
-import dev.quoin.server.storage.MemberParts;
+import dev.quoin.server.loop.ThreadExecutors;
 import dev.quoin.snapshot.BboltImages;
 import dev.quoin.snapshot.DurableSnapshotFiles;
 import dev.quoin.v2store.ReplicatedTrees;
@@ -50,7 +50,7 @@ final class WiredMember implements AutoCloseable {
     final CrashableDisk disk;
     final StallingDisk stalling;
     final CountedMeters meters = new CountedMeters();
-    final RunningMember member;
+    final EtcdServer member;
     final CompletableFuture<Void> ready = new CompletableFuture<>();
     final CompletableFuture<Throwable> fatal = new CompletableFuture<>();
 
@@ -98,7 +98,7 @@ final class WiredMember implements AutoCloseable {
                 clock,
                 meters,
                 network.transports(),
-                new ThreadedLanes(),
+                new ThreadExecutors(),
                 new Random(SEED + disk.hashCode()));
     }
 

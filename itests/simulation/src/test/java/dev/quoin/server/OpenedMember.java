@@ -22,12 +22,13 @@ import dev.quoin.api.server.WatchRequests;
 import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.rpc.etcdserverpb.AlarmMember;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
-import dev.quoin.server.http.VersionPage;
-import dev.quoin.server.loop.Lanes;
+import dev.quoin.server.bootstrap.BootException;
+import dev.quoin.server.bootstrap.KeptIndex;
+import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.config.MemberParts;
+import dev.quoin.server.http.VersionHandler;
+import dev.quoin.server.loop.MemberExecutors;
 import dev.quoin.server.membership.ClusterMember;
-import dev.quoin.server.storage.BootException;
-import dev.quoin.server.storage.KeptIndex;
-import dev.quoin.server.storage.MemberParts;
 import dev.quoin.snapshot.BboltImages;
 import dev.quoin.snapshot.DurableSnapshotFiles;
 import dev.quoin.v2store.ReplicatedTrees;
@@ -46,7 +47,7 @@ public final class OpenedMember {
 
     private static final long SEGMENT_BYTES = 16 << 10;
 
-    private final RunningMember member;
+    private final EtcdServer member;
     private final KeptIndex index;
 
     /** What a world gives a member. */
@@ -58,10 +59,10 @@ public final class OpenedMember {
             ActiveBackend backend,
             MvccStores keyValues,
             PeerTransports peers,
-            Lanes lanes,
+            MemberExecutors lanes,
             RandomGenerator random) {}
 
-    private OpenedMember(RunningMember member, KeptIndex index) {
+    private OpenedMember(EtcdServer member, KeptIndex index) {
         this.member = member;
         this.index = index;
     }
@@ -169,7 +170,7 @@ public final class OpenedMember {
     /** Answers a request of another member to the peer port. */
     public void answer(HttpRequest request, HttpResponder responder) {
         if (request.path().equals("/version")) {
-            new VersionPage(() -> Optional.of(new MemberHealth(member))).version(request, responder);
+            new VersionHandler(() -> Optional.of(new MemberHealth(member))).version(request, responder);
         } else {
             member.requests.answerPeer(request, responder);
         }

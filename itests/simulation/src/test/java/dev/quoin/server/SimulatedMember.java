@@ -12,10 +12,11 @@ import dev.quoin.mvcc.SmallStores;
 import dev.quoin.raft.RaftCores;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
+import dev.quoin.server.bootstrap.BootException;
+import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.config.MemberParts;
 import dev.quoin.server.fixture.FutureReply;
-import dev.quoin.server.loop.ThreadedLanes;
-import dev.quoin.server.storage.BootException;
-import dev.quoin.server.storage.MemberParts;
+import dev.quoin.server.loop.ThreadExecutors;
 import dev.quoin.snapshot.BboltImages;
 import dev.quoin.snapshot.DurableSnapshotFiles;
 import dev.quoin.v2store.ReplicatedTrees;
@@ -33,7 +34,7 @@ public final class SimulatedMember implements AutoCloseable {
     private static final long PATIENCE_SECONDS = 30;
     private static final long SEGMENT_BYTES = 64 << 10;
 
-    private final RunningMember member;
+    private final EtcdServer member;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final CompletableFuture<Throwable> fatal = new CompletableFuture<>();
 
@@ -61,7 +62,7 @@ public final class SimulatedMember implements AutoCloseable {
                 clock,
                 Meters.NONE,
                 null,
-                new ThreadedLanes(),
+                new ThreadExecutors(),
                 new Random());
         member = new MemberOpening(options(snapshotCount), parts, observer()).open(() -> false);
     }

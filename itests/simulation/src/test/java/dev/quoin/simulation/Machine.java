@@ -12,7 +12,7 @@ import dev.quoin.env.fixture.CrashableDisk;
 import dev.quoin.env.fixture.Toll;
 import dev.quoin.mvcc.SmallStores;
 import dev.quoin.server.OpenedMember;
-import dev.quoin.server.storage.BootException;
+import dev.quoin.server.bootstrap.BootException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

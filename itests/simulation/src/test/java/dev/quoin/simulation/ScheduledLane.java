@@ -1,6 +1,6 @@
 package dev.quoin.simulation;
 
-import dev.quoin.server.loop.Lane;
+import dev.quoin.server.loop.SerialExecutor;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A lane whose bursts are events. Raft's takes all that waits; the others take one task at a time, each its own while. */
-final class ScheduledLane implements Lane {
+final class ScheduledLane implements SerialExecutor {
 
     private static final String RAFT = "quoin-raft";
 

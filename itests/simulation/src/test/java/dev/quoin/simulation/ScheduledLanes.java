@@ -1,15 +1,15 @@
 package dev.quoin.simulation;
 
 import dev.quoin.mvcc.work.Workers;
-import dev.quoin.server.loop.Lane;
-import dev.quoin.server.loop.Lanes;
+import dev.quoin.server.loop.MemberExecutors;
+import dev.quoin.server.loop.SerialExecutor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /** A member's lanes, pools, timers and workers as events of the one scheduler. */
-final class ScheduledLanes implements Lanes, Workers {
+final class ScheduledLanes implements MemberExecutors, Workers {
 
     private final Scheduler scheduler;
     private final MemberProcess process;
@@ -24,7 +24,7 @@ final class ScheduledLanes implements Lanes, Workers {
     }
 
     @Override
-    public Lane lane(String name, Runnable afterBurst) {
+    public SerialExecutor lane(String name, Runnable afterBurst) {
         return new ScheduledLane(name, afterBurst, scheduler, process, pace);
     }
 

@@ -12,6 +12,7 @@ import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.mvcc.MvccTxn;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
+import dev.quoin.rpc.etcdserverpb.AlarmRequest;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.rpc.etcdserverpb.CompactionRequest;
 import dev.quoin.rpc.etcdserverpb.CompactionResponse;
@@ -25,12 +26,27 @@ import dev.quoin.rpc.etcdserverpb.LeaseGrantResponse;
 import dev.quoin.rpc.etcdserverpb.LeaseRevokeRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseRevokeResponse;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /** What each v3 request in the log does to the state. The same on every member, whatever its settings. */
 public final class RequestApplier {
 
+    /** Applies one kind of entry inside the store's transaction. */
+    @FunctionalInterface
+    public interface Handler {
+        Outcome apply(StoreTxn txn, InternalRaftRequest request)
+                throws MemberException, BackendException, CompactedException, FutureRevisionException,
+                        UnknownEntryException;
+    }
+
+    private record Row(Predicate<InternalRaftRequest> kind, Handler handler) {}
+
+    private final List<Row> rows = new ArrayList<>();
     private final MvccStore store;
     private final Alarms alarms;
     private final Quota quota;
@@ -43,32 +59,29 @@ public final class RequestApplier {
         this.quota = quota;
         this.headers = headers;
         this.txns = txns;
+        register(InternalRaftRequest::hasPut, (txn, r) -> put(txn, r.getPut()));
+        register(InternalRaftRequest::hasTxn, (txn, r) -> txn(txn, r.getTxn()));
+        register(InternalRaftRequest::hasDeleteRange, (txn, r) -> deleteRange(txn, r.getDeleteRange()));
+        register(InternalRaftRequest::hasRange, (txn, r) -> range(r.getRange()));
+        register(InternalRaftRequest::hasCompaction, (txn, r) -> compact(txn, r.getCompaction()));
+        register(InternalRaftRequest::hasLeaseGrant, (txn, r) -> grant(txn, r.getLeaseGrant()));
+        register(InternalRaftRequest::hasLeaseRevoke, (txn, r) -> revoke(txn, r.getLeaseRevoke()));
+        register(InternalRaftRequest::hasLeaseCheckpoint, (txn, r) -> checkpoint(txn, r.getLeaseCheckpoint()));
+        register(InternalRaftRequest::hasAlarm, (txn, r) -> alarm(txn, r.getAlarm()));
     }
 
-    /** Applies a request; one of a form that no bundle here knows stops the member. */
+    /** Adds a kind of entry. Call it before the first entry is applied. */
+    public void register(Predicate<InternalRaftRequest> kind, Handler handler) {
+        rows.add(new Row(kind, handler));
+    }
+
+    /** Applies a request; one of a kind that has no row stops the member. */
     Outcome apply(StoreTxn txn, InternalRaftRequest request) throws BackendException, UnknownEntryException {
         try {
-            if (request.hasPut()) {
-                return put(txn, request.getPut());
-            } else if (request.hasTxn()) {
-                return txn(txn, request.getTxn());
-            } else if (request.hasDeleteRange()) {
-                return deleteRange(txn, request.getDeleteRange());
-            } else if (request.hasRange()) {
-                refuseWhenCorrupt();
-                return Outcome.of(RangeReader.read(store::range, request.getRange(), headers::at));
-            } else if (request.hasCompaction()) {
-                return compact(txn, request.getCompaction());
-            } else if (request.hasLeaseGrant()) {
-                return grant(txn, request.getLeaseGrant());
-            } else if (request.hasLeaseRevoke()) {
-                return revoke(txn, request.getLeaseRevoke());
-            } else if (request.hasLeaseCheckpoint()) {
-                return checkpoint(txn, request.getLeaseCheckpoint());
-            } else if (request.hasAlarm()) {
-                return Outcome.of(alarms.apply(txn, request.getAlarm())
-                        .setHeader(headers.at(store.revision()))
-                        .build());
+            for (Row row : rows) {
+                if (row.kind().test(request)) {
+                    return row.handler().apply(txn, request);
+                }
             }
         } catch (MemberException e) {
             return Outcome.failed(e);
@@ -78,6 +91,18 @@ public final class RequestApplier {
             return Outcome.failed(EtcdError.FUTURE_REVISION);
         }
         throw new UnknownEntryException(request);
+    }
+
+    private Outcome range(RangeRequest request)
+            throws MemberException, BackendException, CompactedException, FutureRevisionException {
+        refuseWhenCorrupt();
+        return Outcome.of(RangeReader.read(store::range, request, headers::at));
+    }
+
+    private Outcome alarm(StoreTxn txn, AlarmRequest request) throws MemberException, BackendException {
+        return Outcome.of(alarms.apply(txn, request)
+                .setHeader(headers.at(store.revision()))
+                .build());
     }
 
     private Outcome put(StoreTxn storeTxn, PutRequest request) throws MemberException, BackendException {

@@ -8,7 +8,7 @@ import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseCheckpoint;
 import dev.quoin.rpc.etcdserverpb.LeaseCheckpointRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseRevokeRequest;
-import dev.quoin.server.request.Primacy;
+import dev.quoin.server.request.LessorTerm;
 import dev.quoin.server.request.Proposals;
 import dev.quoin.server.request.ReadIndexes;
 import java.util.List;
@@ -26,7 +26,7 @@ public final class LeaseExpiry implements Runnable {
     private static final int CHECKPOINTED_AT_ONCE_MAX = 1_000;
 
     private final Lessor lessor;
-    private final Primacy primacy;
+    private final LessorTerm primacy;
     private final Proposals proposals;
     private final ReadIndexes reads;
     private final boolean checkpoints;
@@ -37,7 +37,7 @@ public final class LeaseExpiry implements Runnable {
      */
     public LeaseExpiry(
             Lessor lessor,
-            Primacy primacy,
+            LessorTerm primacy,
             Proposals proposals,
             ReadIndexes reads,
             boolean checkpoints,
@@ -54,7 +54,7 @@ public final class LeaseExpiry implements Runnable {
     @Override
     public void run() {
         long term = primacy.term();
-        if (term == Primacy.NONE) {
+        if (term == LessorTerm.NONE) {
             return;
         }
         List<Long> over = lessor.expired(REVOKED_AT_ONCE_MAX);

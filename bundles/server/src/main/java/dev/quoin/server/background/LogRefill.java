@@ -3,9 +3,9 @@ package dev.quoin.server.background;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.raft.LogPosition;
 import dev.quoin.api.raft.Raft;
+import dev.quoin.server.bootstrap.LostEntriesMarker;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.request.Workers;
-import dev.quoin.server.storage.OwedEntries;
 import java.io.IOException;
 import java.util.Objects;
 import org.slf4j.Logger;
@@ -22,7 +22,7 @@ public final class LogRefill implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogRefill.class);
 
-    private final OwedEntries note;
+    private final LostEntriesMarker note;
     private final RaftLoop loop;
     private final Workers workers;
     private final LogPosition acknowledged;
@@ -31,7 +31,7 @@ public final class LogRefill implements Runnable {
     /**
      * @param acknowledged what was lost reaches up to here; {@link LogPosition#START} where nothing was
      */
-    public LogRefill(OwedEntries note, LogPosition acknowledged, RaftLoop loop, Workers workers, Meters meters) {
+    public LogRefill(LostEntriesMarker note, LogPosition acknowledged, RaftLoop loop, Workers workers, Meters meters) {
         this.note = note;
         this.loop = loop;
         this.workers = workers;

@@ -18,7 +18,7 @@ record ClusterCheck(String id) {
         if (named.isEmpty() || named.get(0).equals(id)) {
             return false;
         }
-        Pages.refuse(responder, 412, Map.of(), "cluster ID mismatch");
+        Responses.refuse(responder, 412, Map.of(), "cluster ID mismatch");
         return true;
     }
 }

@@ -26,14 +26,14 @@ public final class ApplyLoop {
 
     static final long WAITING_BYTES_MAX = 64L << 20;
 
-    private final Lane lane;
+    private final SerialExecutor lane;
     private final ReentrantLock applying = new ReentrantLock();
     private final AtomicInteger queued = new AtomicInteger();
     private final AtomicLong queuedBytes = new AtomicLong();
     private @Nullable Applier applier;
     private volatile boolean closed;
 
-    public ApplyLoop(Lanes lanes) {
+    public ApplyLoop(MemberExecutors lanes) {
         lane = lanes.lane("quoin-apply", () -> {});
     }
 

@@ -13,10 +13,10 @@ final class CommitNotice {
     /** Longer than a client takes for its next request, and too short for a watcher at a follower to notice. */
     private static final long WAIT_MILLIS = 2;
 
-    private final Lane lane;
+    private final SerialExecutor lane;
     private boolean waits;
 
-    CommitNotice(Lane lane) {
+    CommitNotice(SerialExecutor lane) {
         this.lane = lane;
     }
 

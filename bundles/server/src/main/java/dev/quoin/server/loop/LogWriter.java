@@ -23,7 +23,7 @@ public final class LogWriter {
     private final SnapshotStorage snapshots;
     private final DiskStall stall;
     private final boolean marksWithConfState;
-    private final Lane lane;
+    private final SerialExecutor lane;
     private volatile boolean probing;
     private HardState pending = HardState.EMPTY;
     private volatile long bytesWritten;
@@ -34,7 +34,7 @@ public final class LogWriter {
      * @param marksWithConfState whether a mark holds the configuration, as etcd writes it from 3.5 on
      */
     public LogWriter(
-            WriteAheadLog log, SnapshotStorage snapshots, DiskStall stall, boolean marksWithConfState, Lanes lanes) {
+            WriteAheadLog log, SnapshotStorage snapshots, DiskStall stall, boolean marksWithConfState, MemberExecutors lanes) {
         this.log = log;
         this.snapshots = snapshots;
         this.stall = stall;

@@ -15,11 +15,11 @@ final class MessageInbox {
     private static final int WAITING_MAX = 4_096;
     private static final long WAITING_BYTES_MAX = 128L << 20;
 
-    private final Lane lane;
+    private final SerialExecutor lane;
     private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicLong waitingBytes = new AtomicLong();
 
-    MessageInbox(Lane lane) {
+    MessageInbox(SerialExecutor lane) {
         this.lane = lane;
     }
 

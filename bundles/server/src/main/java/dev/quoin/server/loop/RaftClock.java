@@ -10,13 +10,13 @@ import dev.quoin.api.raft.RaftRole;
 final class RaftClock {
 
     private final Raft raft;
-    private final Standing standing;
+    private final RaftStatus standing;
     private final DiskStall stall;
     private final FirstContact contact;
     private final DepartedLeader departedLeader;
     private volatile boolean standsBack;
 
-    RaftClock(Raft raft, Standing standing, DiskStall stall, FirstContact contact, DepartedLeader departedLeader) {
+    RaftClock(Raft raft, RaftStatus standing, DiskStall stall, FirstContact contact, DepartedLeader departedLeader) {
         this.raft = raft;
         this.standing = standing;
         this.stall = stall;

@@ -35,13 +35,13 @@ public final class RaftLoop {
     private final LogWriter logWriter;
     private final ApplyLoop applyLoop;
     private final Transport transport;
-    private final Lane lane;
+    private final SerialExecutor lane;
     private final MessageInbox inbox;
     private final ForwardedProposals forwarded;
     private final DiskStall stall;
     private final StepDown stepDown;
     private final DepartedLeader departedLeader;
-    private final Standing standing;
+    private final RaftStatus standing;
     private final FirstContact contact;
     private final RaftClock clock;
     private final CommitNotice commitNotice;
@@ -52,7 +52,7 @@ public final class RaftLoop {
     private boolean electsAlone;
     private boolean broken;
 
-    public RaftLoop(Raft raft, long id, LogWriter logWriter, ApplyLoop applyLoop, Transport transport, Lanes lanes) {
+    public RaftLoop(Raft raft, long id, LogWriter logWriter, ApplyLoop applyLoop, Transport transport, MemberExecutors lanes) {
         this.raft = raft;
         this.id = id;
         this.logWriter = logWriter;
@@ -64,7 +64,7 @@ public final class RaftLoop {
         this.stall = logWriter.stall();
         this.stepDown = new StepDown(stall.clock());
         this.departedLeader = new DepartedLeader(id);
-        this.standing = new Standing(id);
+        this.standing = new RaftStatus(id);
         this.contact = new FirstContact(transport);
         this.clock = new RaftClock(raft, standing, stall, contact, departedLeader);
         this.commitNotice = new CommitNotice(lane);

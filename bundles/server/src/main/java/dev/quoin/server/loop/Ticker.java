@@ -3,9 +3,9 @@ package dev.quoin.server.loop;
 /** Runs the member's recurring tasks; none of them may block for long. */
 public final class Ticker implements AutoCloseable {
 
-    private final Lanes.Timer timer;
+    private final MemberExecutors.Timer timer;
 
-    public Ticker(Lanes lanes) {
+    public Ticker(MemberExecutors lanes) {
         timer = lanes.timer("quoin-timer");
     }
 

@@ -11,6 +11,8 @@ import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.loop.Transport;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.Membership;
+import dev.quoin.server.snapshot.SnapshotReceiver;
+import dev.quoin.server.snapshot.SnapshotSender;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 public final class Renewals {
 
     private final Lessor lessor;
-    private final Primacy primacy;
+    private final LessorTerm primacy;
     private final ReadIndexes reads;
 
-    public Renewals(Lessor lessor, Primacy primacy, ReadIndexes reads) {
+    public Renewals(Lessor lessor, LessorTerm primacy, ReadIndexes reads) {
         this.lessor = lessor;
         this.primacy = primacy;
         this.reads = reads;
@@ -34,7 +34,7 @@ public final class Renewals {
      */
     public @Nullable Runnable renew(long id, LongConsumer renewed, Consumer<MemberException> unconfirmed) {
         long term = primacy.term();
-        long ttl = term == Primacy.NONE ? -1 : ttlSeconds(id);
+        long ttl = term == LessorTerm.NONE ? -1 : ttlSeconds(id);
         return ttl < 0
                 ? null
                 : () -> reads.whenLinearizable(failure -> {

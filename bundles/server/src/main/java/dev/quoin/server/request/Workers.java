@@ -3,7 +3,7 @@ package dev.quoin.server.request;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
-import dev.quoin.server.loop.Lanes;
+import dev.quoin.server.loop.MemberExecutors;
 import java.util.concurrent.Callable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,11 +20,11 @@ public final class Workers implements AutoCloseable {
     private static final int MAINTAINERS = 4;
     private static final int MAINTENANCE_WAITING_MAX = 100;
 
-    private final Lanes.Pool readers;
-    private final Lanes.Pool maintainers;
+    private final MemberExecutors.Pool readers;
+    private final MemberExecutors.Pool maintainers;
     private volatile boolean closed;
 
-    public Workers(Lanes lanes) {
+    public Workers(MemberExecutors lanes) {
         readers = lanes.pool("quoin-read", READERS, READS_WAITING_MAX);
         maintainers = lanes.pool("quoin-maintenance", MAINTAINERS, MAINTENANCE_WAITING_MAX);
     }
@@ -73,7 +73,7 @@ public final class Workers implements AutoCloseable {
         maintainers.close();
     }
 
-    private void submit(Lanes.Pool pool, Reply<?> reply, Runnable work) {
+    private void submit(MemberExecutors.Pool pool, Reply<?> reply, Runnable work) {
         if (!pool.execute(work)) {
             reply.failed(new MemberException(closed ? EtcdError.STOPPED : EtcdError.TOO_MANY_REQUESTS));
         }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.ManualClock;
-import dev.quoin.server.fixture.ManualLanes;
+import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.ScriptedLoop;
 import dev.quoin.server.loop.Ticker;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class AutoCompactionTest {
 
     private final ManualClock clock = new ManualClock();
-    private final ManualLanes lanes = new ManualLanes(clock);
+    private final ManualExecutors lanes = new ManualExecutors(clock);
     private final List<Retention> made = new ArrayList<>();
     private final ScriptedLoop scripted = new ScriptedLoop();
     private final Proposals proposals =

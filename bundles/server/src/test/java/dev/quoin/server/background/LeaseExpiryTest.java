@@ -16,7 +16,7 @@ import dev.quoin.server.fixture.KeyValueState;
 import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.ScriptedLoop;
-import dev.quoin.server.request.Primacy;
+import dev.quoin.server.request.LessorTerm;
 import dev.quoin.server.request.Proposals;
 import dev.quoin.server.request.ReadIndexes;
 import dev.quoin.server.request.RequestIds;
@@ -39,7 +39,7 @@ class LeaseExpiryTest {
     private final Proposals proposals = new Proposing(scripted, members.membership, clock, meters).proposals;
     private final ReadIndexes reads = new ReadIndexes(
             scripted.loop, new AppliedIndex(0), new RequestIds(ScriptedLoop.ID, 0), clock, 7_000, meters);
-    private final Primacy primacy = new Primacy();
+    private final LessorTerm primacy = new LessorTerm();
     private KeyValueState state;
     private Lessor lessor;
     private LeaseExpiry expiry;

@@ -21,7 +21,7 @@ class ApplyLoopTest {
 
     private final CountDownLatch importing = new CountDownLatch(1);
     private final CountDownLatch imported = new CountDownLatch(1);
-    private final ApplyLoop loop = new ApplyLoop(new ThreadedLanes(Duration.ofSeconds(10)));
+    private final ApplyLoop loop = new ApplyLoop(new ThreadExecutors(Duration.ofSeconds(10)));
 
     @Test
     void isFullOfBytesWhileASnapshotIsTakenOverAndNotAfterwards() throws Exception {

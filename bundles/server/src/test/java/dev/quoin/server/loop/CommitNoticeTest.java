@@ -51,7 +51,7 @@ class CommitNoticeTest {
     }
 
     /** Keeps what is to run later until a test takes it. */
-    private static final class HeldLane implements Lane {
+    private static final class HeldLane implements SerialExecutor {
         private final ArrayDeque<Runnable> timed = new ArrayDeque<>();
 
         @Override

@@ -20,7 +20,7 @@ class HangingDiskTest {
 
     private final CountDownLatch reached = new CountDownLatch(1);
     private final CountDownLatch released = new CountDownLatch(1);
-    private final ThreadedLanes lanes = new ThreadedLanes(Duration.ofMillis(50));
+    private final ThreadExecutors lanes = new ThreadExecutors(Duration.ofMillis(50));
 
     /** A log whose disk does not answer. */
     private final ForgetfulLog log = new ForgetfulLog() {
@@ -64,7 +64,7 @@ class HangingDiskTest {
             }
         };
         LogWriter writer = new LogWriter(slow, snapshot -> {}, new DiskStall(new SystemClock(), 1_000), false, lanes);
-        Lane snapshots = lanes.lane("deleting", () -> {});
+        SerialExecutor snapshots = lanes.lane("deleting", () -> {});
         snapshots.start(e -> {});
         FutureTask<Integer> deleting = new FutureTask<>(() -> writer.release(1, 1));
         snapshots.submit(deleting);
@@ -79,7 +79,7 @@ class HangingDiskTest {
 
     @Test
     void aLaneSaysWhetherItHasEnded() throws Exception {
-        Lane lane = lanes.lane("hanging", () -> {});
+        SerialExecutor lane = lanes.lane("hanging", () -> {});
         lane.start(e -> {});
         lane.submit(this::hang);
         reached.await();

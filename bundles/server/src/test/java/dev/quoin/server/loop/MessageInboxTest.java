@@ -65,7 +65,7 @@ class MessageInboxTest {
     }
 
     /** Runs nothing until a test does. */
-    private static final class BusyLane implements Lane {
+    private static final class BusyLane implements SerialExecutor {
         private final Queue<Runnable> waiting = new ArrayDeque<>();
 
         @Override

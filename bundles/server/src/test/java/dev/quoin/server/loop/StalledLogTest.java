@@ -47,7 +47,7 @@ class StalledLogTest {
     private volatile Duration syncTakes = Duration.ZERO;
 
     private final DiskStall stall = new DiskStall(clock, STALL_MILLIS);
-    private final ThreadedLanes lanes = new ThreadedLanes();
+    private final ThreadExecutors lanes = new ThreadExecutors();
     private final LogWriter log = new LogWriter(new SlowLog(), snapshot -> {}, stall, false, lanes);
     private final RaftLoop loop = new RaftLoop(raft, 1, log, new ApplyLoop(lanes), sent::addAll, lanes);
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.api.raft.RaftRole;
 import dev.quoin.api.raft.SoftState;
 import dev.quoin.server.fixture.ManualClock;
-import dev.quoin.server.fixture.ManualLanes;
+import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.ScriptedLoop;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class TickAdvanceTest {
 
     private final ScriptedLoop scripted = new ScriptedLoop();
-    private final ManualLanes lanes = new ManualLanes(new ManualClock());
+    private final ManualExecutors lanes = new ManualExecutors(new ManualClock());
     private final AtomicInteger reachable = new AtomicInteger();
 
     @BeforeEach

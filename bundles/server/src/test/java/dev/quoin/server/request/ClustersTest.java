@@ -24,7 +24,7 @@ import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.FakePeers;
 import dev.quoin.server.fixture.ManualClock;
-import dev.quoin.server.fixture.ManualLanes;
+import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.ScriptedLoop;
 import dev.quoin.server.loop.Ticker;
@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ClustersTest {
 
     private final ManualClock clock = new ManualClock();
-    private final ManualLanes lanes = new ManualLanes(clock);
+    private final ManualExecutors lanes = new ManualExecutors(clock);
     private final CountedMeters meters = new CountedMeters();
     private final FakeMembers members = new FakeMembers().voters(1, 2, 3).add(4, true, "m4");
     private final Membership membership = members.membership;

@@ -32,7 +32,7 @@ import dev.quoin.server.fixture.KeyValueState;
 import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.ScriptedLoop;
-import dev.quoin.server.loop.ThreadedLanes;
+import dev.quoin.server.loop.ThreadExecutors;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -52,7 +52,7 @@ class KeyValuesTest {
     private final ManualClock clock = new ManualClock();
     private final CountedMeters meters = new CountedMeters();
     private final ScriptedLoop scripted = new ScriptedLoop();
-    private final Workers workers = new Workers(new ThreadedLanes());
+    private final Workers workers = new Workers(new ThreadExecutors());
     private boolean learner;
     private final Guard guard = new Guard(() -> learner, CompatibilityLevel.V3_4);
     private KeyValueState state;

@@ -17,7 +17,7 @@ import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.KeyValueState;
 import dev.quoin.server.fixture.ManualClock;
-import dev.quoin.server.fixture.ManualLanes;
+import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.ScriptedLoop;
 import dev.quoin.server.loop.Ticker;
@@ -34,7 +34,7 @@ class LeasesTest {
     private static final long QUOTA_BYTES = 1 << 20;
 
     private final ManualClock clock = new ManualClock();
-    private final ManualLanes lanes = new ManualLanes(clock);
+    private final ManualExecutors lanes = new ManualExecutors(clock);
     private final ScriptedLoop scripted = new ScriptedLoop();
     private final FakeMembers members = new FakeMembers();
     private final Proposing proposing = new Proposing(scripted, members.membership, clock, new CountedMeters());
@@ -57,7 +57,7 @@ class LeasesTest {
                 proposing.proposals,
                 new CaughtUp(scripted.loop, applied, ticker),
                 new LeaseCalls(
-                        state.keyValues.lessor(), leader, new Renewals(state.keyValues.lessor(), new Primacy(), reads)),
+                        state.keyValues.lessor(), leader, new Renewals(state.keyValues.lessor(), new LessorTerm(), reads)),
                 new Guard(() -> false, CompatibilityLevel.V3_4),
                 new Headers(3, ScriptedLoop.ID, () -> 2),
                 new QuotaCheck(

@@ -26,7 +26,7 @@ class RenewalsTest {
     private final ScriptedLoop scripted = new ScriptedLoop();
     private final ReadIndexes reads = new ReadIndexes(
             scripted.loop, new AppliedIndex(1), new RequestIds(ScriptedLoop.ID, 0), clock, 7_000, new CountedMeters());
-    private final Primacy primacy = new Primacy();
+    private final LessorTerm primacy = new LessorTerm();
     private final List<String> answers = new ArrayList<>();
     private KeyValueState state;
     private Renewals renewals;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.FakePeers;
 import dev.quoin.server.fixture.ManualClock;
-import dev.quoin.server.fixture.ManualLanes;
+import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.ScriptedLoop;
 import dev.quoin.server.loop.Ticker;
 import dev.quoin.server.membership.Connections;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class TransfersTest {
 
     private final ManualClock clock = new ManualClock();
-    private final ManualLanes lanes = new ManualLanes(clock);
+    private final ManualExecutors lanes = new ManualExecutors(clock);
     private final Membership membership = new FakeMembers().voters(1, 2, 3).add(4, true, "m4").membership;
     private final ScriptedLoop scripted = new ScriptedLoop();
     private final FakePeers peers = new FakePeers();

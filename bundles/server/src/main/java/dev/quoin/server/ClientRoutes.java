@@ -1,0 +1,100 @@
+package dev.quoin.server;
+
+import dev.quoin.api.endpoint.HttpHandler;
+import dev.quoin.api.endpoint.HttpRequest;
+import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.metrics.Meters;
+import dev.quoin.api.metrics.RelayedMeters;
+import dev.quoin.api.operations.Absence;
+import dev.quoin.server.http.Health;
+import dev.quoin.server.http.HealthHandler;
+import dev.quoin.server.http.ReadyHandler;
+import dev.quoin.server.http.Responses;
+import dev.quoin.server.http.VersionHandler;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+
+/** Puts the member's pages on the listeners; they stay, and say so, while the member is away. */
+@Component(
+        property = {
+            HttpHandler.PATHS + "=/version",
+            HttpHandler.PATHS + "=/health",
+            HttpHandler.PATHS + "=/livez",
+            HttpHandler.PATHS + "=/livez/",
+            HttpHandler.PATHS + "=/readyz",
+            HttpHandler.PATHS + "=/readyz/",
+            HttpHandler.LISTENERS + "=client",
+            HttpHandler.LISTENERS + "=metrics",
+            HttpHandler.LISTENERS + "=peer"
+        })
+public final class ClientRoutes implements HttpHandler {
+
+    private final RelayedMeters meters = new RelayedMeters();
+    private final HealthHandler health;
+    private final ReadyHandler ready;
+    private final VersionHandler version;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+    private volatile @Nullable MemberComponent member;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+    private volatile @Nullable Absence absence;
+
+    @Activate
+    public ClientRoutes() {
+        Supplier<Optional<Health>> source = this::health;
+        health = new HealthHandler(source, meters);
+        ready = new ReadyHandler(source, this::absence);
+        version = new VersionHandler(source);
+    }
+
+    /** Metrics come and go without disturbing the pages. */
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    void bindMeters(Meters bound) {
+        meters.bind(bound);
+    }
+
+    void unbindMeters(Meters bound) {
+        meters.unbind(bound);
+    }
+
+    @Override
+    public void handle(HttpRequest request, HttpResponder responder) {
+        String listener = request.listener();
+        String path = request.path();
+        if (path.equals("/version") && !listener.equals("metrics")) {
+            version.version(request, responder);
+        } else if (listener.equals("peer")) {
+            Responses.notFound(responder);
+        } else if (path.equals("/health")) {
+            health.handle(request, responder);
+        } else if (path.startsWith("/livez") || path.startsWith("/readyz")) {
+            ready.handle(request, responder);
+        } else {
+            Responses.notFound(responder);
+        }
+    }
+
+    /** Replacing a bundle that the member can do without makes it no less ready. */
+    private String absence() {
+        Absence known = absence;
+        if (known == null || (health().isPresent() && known.missing().isEmpty())) {
+            return "";
+        }
+        return known.reason();
+    }
+
+    private Optional<Health> health() {
+        return Optional.ofNullable(member).map(MemberComponent::running).map(MemberHealth::new);
+    }
+}

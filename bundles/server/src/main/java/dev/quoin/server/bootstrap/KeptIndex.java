@@ -1,0 +1,113 @@
+package dev.quoin.server.bootstrap;
+
+import dev.quoin.api.backend.BackendSnapshot;
+import dev.quoin.api.backend.StateStore;
+import dev.quoin.api.env.Disk;
+import dev.quoin.api.env.DiskFile;
+import dev.quoin.api.env.FileStart;
+import dev.quoin.api.mvcc.MvccOptions;
+import dev.quoin.api.mvcc.MvccStore;
+import dev.quoin.api.mvcc.MvccStores;
+import dev.quoin.server.apply.ConsistentIndex;
+import dev.quoin.server.config.DataDirectory;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ReadableByteChannel;
+import java.nio.channels.WritableByteChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens a member's key-value state with the key index that the member before it left in {@code member/snap/index}, so that a
+ * member that starts anew, since a bundle was updated, need not read every record first.
+ *
+ * <p>That counts within one process only. Another one reads the records all the same: that is how it finds what was damaged while
+ * nothing ran. The file begins with a line that names the process and the store's consistent index; it is used once, and a
+ * backend that was made anew meanwhile has taken it away.
+ */
+public final class KeptIndex implements MvccStores {
+
+    private static final Logger LOG = LoggerFactory.getLogger(KeptIndex.class);
+    private static final int LINE_BYTES = 128;
+
+    private final MvccStores stores;
+    private final Disk disk;
+    private final Path file;
+    private final String process;
+
+    public KeptIndex(MvccStores stores, DataDirectory directory, Disk disk) {
+        this(stores, directory, disk, thisProcess());
+    }
+
+    KeptIndex(MvccStores stores, DataDirectory directory, Disk disk, String process) {
+        this.stores = stores;
+        this.disk = disk;
+        this.file = directory.keptIndex();
+        this.process = process;
+    }
+
+    /** Process ids are used again, in a container at each start. */
+    private static String thisProcess() {
+        ProcessHandle self = ProcessHandle.current();
+        return self.pid() + "@"
+                + self.info().startInstant().map(Object::toString).orElse("?" + System.nanoTime());
+    }
+
+    /** Leaves the index for the next one, which does without where that fails. The apply lane, as its last task. */
+    public void keep(StateStore store, MvccStore keyValues) {
+        try {
+            forget(disk, file);
+            try (BackendSnapshot pinned = store.pin();
+                    DiskFile target = disk.create(file);
+                    WritableByteChannel end = target.appender()) {
+                end.write(line(ConsistentIndex.read(pinned)));
+                keyValues.indexImage(pinned).writeTo(end);
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.atWarn().setCause(e).log("the key index could not be kept for the next start of the member");
+        }
+    }
+
+    /** What was kept is not of the backend that is there from now on. */
+    static void forget(Disk disk, Path file) throws IOException {
+        if (disk.exists(file)) {
+            disk.delete(file);
+        }
+    }
+
+    private ByteBuffer line(long consistentIndex) {
+        byte[] text = (process + " " + Long.toUnsignedString(consistentIndex)).getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(LINE_BYTES).put(text).clear();
+    }
+
+    @Override
+    public MvccStore open(StateStore store, MvccOptions options) throws IOException {
+        if (!disk.exists(file)) {
+            return stores.open(store, options);
+        }
+        try (DiskFile source = disk.openReadOnly(file)) {
+            FileStart rest = new FileStart(source);
+            ByteBuffer found = ByteBuffer.allocate(LINE_BYTES);
+            while (found.hasRemaining() && rest.read(found) >= 0) {
+                // Until there is no more.
+            }
+            return found.flip().equals(line(ConsistentIndex.read(store)))
+                    ? stores.open(store, options, rest)
+                    : stores.open(store, options);
+        } finally {
+            forget(disk, file);
+        }
+    }
+
+    @Override
+    public MvccStore open(StateStore store, MvccOptions options, ReadableByteChannel index) throws IOException {
+        return stores.open(store, options, index);
+    }
+
+    @Override
+    public MvccStore open(StateStore store, MvccOptions options, BackendSnapshot records) throws IOException {
+        return stores.open(store, options, records);
+    }
+}

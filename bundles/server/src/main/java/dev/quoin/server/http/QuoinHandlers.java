@@ -1,0 +1,32 @@
+package dev.quoin.server.http;
+
+import dev.quoin.api.backend.StateStore;
+import dev.quoin.api.endpoint.HttpRequest;
+import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.server.apply.AppliedHashes;
+import dev.quoin.server.membership.MemberIds;
+
+/** What a member answers on its peer port to others of its kind; etcd's members answer 404 to all of it. */
+public final class QuoinHandlers {
+
+    /** All of them are below. */
+    public static final String PATH = "/quoin/";
+
+    private final AppliedHashHandler appliedHash;
+    private final StoreFormatHandler storeFormat;
+
+    public QuoinHandlers(AppliedHashes hashes, StateStore store, long clusterId) {
+        ClusterCheck cluster = new ClusterCheck(MemberIds.hex(clusterId));
+        this.appliedHash = new AppliedHashHandler(hashes, cluster);
+        this.storeFormat = new StoreFormatHandler(store, cluster);
+    }
+
+    /** Answers, or says that there is no such page. An event loop. */
+    public void handle(HttpRequest request, HttpResponder responder) {
+        switch (request.path()) {
+            case AppliedHashHandler.PATH -> appliedHash.handle(request, responder);
+            case StoreFormatHandler.PATH -> storeFormat.handle(request, responder);
+            default -> Responses.notFound(responder);
+        }
+    }
+}

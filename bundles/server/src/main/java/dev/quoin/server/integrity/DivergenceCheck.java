@@ -1,0 +1,131 @@
+package dev.quoin.server.integrity;
+
+import dev.quoin.api.env.Clock;
+import dev.quoin.api.mvcc.CompactedException;
+import dev.quoin.api.mvcc.FutureRevisionException;
+import dev.quoin.api.mvcc.KvHash;
+import dev.quoin.api.mvcc.MvccStore;
+import dev.quoin.server.integrity.PeerHashes.PeerHash;
+import dev.quoin.server.request.Workers;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Whether it is this member whose data is wrong: most members have one history at a revision, as their stores hold it, and
+ * this one has another. Then it is fenced; nothing that it applies makes it right again.
+ */
+public final class DivergenceCheck {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DivergenceCheck.class);
+
+    /** The whole history is read on every member, and etcd's write nothing meanwhile: not in each round. */
+    private static final Duration PAUSE_MIN = Duration.ofSeconds(30);
+
+    private static final Duration PAUSE_MAX = Duration.ofMinutes(10);
+
+    /** After so long without a difference the next one is a new one. Longer than all answers take. */
+    private static final long CALM_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    /** Of two that differ nobody can tell which is right. */
+    private static final int VOTERS_MIN = 3;
+
+    private final MvccStore store;
+    private final PeerHashes peers;
+    private final Workers workers;
+    private final Clock clock;
+    private final Fencing fencing;
+    private final AtomicBoolean running = new AtomicBoolean();
+
+    // Only while running is held.
+    private final Backoff backoff;
+    private long consideredNanos;
+
+    public DivergenceCheck(MvccStore store, PeerHashes peers, Workers workers, Clock clock, Fencing fencing) {
+        this.store = store;
+        this.peers = peers;
+        this.workers = workers;
+        this.clock = clock;
+        this.fencing = fencing;
+        this.backoff = new Backoff(clock, PAUSE_MIN, PAUSE_MAX);
+    }
+
+    /** Whether this member is fenced. Any thread. */
+    public boolean fenced() {
+        return fencing.fenced();
+    }
+
+    /** Sees to it that a fenced member stays so. */
+    void enforce() {
+        fencing.enforce();
+    }
+
+    /**
+     * Another member has other key-values. As long as that lasts, the members are asked less and less often.
+     *
+     * @param revision where to compare
+     */
+    void consider(long revision) {
+        if (fencing.fenced() || peers.voters().size() < VOTERS_MIN || !running.compareAndSet(false, true)) {
+            return;
+        }
+        if (!due() || !workers.maintain(() -> judge(revision))) {
+            running.set(false);
+        }
+    }
+
+    private boolean due() {
+        long now = clock.nanos();
+        if (now - consideredNanos > CALM_NANOS) {
+            backoff.reset();
+        }
+        consideredNanos = now;
+        return backoff.due();
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // ends by itself
+    private void judge(long revision) {
+        KvHash own;
+        try {
+            own = store.hashKv(revision);
+        } catch (IOException | CompactedException | FutureRevisionException | RuntimeException e) {
+            LOG.atWarn().setCause(e).log("failed to hash the own history to find out which member is wrong");
+            running.set(false);
+            return;
+        }
+        peers.ask(revision).whenComplete((answers, failure) -> {
+            try {
+                if (answers != null && majorityDiffers(own, answers, peers.voters())) {
+                    fencing.fence("the majority has other data at revision " + revision
+                            + " than this member, whose hash is " + Integer.toUnsignedString(own.hash()));
+                }
+            } finally {
+                running.set(false);
+            }
+        });
+    }
+
+    /**
+     * Whether more than half of the voters have one history that is not the own one; those that have compacted to another
+     * revision do not count. Learners may have theirs from the one that is wrong.
+     */
+    static boolean majorityDiffers(KvHash own, List<PeerHash> answers, Set<Long> voters) {
+        return answers.stream()
+                .anyMatch(candidate -> candidate.hash() != own.hash()
+                        && candidate.compactRevision() == own.compactRevision()
+                        && 2 * supporters(candidate, answers, voters) > voters.size());
+    }
+
+    private static long supporters(PeerHash candidate, List<PeerHash> answers, Set<Long> voters) {
+        return answers.stream()
+                .filter(other -> voters.contains(other.memberId())
+                        && other.hash() == candidate.hash()
+                        && other.compactRevision() == candidate.compactRevision())
+                .count();
+    }
+}

@@ -1,0 +1,127 @@
+package dev.quoin.server.integrity;
+
+import dev.quoin.api.env.Clock;
+import dev.quoin.api.mvcc.CompactedException;
+import dev.quoin.api.mvcc.FutureRevisionException;
+import dev.quoin.api.mvcc.KvHash;
+import dev.quoin.api.mvcc.MvccStore;
+import dev.quoin.api.mvcc.RunningHash;
+import dev.quoin.server.integrity.PeerHashes.PeerHash;
+import dev.quoin.server.membership.MemberIds;
+import dev.quoin.server.request.Workers;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares the whole history with that of one other member, once after each start and each installed snapshot. What this member
+ * had then is in none of the running sums: a value that was wrong by then, in a record that is whole, shows only here.
+ *
+ * <p>Members of etcd are not asked, since they write nothing while they read their history for it. What does not come to an
+ * answer is tried again, less and less often; where the two differ, at once when the other one has begun anew.
+ */
+public final class HistoryComparison {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HistoryComparison.class);
+
+    private static final Duration PAUSE_MIN = Duration.ofMillis(ReplicaComparison.INTERVAL_MILLIS);
+
+    private static final Duration PAUSE_MAX = Duration.ofMinutes(30);
+
+    private final MvccStore store;
+    private final PeerHashes peers;
+    private final Workers workers;
+    private final AtomicBoolean running = new AtomicBoolean();
+
+    // Only while running is held.
+    private final Backoff backoff;
+    private long begun;
+    private long asked;
+    private long askedBegun;
+    private boolean settled;
+
+    private volatile boolean differs;
+
+    public HistoryComparison(MvccStore store, PeerHashes peers, Workers workers, Clock clock) {
+        this.store = store;
+        this.peers = peers;
+        this.workers = workers;
+        this.backoff = new Backoff(clock, PAUSE_MIN, PAUSE_MAX);
+    }
+
+    /** Whether the last member that was asked has another history. Any thread. */
+    boolean differs() {
+        return differs;
+    }
+
+    /**
+     * A round of comparisons has come to its end. Returns at once.
+     *
+     * @param own this member's state
+     * @param others the states of members of Quoin that have come as far; one at least
+     */
+    void consider(RunningHash own, SortedMap<Long, RunningHash> others) {
+        if (!running.compareAndSet(false, true)) {
+            return;
+        }
+        // Not all ask the same one when all have been started.
+        SortedMap<Long, RunningHash> above = others.tailMap(peers.self());
+        Map.Entry<Long, RunningHash> next =
+                (above.isEmpty() ? others : above).entrySet().iterator().next();
+        if (!due(own, next.getKey(), next.getValue().since())
+                || !workers.maintain(() -> compare(own.revision(), next.getKey()))) {
+            running.set(false);
+        }
+    }
+
+    private boolean due(RunningHash own, long next, long nextBegun) {
+        boolean otherBeganAnew = differs && next == asked && nextBegun != askedBegun;
+        if (own.since() != begun || otherBeganAnew) {
+            begun = own.since();
+            settled = false;
+            backoff.reset();
+        }
+        boolean nothingLives = own.liveHigh() == 0 && own.liveLow() == 0;
+        if (settled || nothingLives || !backoff.due()) {
+            return false;
+        }
+        asked = next;
+        askedBegun = nextBegun;
+        return true;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // ends by itself
+    private void compare(long revision, long member) {
+        try {
+            KvHash own = store.hashKv(revision);
+            peers.ask(member, revision)
+                    .whenComplete((answer, failure) -> learn(own, answer == null ? null : answer.orElse(null)));
+        } catch (CompactedException | FutureRevisionException e) {
+            // A newer one is compared in the next round.
+            running.set(false);
+        } catch (IOException | RuntimeException e) {
+            LOG.atWarn().setCause(e).log("failed to hash the own history to compare it with another member's");
+            learn(null, null);
+        }
+    }
+
+    private void learn(@Nullable KvHash own, @Nullable PeerHash other) {
+        if (own != null && other != null && own.compactRevision() == other.compactRevision()) {
+            differs = own.hash() != other.hash();
+            settled = !differs;
+            (differs ? LOG.atError() : LOG.atInfo())
+                    .addKeyValue("revision", own.hashRevision())
+                    .addKeyValue("remote-peer-id", MemberIds.hex(other.memberId()))
+                    .log(
+                            differs
+                                    ? "found another history on another member"
+                                    : "has the same history as another member");
+        }
+        running.set(false);
+    }
+}

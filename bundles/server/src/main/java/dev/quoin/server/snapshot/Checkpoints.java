@@ -1,0 +1,135 @@
+package dev.quoin.server.snapshot;
+
+import dev.quoin.api.backend.BackendSnapshot;
+import dev.quoin.api.env.Disk;
+import dev.quoin.api.env.DiskFile;
+import dev.quoin.api.snapshot.DatabaseImages;
+import dev.quoin.server.config.DataDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Complete database images at the index of a {@code .snap}, from which the member rebuilds a lost backend by itself.
+ *
+ * <p>A file gets a checkpoint's name only when it is whole, and its {@code .snap} and the log's mark are durable: the log is kept
+ * from the newest one on, and older ones go.
+ */
+public final class Checkpoints {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
+    private static final String SUFFIX = ".checkpoint";
+    private static final String UNFINISHED = ".tmp";
+    private static final int INDEX_DIGITS = 16;
+
+    private final DataDirectory directory;
+    private final Disk disk;
+    private final DatabaseImages images;
+    private volatile Written written = Written.NOTHING;
+
+    /** How much of the checkpoint that is being written is on its way to the disk; zeros while none is. */
+    record Written(long bytes, long bytesTotal) {
+        private static final Written NOTHING = new Written(0, 0);
+    }
+
+    public Checkpoints(DataDirectory directory, Disk disk, DatabaseImages images) {
+        this.directory = directory;
+        this.disk = disk;
+        this.images = images;
+    }
+
+    /** Indexes of the checkpoints, newest first. */
+    public List<Long> indexes() throws IOException {
+        List<Long> indexes = new ArrayList<>();
+        for (String name : disk.list(directory.snap())) {
+            if (name.length() == INDEX_DIGITS + SUFFIX.length() && name.endsWith(SUFFIX)) {
+                indexes.add(Long.parseUnsignedLong(name.substring(0, INDEX_DIGITS), 16));
+            }
+        }
+        indexes.sort((a, b) -> Long.compareUnsigned(b, a));
+        return indexes;
+    }
+
+    /** Index of the newest checkpoint, or 0. */
+    long newest() throws IOException {
+        List<Long> indexes = indexes();
+        return indexes.isEmpty() ? 0 : indexes.get(0);
+    }
+
+    /** Opens a checkpoint for reading. */
+    public BackendSnapshot open(long index) throws IOException {
+        return images.read(directory.checkpoint(index));
+    }
+
+    /** Writes a checkpoint of a pinned state and makes it durable. */
+    public void write(long index, BackendSnapshot pinned) throws IOException {
+        Path temporary = begin(index);
+        var image = images.prepare(pinned);
+        try (DiskFile target = disk.create(temporary)) {
+            image.writeTo(new SyncedPieces(target), bytes -> written = new Written(bytes, image.size()));
+            target.sync();
+        } catch (IOException e) {
+            // Mostly the disk is full, and the log needs the room.
+            disk.discard(temporary);
+            throw e;
+        } finally {
+            written = Written.NOTHING;
+        }
+        finish(index, temporary);
+        LOG.atInfo()
+                .addKeyValue("index", index)
+                .addKeyValue("bytes", image.size())
+                .log("saved checkpoint");
+    }
+
+    /** Makes a durable database that has reached an index the checkpoint of that index. It keeps its own name too. */
+    public void adopt(long index, Path database) throws IOException {
+        Path temporary = begin(index);
+        disk.link(database, temporary);
+        finish(index, temporary);
+    }
+
+    private Path begin(long index) throws IOException {
+        Path file = directory.checkpoint(index);
+        Path temporary = file.resolveSibling(file.getFileName() + UNFINISHED);
+        disk.delete(temporary);
+        return temporary;
+    }
+
+    private void finish(long index, Path temporary) throws IOException {
+        disk.rename(temporary, directory.checkpoint(index));
+        disk.syncDirectory(directory.snap());
+    }
+
+    /** Deletes what a crash cut short, each as large as the store at most. Before any is written. */
+    public void deleteUnfinished() throws IOException {
+        for (String name : disk.list(directory.snap())) {
+            if (name.endsWith(SUFFIX + UNFINISHED)) {
+                disk.delete(directory.snap().resolve(name));
+            }
+        }
+    }
+
+    Written written() {
+        return written;
+    }
+
+    /** Renames a damaged checkpoint, so that nothing takes it for one; what is left of it may still be of use to a person. */
+    public void setAside(long index) throws IOException {
+        Path file = directory.checkpoint(index);
+        disk.rename(file, file.resolveSibling(file.getFileName() + ".broken"));
+        disk.syncDirectory(directory.snap());
+    }
+
+    /** Deletes the checkpoints before one that the log has a mark for. */
+    public void deleteBefore(long index) throws IOException {
+        for (long older : indexes()) {
+            if (Long.compareUnsigned(older, index) < 0) {
+                disk.discard(directory.checkpoint(older));
+            }
+        }
+    }
+}

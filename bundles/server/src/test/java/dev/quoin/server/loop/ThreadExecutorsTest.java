@@ -1,0 +1,57 @@
+package dev.quoin.server.loop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Test;
+
+class ThreadExecutorsTest {
+
+    private static final long INTERVAL_MILLIS = 20;
+    private static final long PATIENCE_SECONDS = 20;
+
+    private record Run(long begun, long ended) {}
+
+    @Test
+    void aTimerDoesNotMakeUpForWhatItMissed() throws Exception {
+        LinkedBlockingQueue<Run> runs = new LinkedBlockingQueue<>();
+        try (MemberExecutors.Timer timer = new ThreadExecutors().timer("timer")) {
+            timer.every(INTERVAL_MILLIS, () -> {
+                long begun = System.nanoTime();
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5 * INTERVAL_MILLIS));
+                runs.add(new Run(begun, System.nanoTime()));
+            });
+            Run before = next(runs);
+            for (int i = 0; i < 3; i++) {
+                Run run = next(runs);
+                assertThat(run.begun() - before.ended())
+                        .isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(INTERVAL_MILLIS) - 1_000_000);
+                before = run;
+            }
+        }
+    }
+
+    @Test
+    void aLaneRunsTheLastTimedTaskWhenItsTimeHasComeAndNothingElseDoes() throws Exception {
+        LinkedBlockingQueue<Run> runs = new LinkedBlockingQueue<>();
+        try (SerialExecutor lane = new ThreadExecutors().lane("lane", () -> {})) {
+            lane.start(e -> {});
+            long asked = System.nanoTime();
+            lane.submit(() -> {
+                lane.later(1, () -> runs.add(new Run(0, 0)));
+                lane.later(INTERVAL_MILLIS, () -> runs.add(new Run(asked, System.nanoTime())));
+            });
+            Run run = next(runs);
+            assertThat(run.begun()).as("the first was replaced").isEqualTo(asked);
+            assertThat(run.ended() - asked).isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(INTERVAL_MILLIS));
+        }
+    }
+
+    private static Run next(LinkedBlockingQueue<Run> runs) throws InterruptedException {
+        Run run = runs.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        assertThat(run).isNotNull();
+        return run;
+    }
+}

@@ -1,0 +1,43 @@
+package dev.quoin.launcher.framework;
+
+import dev.quoin.launcher.flags.Refusal;
+import dev.quoin.launcher.flags.Refusal.Form;
+import java.util.Dictionary;
+import java.util.Map;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
+
+/** Hands configurations to Config Admin, by its method names: its interface lives inside the framework. */
+public final class ConfigurationWriter {
+    private static final String SERVICE = "org.osgi.service.cm.ConfigurationAdmin";
+    private static final String CONFIGURATION = "org.osgi.service.cm.Configuration";
+    /** Any bundle may receive the configuration. */
+    private static final String ANY_LOCATION = "?";
+
+    private final BundleContext context;
+
+    public ConfigurationWriter(BundleContext context) {
+        this.context = context;
+    }
+
+    public void write(Map<String, Map<String, Object>> configurations) throws Refusal {
+        Object admin = NamedService.find(context, SERVICE)
+                .<Object>map(context::getService)
+                .orElseThrow(() -> new Refusal(Form.FATAL, "no Config Admin among the features"));
+        try {
+            ClassLoader loader = admin.getClass().getClassLoader();
+            Class<?> adminType = Class.forName(SERVICE, false, loader);
+            Class<?> configurationType = Class.forName(CONFIGURATION, false, loader);
+            for (Map.Entry<String, Map<String, Object>> entry : configurations.entrySet()) {
+                Object configuration = adminType
+                        .getMethod("getConfiguration", String.class, String.class)
+                        .invoke(admin, entry.getKey(), ANY_LOCATION);
+                configurationType
+                        .getMethod("update", Dictionary.class)
+                        .invoke(configuration, FrameworkUtil.asDictionary(entry.getValue()));
+            }
+        } catch (ReflectiveOperationException e) {
+            throw new Refusal(Form.FATAL, "configuration is not taken: " + e);
+        }
+    }
+}

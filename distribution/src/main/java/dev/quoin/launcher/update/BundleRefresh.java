@@ -1,0 +1,217 @@
+package dev.quoin.launcher.update;
+
+import dev.quoin.launcher.framework.Serving;
+import dev.quoin.launcher.framework.StartOrder;
+import dev.quoin.launcher.framework.UnsatisfiedReferences;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleException;
+import org.osgi.framework.wiring.FrameworkWiring;
+
+/**
+ * Replaces a bundle together with all who use its classes: what runs is stopped, the wires are made anew once, and what ran
+ * is started. Done here, because the bundle that is asked to do it is among those that are stopped.
+ *
+ * <p>The member ends first, while the ports still answer; then the endpoint ends, whose sockets go on listening, and begins
+ * again before the member does. Where the other version does not run, the former one is put back in the same way.
+ *
+ * <p>A request is a map, in types of the JDK: {@code operation}, its name; {@code bundle}, a {@code Long}; and paths where
+ * they are known: {@code jar} to run (else the distribution's own), {@code former} that ran, {@code staged} to be moved to
+ * {@code place} once it runs.
+ */
+public final class BundleRefresh
+        implements Function<Map<String, Object>, CompletableFuture<String>>, Supplier<Map<String, Object>> {
+    private static final int REFRESH_SECONDS_MAX = 20;
+
+    private final FrameworkWiring wiring;
+    private final StartOrder order;
+    private final Serving serving;
+    private final BundleContext context;
+    private volatile Map<String, Object> latest = Map.of();
+
+    public BundleRefresh(FrameworkWiring wiring, StartOrder order, Serving serving, BundleContext context) {
+        this.wiring = wiring;
+        this.order = order;
+        this.serving = serving;
+        this.context = context;
+    }
+
+    /** The last request's {@code operation}, and the future of its {@code end}. */
+    @Override
+    public Map<String, Object> get() {
+        return latest;
+    }
+
+    /** Begins, on a thread of its own. The future's text is for a person. */
+    @Override
+    public CompletableFuture<String> apply(Map<String, Object> request) {
+        CompletableFuture<String> end = new CompletableFuture<>();
+        latest = Map.of("operation", request.getOrDefault("operation", ""), "end", end);
+        new Thread(() -> run(Map.copyOf(request), end), "quoin-exchange").start();
+        return end;
+    }
+
+    private void run(Map<String, Object> request, CompletableFuture<String> end) {
+        try {
+            end.complete(exchange(request));
+        } catch (BundleException | IOException | RuntimeException e) {
+            end.completeExceptionally(e);
+        }
+    }
+
+    private String exchange(Map<String, Object> request) throws BundleException, IOException {
+        Bundle target = context.getBundle((Long) request.getOrDefault("bundle", -1L));
+        if (target == null) {
+            throw new BundleException("the bundle is gone");
+        }
+        List<Bundle> running = users(target, Bundle.ACTIVE);
+        List<Bundle> stopped = users(target, Bundle.RESOLVED);
+        String before = target.getVersion().toString();
+        UnsatisfiedReferences parts = new UnsatisfiedReferences(context);
+        Set<String> waited = parts.find().keySet();
+        boolean served = serving.begin();
+        try {
+            long away = turn(target, running, (Path) request.get("jar"), served);
+            parts.requireNoneBut(waited);
+            requireResolved(stopped);
+            keep(request);
+            String replaced = before + " was replaced by " + target.getVersion();
+            long others = running.stream().filter(bundle -> bundle != target).count();
+            return others == 0
+                    ? replaced
+                    : replaced + " together with " + others + " others; new connections waited for " + away + " ms";
+        } catch (BundleException | IOException | IllegalStateException e) {
+            discard(request);
+            goBack(target, running, (Path) request.get("former"), served, e);
+            wiring.resolveBundles(stopped);
+            throw new BundleException(e.getMessage() + "; the former version runs again", e);
+        } finally {
+            serving.end();
+        }
+    }
+
+    /** Who is in this state and loses its wires, in the order of starting. */
+    private List<Bundle> users(Bundle target, int state) {
+        Collection<Bundle> closure = wiring.getDependencyClosure(List.of(target));
+        List<Bundle> users = new ArrayList<>(order.bundles());
+        users.removeIf(bundle -> !closure.contains(bundle) || bundle.getState() != state);
+        return users;
+    }
+
+    /** The next start of the process starts them too, and would fail for one that does not resolve. */
+    private void requireResolved(List<Bundle> stopped) throws BundleException {
+        for (Bundle bundle : stopped) {
+            if (!wiring.resolveBundles(List.of(bundle))) {
+                throw new BundleException(
+                        bundle.getSymbolicName() + ", which is stopped, would not find what it imports any more");
+            }
+        }
+    }
+
+    /** Returns for how many milliseconds nobody served what came in. */
+    private long turn(Bundle target, List<Bundle> running, @Nullable Path jar, boolean served)
+            throws BundleException, IOException {
+        stop(order.applyPath(running));
+        long began = System.nanoTime();
+        ListeningSockets sockets = new ListeningSockets(context);
+        try {
+            stop(order.others(running));
+            replace(target, jar);
+            refresh(target);
+            wiring.resolveBundles(running);
+            start(order.others(running));
+            long away = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
+            start(order.applyPath(running));
+            if (served) {
+                serving.await();
+            }
+            return away;
+        } finally {
+            sockets.close();
+        }
+    }
+
+    private static void replace(Bundle target, @Nullable Path jar) throws BundleException, IOException {
+        if (jar == null) {
+            target.update();
+        } else {
+            try (InputStream in = Files.newInputStream(jar)) {
+                target.update(in);
+            }
+        }
+    }
+
+    private void goBack(Bundle target, List<Bundle> running, @Nullable Path former, boolean served, Exception cause) {
+        try {
+            turn(target, running, former, served);
+        } catch (BundleException | IOException | RuntimeException e) {
+            serving.giveUp("cannot replace " + target + ": " + cause.getMessage()
+                    + "; and the former version does not run any more: " + e.getMessage());
+        }
+    }
+
+    private static void stop(List<Bundle> bundles) throws BundleException {
+        List<Bundle> reversed = new ArrayList<>(bundles);
+        Collections.reverse(reversed);
+        for (Bundle bundle : reversed) {
+            bundle.stop(Bundle.STOP_TRANSIENT);
+        }
+    }
+
+    private static void start(List<Bundle> bundles) throws BundleException {
+        for (Bundle bundle : bundles) {
+            bundle.start(Bundle.START_TRANSIENT | Bundle.START_ACTIVATION_POLICY);
+        }
+    }
+
+    private void refresh(Bundle target) throws BundleException {
+        CountDownLatch refreshed = new CountDownLatch(1);
+        wiring.refreshBundles(List.of(target), event -> refreshed.countDown());
+        try {
+            if (!refreshed.await(REFRESH_SECONDS_MAX, TimeUnit.SECONDS)) {
+                throw new BundleException("the framework has not made the wires anew in " + REFRESH_SECONDS_MAX + " s");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new BundleException("interrupted", e);
+        }
+    }
+
+    /** The directory's own durability is not waited for: an update that a loss of power undoes is repeated. */
+    private static void keep(Map<String, Object> request) throws IOException {
+        Path staged = (Path) request.get("staged");
+        Path place = (Path) request.get("place");
+        if (place == null) {
+            return;
+        }
+        if (staged != null) {
+            Files.move(staged, place, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        } else if (!request.containsKey("jar")) {
+            Files.deleteIfExists(place);
+        }
+    }
+
+    private static void discard(Map<String, Object> request) throws IOException {
+        Path staged = (Path) request.get("staged");
+        if (staged != null) {
+            Files.deleteIfExists(staged);
+        }
+    }
+}
