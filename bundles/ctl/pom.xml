@@ -63,19 +63,19 @@
       <groupId>dev.quoin</groupId>
       <artifactId>backend.xodus</artifactId>
       <version>${project.version}</version>
-      <scope>provided</scope>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>backend.mvstore</artifactId>
       <version>${project.version}</version>
-      <scope>provided</scope>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>backend.memory</artifactId>
       <version>${project.version}</version>
-      <scope>provided</scope>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
@@ -99,8 +99,8 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <groupId>org.yaml</groupId>
-      <artifactId>snakeyaml</artifactId>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>

@@ -14,12 +14,19 @@ fi
 
 # run CLASS [ARGUMENT...]: in place of this process.
 run() {
-  class_path=$home/lib/ctl.jar:$home/lib/lib.log.jar:$home/lib/snakeyaml.jar:$home/lib/picocli.jar
+  class_path=$home/lib/ctl.jar:$home/lib/lib.log.jar:$home/lib/picocli.jar
   for jar in "$home"/system/dev/quoin/*/*/*.jar "$home"/system/io/netty/*/*/*.jar \
     "$home"/system/com/google/*/*/*/*.jar "$home"/system/com/google/code/*/*/*/*.jar \
     "$home"/system/com/h2database/*/*/*.jar; do
     class_path=$class_path:$jar
   done
+  # Last, all other bundles: a third party's storage engine and its libraries.
+  others=$(cd "$home/system" && find -L . -name '*.jar' ! -path './dev/quoin/*' ! -path './io/netty/*')
+  while IFS= read -r jar; do
+    [ -z "$jar" ] || class_path=$class_path:$home/system/${jar#./}
+  done <<END
+$others
+END
   # shellcheck disable=SC2086 # options are words
   exec "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Dfile.encoding=UTF-8 \
     ${QUOIN_JAVA_OPTS:-} -cp "$class_path" "-Dquoin.home=$home" "$@"

@@ -1,9 +1,7 @@
 package dev.quoin.ctl.etcdutl;
 
 import dev.quoin.api.backend.ActiveBackend;
-import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.BackendSnapshot;
-import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.raft.Snapshot;
@@ -16,23 +14,12 @@ import dev.quoin.api.wal.LogContent;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.api.wal.WriteAheadLogs;
-import dev.quoin.backend.OfflineBackend;
-import dev.quoin.backend.memory.MemoryFactory;
-import dev.quoin.backend.mvstore.MvStoreFactory;
-import dev.quoin.backend.xodus.XodusFactory;
 import dev.quoin.ctl.CommandException;
-import dev.quoin.env.LocalDisk;
-import dev.quoin.env.SystemClock;
-import dev.quoin.snapshot.BboltImages;
-import dev.quoin.snapshot.DurableSnapshotFiles;
-import dev.quoin.v2store.ReplicatedTrees;
-import dev.quoin.wal.SegmentedLogs;
+import dev.quoin.ctl.offline.OfflineMember;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,39 +51,17 @@ final class WriteBack {
     private final Path wal;
     private final @Nullable ClusterVersion target;
 
-    WriteBack(Disk disk, Clock clock, ActiveBackend backend, Path snap, Path wal, @Nullable ClusterVersion target) {
-        this.disk = disk;
-        this.logs = new SegmentedLogs(disk, clock);
-        this.snapshots = new DurableSnapshotFiles(disk, clock);
-        this.images = new BboltImages(disk);
-        this.trees = new ReplicatedTrees(clock);
-        this.backend = backend;
-        this.snap = snap;
-        this.wal = wal;
+    /** @param target the etcd that will use the directory, or null for one of the cluster version */
+    WriteBack(OfflineMember member, @Nullable ClusterVersion target) {
+        this.disk = member.disk();
+        this.logs = member.logs();
+        this.snapshots = member.snapshots();
+        this.images = member.images();
+        this.trees = member.v2Stores();
+        this.backend = member.backend();
+        this.snap = member.snapDirectory();
+        this.wal = member.walDirectory();
         this.target = target;
-    }
-
-    /**
-     * For a directory of this machine.
-     *
-     * @param target the etcd that is to start on it, or null for one of the cluster's version
-     */
-    static WriteBack onThisMachine(Path snap, Path wal, @Nullable ClusterVersion target) {
-        Disk disk = new LocalDisk();
-        List<BackendFactory> engines = new ArrayList<>();
-        addIfInstalled(engines, XodusFactory::new);
-        addIfInstalled(engines, MvStoreFactory::new);
-        addIfInstalled(engines, MemoryFactory::new);
-        return new WriteBack(disk, new SystemClock(), OfflineBackend.of(disk, engines), snap, wal, target);
-    }
-
-    /** A distribution need not have every engine. */
-    private static void addIfInstalled(List<BackendFactory> engines, Supplier<BackendFactory> engine) {
-        try {
-            engines.add(engine.get());
-        } catch (NoClassDefFoundError e) {
-            // Where its store is the one to read, opening it says that it is missing.
-        }
     }
 
     /** Does it; what was done, for the user. */

@@ -3,7 +3,6 @@ package dev.quoin.ctl.local;
 import dev.quoin.ctl.CommandException;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** {@code bin/etcd-local-cluster}. */
-public final class LocalCluster {
+/** Runs the members of {@code bin/etcd-local-cluster} and reports their state. */
+final class LocalCluster {
 
     private static final Duration READY_MAX = Duration.ofMinutes(2);
     private static final long POLL_WHILE_STARTING_MILLIS = 200;
@@ -23,29 +22,14 @@ public final class LocalCluster {
     private final MemberPages pages = new MemberPages();
     private volatile boolean stopping;
 
-    private LocalCluster(LocalOptions options) {
+    LocalCluster(LocalOptions options) {
         this.options = options;
         this.members = IntStream.range(0, options.members())
                 .mapToObj(number -> new LocalMember(options, number))
                 .toList();
     }
 
-    public static void main(String[] args) throws InterruptedException {
-        List<String> arguments = List.of(args);
-        if (arguments.contains("--help") || arguments.contains("-h")) {
-            System.out.println(LocalOptions.HELP);
-            return;
-        }
-        Path home = Path.of(System.getProperty("quoin.home", "."));
-        try {
-            new LocalCluster(LocalOptions.parse(arguments, home)).run();
-        } catch (CommandException | IOException e) {
-            System.err.println("etcd-local-cluster: " + e.getMessage());
-            System.exit(1);
-        }
-    }
-
-    private void run() throws CommandException, IOException, InterruptedException {
+    void run() throws CommandException, IOException, InterruptedException {
         Files.createDirectories(options.data());
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
         for (LocalMember member : members) {

@@ -1,5 +1,12 @@
 package dev.quoin.ctl.local;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.URI;
@@ -7,12 +14,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
 
 /** What a member tells over HTTP: {@code /health}, {@code /version} and {@code /metrics}, and {@code /members} to its peers. */
 final class MemberPages {
@@ -30,7 +31,7 @@ final class MemberPages {
             return new StateTable.Row(
                     member.name(), "", member.clientUrl(), member.peerUrl(), "", "", "ended with " + ended);
         }
-        boolean serving = text(member.clientUrl() + "/health").contains("\"health\":\"true\"");
+        boolean serving = field(parsed(text(member.clientUrl() + "/health")), "health").equals("true");
         return new StateTable.Row(
                 member.name(),
                 id(text(member.peerUrl() + "/members"), member.peerUrl()),
@@ -58,25 +59,35 @@ final class MemberPages {
     }
 
     static String version(String json) {
-        return parsed(json) instanceof Map<?, ?> map ? String.valueOf(map.get("etcdserver")) : "";
+        return field(parsed(json), "etcdserver");
     }
 
-    /** The id, in hexadecimal digits, of the member that has a peer URL. */
+    /** The hexadecimal ID of the member that has a peer URL. */
     static String id(String json, String peerUrl) {
-        if (parsed(json) instanceof List<?> members) {
-            for (Object member : members) {
-                if (member instanceof Map<?, ?> fields
-                        && fields.get("peerURLs") instanceof List<?> urls
-                        && urls.contains(peerUrl)) {
-                    return new BigInteger(String.valueOf(fields.get("id"))).toString(HEX);
+        if (parsed(json) instanceof JsonArray members) {
+            for (JsonElement member : members) {
+                if (member instanceof JsonObject fields
+                        && fields.get("peerURLs") instanceof JsonArray urls
+                        && urls.contains(new JsonPrimitive(peerUrl))) {
+                    return new BigInteger(field(member, "id")).toString(HEX);
                 }
             }
         }
         return "";
     }
 
-    /** JSON is YAML. */
-    private static @Nullable Object parsed(String json) {
-        return json.isEmpty() ? null : new Yaml(new SafeConstructor(new LoaderOptions())).load(json);
+    private static String field(JsonElement json, String name) {
+        return json instanceof JsonObject object && object.get(name) instanceof JsonPrimitive value
+                ? value.getAsString()
+                : "";
+    }
+
+    /** Another program on the port may answer with anything. */
+    private static JsonElement parsed(String json) {
+        try {
+            return JsonParser.parseString(json);
+        } catch (JsonParseException e) {
+            return JsonNull.INSTANCE;
+        }
     }
 }

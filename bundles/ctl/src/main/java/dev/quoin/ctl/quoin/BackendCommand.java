@@ -1,5 +1,6 @@
 package dev.quoin.ctl.quoin;
 
+import dev.quoin.ctl.TextTable;
 import dev.quoin.rpc.admin.Backend;
 import dev.quoin.rpc.admin.ListBackendsRequest;
 import dev.quoin.rpc.admin.ListBackendsResponse;

@@ -1,5 +1,6 @@
 package dev.quoin.ctl.quoin;
 
+import dev.quoin.ctl.TextTable;
 import dev.quoin.rpc.admin.Bundle;
 import dev.quoin.rpc.admin.ListBundlesRequest;
 import dev.quoin.rpc.admin.ListBundlesResponse;

@@ -1,6 +1,7 @@
 package dev.quoin.ctl.quoin;
 
-import dev.quoin.ctl.CommandException;
+import dev.quoin.ctl.Commands;
+import dev.quoin.ctl.TextTable;
 import dev.quoin.rpc.admin.CancelRequest;
 import dev.quoin.rpc.admin.DefragmentRequest;
 import dev.quoin.rpc.admin.Feature;
@@ -9,7 +10,6 @@ import dev.quoin.rpc.admin.ListFeaturesRequest;
 import dev.quoin.rpc.admin.ListFeaturesResponse;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
-import java.io.PrintWriter;
 import java.util.logging.LogManager;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -49,17 +49,7 @@ public final class Quoin implements Runnable {
     }
 
     static CommandLine commandLine() {
-        return new CommandLine(new Quoin())
-                .setCaseInsensitiveEnumValuesAllowed(true)
-                .setExecutionExceptionHandler((failure, line, parsed) -> failed(failure, line.getErr()));
-    }
-
-    private static int failed(Exception failure, PrintWriter err) throws Exception {
-        if (failure instanceof CommandException refusal) {
-            err.println("quoin: " + refusal.getMessage());
-            return CommandLine.ExitCode.SOFTWARE;
-        }
-        throw failure;
+        return Commands.parser(new Quoin());
     }
 
     @Override

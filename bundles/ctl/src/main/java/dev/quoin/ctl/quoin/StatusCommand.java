@@ -1,5 +1,6 @@
 package dev.quoin.ctl.quoin;
 
+import dev.quoin.ctl.TextTable;
 import dev.quoin.rpc.admin.StatusRequest;
 import dev.quoin.rpc.admin.StatusResponse;
 import java.util.concurrent.Callable;

@@ -21,21 +21,6 @@ record ClientSecurity(
         @Nullable String user,
         boolean verified) {
 
-    static final ClientSecurity NONE = new ClientSecurity(null, null, null, null, true);
-
-    ClientSecurity unverified() {
-        return new ClientSecurity(authority, certificate, key, user, false);
-    }
-
-    ClientSecurity with(String option, String value) {
-        return switch (option) {
-            case "--cacert" -> new ClientSecurity(value, certificate, key, user, verified);
-            case "--cert" -> new ClientSecurity(authority, value, key, user, verified);
-            case "--key" -> new ClientSecurity(authority, certificate, value, user, verified);
-            default -> new ClientSecurity(authority, certificate, key, value, verified);
-        };
-    }
-
     /** For URLs of https. */
     SslContext context() throws IOException, CommandException {
         SslContextBuilder builder = GrpcSslContexts.forClient();

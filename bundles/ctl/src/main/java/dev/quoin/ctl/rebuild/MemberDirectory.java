@@ -1,10 +1,8 @@
 package dev.quoin.ctl.rebuild;
 
 import dev.quoin.api.env.Disk;
-import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.raft.Snapshot;
-import dev.quoin.api.snapshot.SnapshotFiles;
-import dev.quoin.api.wal.WriteAheadLogs;
+import dev.quoin.ctl.offline.OfflineMember;
 import dev.quoin.rpc.etcdserverpb.Metadata;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,20 +17,17 @@ final class MemberDirectory {
     private static final String FENCE = "fenced";
 
     private final Disk disk;
-    private final WriteAheadLogs logs;
-    private final SnapshotFiles snapshots;
+    private final OfflineMember offline;
     private final Path data;
     private final Path wal;
     private final Path snap;
 
-    MemberDirectory(Disk disk, WriteAheadLogs logs, SnapshotFiles snapshots, RebuildOptions options) {
-        this.disk = disk;
-        this.logs = logs;
-        this.snapshots = snapshots;
-        this.data = options.data();
-        Path member = data.resolve("member");
-        this.snap = member.resolve("snap");
-        this.wal = options.wal() == null ? member.resolve("wal") : options.wal();
+    MemberDirectory(OfflineMember offline) {
+        this.offline = offline;
+        this.disk = offline.disk();
+        this.data = offline.dataDirectory();
+        this.snap = offline.snapDirectory();
+        this.wal = offline.walDirectory();
     }
 
     Path data() {
@@ -45,19 +40,11 @@ final class MemberDirectory {
 
     /** Whose directory it is; empty where the log is lost. */
     Optional<Metadata> identity() throws IOException {
-        return LogHead.read(disk, wal);
+        return offline.identity();
     }
 
-    /** Whether a process has the log open. */
     boolean running() throws IOException {
-        for (String segment : LogHead.segments(disk, wal)) {
-            try (DiskFile file = disk.open(wal.resolve(segment))) {
-                if (!file.tryLock()) {
-                    return true;
-                }
-            }
-        }
-        return false;
+        return offline.running();
     }
 
     boolean fenced() {
@@ -66,7 +53,7 @@ final class MemberDirectory {
 
     /** The index that a database must have reached. */
     long newestSnapshot() throws IOException {
-        return snapshots.newest(snap, logs.marks(wal)).map(Snapshot::index).orElse(0L);
+        return offline.snapshots().newest(snap, offline.logs().marks(wal)).map(Snapshot::index).orElse(0L);
     }
 
     /** Where a database is put together. */

@@ -1,20 +1,11 @@
 package dev.quoin.ctl.rebuild;
 
-import dev.quoin.api.env.Clock;
-import dev.quoin.api.env.Disk;
-import dev.quoin.api.snapshot.SnapshotFiles;
 import dev.quoin.api.wal.WalException;
-import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.ctl.CommandException;
+import dev.quoin.ctl.offline.OfflineMember;
 import dev.quoin.ctl.rebuild.RunningCluster.Source;
-import dev.quoin.env.LocalDisk;
-import dev.quoin.env.SystemClock;
 import dev.quoin.rpc.etcdserverpb.Member;
 import dev.quoin.rpc.etcdserverpb.Metadata;
-import dev.quoin.snapshot.BboltImages;
-import dev.quoin.snapshot.DurableSnapshotFiles;
-import dev.quoin.wal.SegmentedLogs;
-import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +18,7 @@ import java.util.function.Consumer;
  * <p>Why the id can stay: the log is untouched, and with it term, vote and acknowledged entries. The database must have
  * reached the newest {@code .snap}, where the log begins, so that no entry is missing between the two.
  */
-public final class Rebuild {
+final class Rebuild {
 
     private static final int ATTEMPTS_MAX = 3;
 
@@ -37,38 +28,16 @@ public final class Rebuild {
     private final Download download;
     private final Replacement replacement;
 
-    private Rebuild(RebuildOptions options, Consumer<String> progress) {
-        Disk disk = new LocalDisk();
-        Clock clock = new SystemClock();
-        WriteAheadLogs logs = new SegmentedLogs(disk, clock);
-        SnapshotFiles snapshots = new DurableSnapshotFiles(disk, clock);
+    Rebuild(OfflineMember member, RebuildOptions options, Consumer<String> progress) {
         this.options = options;
         this.progress = progress;
-        this.directory = new MemberDirectory(disk, logs, snapshots, options);
-        this.download = new Download(disk, new BboltImages(disk), progress);
-        this.replacement = new Replacement(options, directory, logs, progress);
+        this.directory = new MemberDirectory(member);
+        this.download = new Download(member.disk(), member.images(), progress);
+        this.replacement = new Replacement(options, directory, member.logs(), progress);
     }
 
-    /** What the command line says of it. */
-    public static String help() {
-        return RebuildOptions.HELP;
-    }
-
-    /**
-     * Does it.
-     *
-     * @param progress told what goes on, a line at a time
-     * @return what was done, for a person
-     */
-    public static String run(List<String> arguments, Consumer<String> progress) throws IOException, CommandException {
-        try {
-            return new Rebuild(RebuildOptions.parse(arguments), progress).run();
-        } catch (StatusRuntimeException e) {
-            throw new CommandException("a member refused: " + Refusal.text(e));
-        }
-    }
-
-    private String run() throws IOException, CommandException {
+    /** Returns a summary for the user. */
+    String run() throws IOException, CommandException {
         Optional<Metadata> identity = directory.identity();
         try (RunningCluster cluster = new RunningCluster(options, progress)) {
             if (identity.isPresent() && identity.get().getClusterID() != cluster.id()) {

@@ -3,7 +3,6 @@ package dev.quoin.ctl.etcdutl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.Durability;
@@ -14,8 +13,7 @@ import dev.quoin.api.env.Disk;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.HardState;
 import dev.quoin.api.wal.WriteAheadLog;
-import dev.quoin.backend.OfflineBackend;
-import dev.quoin.backend.xodus.XodusFactory;
+import dev.quoin.ctl.offline.OfflineMember;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.FaultyDisk;
@@ -47,7 +45,7 @@ class WriteBackTest {
     @Test
     void whatWasInterruptedAnywhereIsFinishedByTheNextRun() throws Exception {
         for (int operation = 0; operation < OPERATIONS_MAX; operation++) {
-            Path member = root.resolve("member-" + operation);
+            Path member = root.resolve("data-" + operation).resolve("member");
             write(member);
             FaultyDisk faulty = FaultyDisk.failingFrom(disk, operation);
             boolean whole = run(member, faulty) && !faulty.failed();
@@ -69,7 +67,7 @@ class WriteBackTest {
     /** Whether it came to its end. */
     private boolean run(Path member, Disk on) throws Exception {
         try {
-            new WriteBack(on, clock, backend(on), member.resolve("snap"), member.resolve("wal"), null).run();
+            new WriteBack(new OfflineMember(on, member.resolveSibling(""), null), null).run();
             return true;
         } catch (IOException e) {
             assertThat(e).hasStackTraceContaining("injected fault");
@@ -84,15 +82,11 @@ class WriteBackTest {
             log.save(new HardState(1, 1, 1), List.of(Entry.empty(1, 1)));
             log.sync();
         }
-        try (StateStore store = backend(disk).open(member.resolve("snap"))) {
+        try (StateStore store = new OfflineMember(disk, root, null).backend().open(member.resolve("snap"))) {
             StoreTxn txn = store.begin();
             txn.put(Bucket.META, INDEX, APPLIED);
             txn.end();
             store.commit(Durability.SYNCED);
         }
-    }
-
-    private static ActiveBackend backend(Disk on) {
-        return OfflineBackend.of(on, List.of(new XodusFactory()));
     }
 }

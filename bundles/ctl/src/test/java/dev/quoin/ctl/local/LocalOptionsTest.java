@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.ctl.CommandException;
+import dev.quoin.ctl.Commands;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine.ParameterException;
 
 final class LocalOptionsTest {
 
@@ -16,7 +17,7 @@ final class LocalOptionsTest {
 
     @Test
     void threeMembersOfTheServerBesideItAreTheDefault() throws CommandException {
-        LocalOptions options = LocalOptions.parse(List.of(), HOME);
+        LocalOptions options = parse();
         assertThat(options.members()).isEqualTo(3);
         assertThat(options.server()).isEqualTo(Path.of("/opt/quoin/bin/etcd"));
         assertThat(options.clientPort(2)).isEqualTo(2399);
@@ -26,7 +27,7 @@ final class LocalOptionsTest {
     @Test
     void valuesStandApartOrBehindAnEqualsSign() throws CommandException {
         LocalOptions options =
-                LocalOptions.parse(List.of("--members", "5", "--data-dir=/d", "--", "--log-level=debug"), HOME);
+                parse("--members", "5", "--data-dir=/d", "--", "--log-level=debug");
         assertThat(options.members()).isEqualTo(5);
         assertThat(options.data()).isEqualTo(Path.of("/d"));
         assertThat(options.further()).containsExactly("--log-level=debug");
@@ -41,9 +42,16 @@ final class LocalOptionsTest {
                 "--members",
                 "--client-port=65530",
                 "--peer-port=2389",
-                "--nonsense=1"
+                "--nonsense=1",
+                "5"
             })
     void whatCannotBeIsRefused(String argument) {
-        assertThatThrownBy(() -> LocalOptions.parse(List.of(argument), HOME)).isInstanceOf(CommandException.class);
+        assertThatThrownBy(() -> parse(argument)).isInstanceOfAny(CommandException.class, ParameterException.class);
+    }
+
+    private static LocalOptions parse(String... arguments) throws CommandException {
+        LocalClusterCommand command = new LocalClusterCommand(HOME);
+        Commands.parser(command).parseArgs(arguments);
+        return command.options();
     }
 }

@@ -1,4 +1,4 @@
-package dev.quoin.ctl.rebuild;
+package dev.quoin.ctl.offline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class LogHeadTest {
+class WalHeaderTest {
 
     @TempDir
     private Path directory;
@@ -26,15 +26,15 @@ class LogHeadTest {
                 .build();
         try (WriteAheadLog log =
                 new SegmentedLogs(new LocalDisk(), new SystemClock()).create(wal, metadata.toByteArray())) {
-            assertThat(LogHead.read(new LocalDisk(), wal)).contains(metadata);
+            assertThat(WalHeader.read(new LocalDisk(), wal)).contains(metadata);
             assertThat(log.takeContent().metadata()).isEqualTo(metadata.toByteArray());
         }
     }
 
     @Test
     void findsNothingWhereThereIsNoLogOrOneThatIsNoLog() throws Exception {
-        assertThat(LogHead.read(new LocalDisk(), directory.resolve("none"))).isEmpty();
+        assertThat(WalHeader.read(new LocalDisk(), directory.resolve("none"))).isEmpty();
         Files.write(directory.resolve("0000000000000000-0000000000000000.wal"), new byte[100]);
-        assertThat(LogHead.read(new LocalDisk(), directory)).isEmpty();
+        assertThat(WalHeader.read(new LocalDisk(), directory)).isEmpty();
     }
 }

@@ -1,4 +1,4 @@
-package dev.quoin.ctl.rebuild;
+package dev.quoin.ctl.offline;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quoin.api.env.Disk;
@@ -16,14 +16,14 @@ import java.util.Optional;
  * What stands at the head of a log's segments: whose log it is. Read without the log's lock, since the member may run. A
  * frame is its length in 56 bits, with the padding in the upper bits, little-endian, and a {@code walpb.Record}.
  */
-final class LogHead {
+final class WalHeader {
 
     private static final int METADATA = 1;
     private static final int HEAD_FRAMES_MAX = 4;
     private static final int FRAME_BYTES_MAX = 1 << 20;
     private static final long LENGTH_MASK = (1L << 56) - 1;
 
-    private LogHead() {}
+    private WalHeader() {}
 
     /** Names of the segments, oldest first. */
     static List<String> segments(Disk disk, Path wal) throws IOException {

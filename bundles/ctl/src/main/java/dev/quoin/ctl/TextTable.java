@@ -1,19 +1,19 @@
-package dev.quoin.ctl.quoin;
+package dev.quoin.ctl;
 
 import java.util.ArrayList;
 import java.util.List;
 
 /** Rows under heads, as wide as what stands in them. */
-final class TextTable {
+public final class TextTable {
     private static final int GAP = 2;
 
     private final List<List<String>> rows = new ArrayList<>();
 
-    TextTable(String... heads) {
+    public TextTable(String... heads) {
         rows.add(List.of(heads));
     }
 
-    void row(String... cells) {
+    public void row(String... cells) {
         rows.add(List.of(cells));
     }
 

@@ -1,0 +1,47 @@
+package dev.quoin.ctl;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import picocli.CommandLine;
+import picocli.CommandLine.TypeConversionException;
+
+/** The parser settings and error reporting that all commands share. */
+public final class Commands {
+    private Commands() {}
+
+    /**
+     * The command line of a picocli command. As with etcd's tools, the last of a repeated option counts and {@code @} has
+     * no special meaning. A {@link CommandException} or {@link IOException} is printed without a stack trace.
+     */
+    public static CommandLine parser(Object command) {
+        return new CommandLine(command)
+                .registerConverter(Path.class, Commands::path)
+                .setExpandAtFiles(false)
+                .setOverwrittenOptionsAllowed(true)
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .setExecutionExceptionHandler((failure, line, parsed) -> report(failure, line));
+    }
+
+    /** An empty value is usually an unset shell variable, and must not stand for the working directory. */
+    private static Path path(String value) {
+        if (value.isEmpty()) {
+            throw new TypeConversionException("the path is empty");
+        }
+        return Path.of(value);
+    }
+
+    private static int report(Exception failure, CommandLine line) throws Exception {
+        if (!(failure instanceof CommandException || failure instanceof IOException)) {
+            throw failure;
+        }
+        String message = failure instanceof AccessDeniedException denied
+                ? denied.getFile() + ": permission denied; run this command as the member's user"
+                : failure instanceof NoSuchFileException missing
+                        ? missing.getFile() + ": no such file or directory"
+                        : failure.getMessage();
+        line.getErr().println(line.getCommandSpec().root().name() + ": " + message);
+        return CommandLine.ExitCode.SOFTWARE;
+    }
+}

@@ -1,0 +1,140 @@
+package dev.quoin.ctl.offline;
+
+import dev.quoin.api.backend.ActiveBackend;
+import dev.quoin.api.backend.BackendFactory;
+import dev.quoin.api.env.Clock;
+import dev.quoin.api.env.Disk;
+import dev.quoin.api.env.DiskFile;
+import dev.quoin.api.snapshot.DatabaseImages;
+import dev.quoin.api.snapshot.SnapshotFiles;
+import dev.quoin.api.v2store.V2Stores;
+import dev.quoin.api.wal.WriteAheadLogs;
+import dev.quoin.backend.OfflineBackend;
+import dev.quoin.env.LocalDisk;
+import dev.quoin.env.SystemClock;
+import dev.quoin.rpc.etcdserverpb.Metadata;
+import dev.quoin.snapshot.BboltImages;
+import dev.quoin.snapshot.DurableSnapshotFiles;
+import dev.quoin.v2store.ReplicatedTrees;
+import dev.quoin.wal.SegmentedLogs;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A member's data directory, with the providers that read and write it outside the framework.
+ *
+ * <p>Creating one opens nothing, and the directory need not exist. Storage engines are found by {@link ServiceLoader}: a
+ * jar names its {@link BackendFactory} in {@code META-INF/services}.
+ */
+public final class OfflineMember {
+    private static final int ENGINE_FAILURES_MAX = 100;
+
+    private final Disk disk;
+    private final Clock clock = new SystemClock();
+    private final Path dataDirectory;
+    private final Path walDirectory;
+
+    /** @param walDirectory null for {@code member/wal} in the data directory */
+    public OfflineMember(Disk disk, Path dataDirectory, @Nullable Path walDirectory) {
+        this.disk = disk;
+        this.dataDirectory = dataDirectory;
+        this.walDirectory = walDirectory == null ? memberDirectory().resolve("wal") : walDirectory;
+    }
+
+    /** A directory on this machine's file system. */
+    public static OfflineMember at(Path dataDirectory, @Nullable Path walDirectory) {
+        return new OfflineMember(new LocalDisk(), dataDirectory, walDirectory);
+    }
+
+    public Path dataDirectory() {
+        return dataDirectory;
+    }
+
+    public Path memberDirectory() {
+        return dataDirectory.resolve("member");
+    }
+
+    public Path snapDirectory() {
+        return memberDirectory().resolve("snap");
+    }
+
+    public Path walDirectory() {
+        return walDirectory;
+    }
+
+    public Disk disk() {
+        return disk;
+    }
+
+    public Clock clock() {
+        return clock;
+    }
+
+    /** WAL segments. */
+    public WriteAheadLogs logs() {
+        return new SegmentedLogs(disk, clock);
+    }
+
+    /** {@code .snap} files. */
+    public SnapshotFiles snapshots() {
+        return new DurableSnapshotFiles(disk, clock);
+    }
+
+    /** bbolt files. */
+    public DatabaseImages images() {
+        return new BboltImages(disk);
+    }
+
+    /** The v2 store, which is the payload of a {@code .snap} file. */
+    public V2Stores v2Stores() {
+        return new ReplicatedTrees(clock);
+    }
+
+    /** The backend, on whichever installed engine the directory's marker names. */
+    public ActiveBackend backend() {
+        return OfflineBackend.of(disk, engines());
+    }
+
+    /** Member ID and cluster ID, also while the member runs; empty if there is no readable WAL. */
+    public Optional<Metadata> identity() throws IOException {
+        return WalHeader.read(disk, walDirectory);
+    }
+
+    /** Whether another process holds the WAL's lock. Do not call it with the WAL open: that would release the lock. */
+    public boolean running() throws IOException {
+        for (String segment : WalHeader.segments(disk, walDirectory)) {
+            try (DiskFile file = disk.open(walDirectory.resolve(segment))) {
+                if (!file.tryLock()) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** An engine that cannot be loaded is skipped with a warning: it matters only if the directory is on it. */
+    static List<BackendFactory> engines() {
+        List<BackendFactory> engines = new ArrayList<>();
+        Iterator<BackendFactory> found = ServiceLoader.load(BackendFactory.class).iterator();
+        int failures = 0;
+        while (failures < ENGINE_FAILURES_MAX) {
+            try {
+                if (!found.hasNext()) {
+                    break;
+                }
+                engines.add(found.next());
+            } catch (ServiceConfigurationError | LinkageError e) {
+                failures++;
+                System.err.println("warning: cannot load a storage engine: " + e.getMessage());
+            }
+        }
+        return engines;
+    }
+}

@@ -1,0 +1,102 @@
+package dev.quoin.ctl.rebuild;
+
+import dev.quoin.ctl.CommandException;
+import dev.quoin.ctl.offline.DirectoryOptions;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The command line of {@code etcdutl rebuild}. */
+@Command(
+        name = "rebuild",
+        exitCodeOnInvalidInput = 1,
+        sortOptions = false,
+        description = {
+            "Replaces a member's corrupt database with a copy from another member, and lifts its fence.",
+            "The member may be running: it installs the copy within seconds, and keeps its WAL and its ID. If the WAL is"
+                    + " lost too, or the cluster no longer knows the member, it is removed and added again."
+        })
+public final class RebuildCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Mixin
+    private DirectoryOptions directories = new DirectoryOptions();
+
+    @Option(
+            names = "--endpoints",
+            split = ",",
+            paramLabel = "URL",
+            defaultValue = "http://127.0.0.1:2379",
+            description = "Client URLs of members; one reachable member is enough (default: ${DEFAULT-VALUE}).")
+    private List<String> endpoints = new ArrayList<>();
+
+    @Option(names = "--from", paramLabel = "URL", description = "Copy from this member; needed if the others disagree.")
+    private @Nullable String from;
+
+    @Option(names = "--member", paramLabel = "NAME", description = "The member's name or ID; needed if its WAL is lost.")
+    private @Nullable String member;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            defaultValue = "600",
+            description = "How long to wait for the member (default: ${DEFAULT-VALUE}).")
+    private String timeout = "";
+
+    @Option(names = "--cacert", paramLabel = "FILE", description = "CA bundle that verifies the members' certificates.")
+    private @Nullable String authority;
+
+    @Option(names = "--cert", paramLabel = "FILE", description = "Client certificate.")
+    private @Nullable String certificate;
+
+    @Option(names = "--key", paramLabel = "FILE", description = "Key of the client certificate.")
+    private @Nullable String key;
+
+    @Option(names = "--insecure-skip-tls-verify", description = "Do not verify the members' certificates.")
+    private boolean skipVerify;
+
+    @Option(names = "--user", paramLabel = "NAME:PASSWORD", description = "Authenticate as this user.")
+    private @Nullable String user;
+
+    @Override
+    public Integer call() throws IOException, CommandException {
+        PrintWriter out = spec.commandLine().getOut();
+        try {
+            out.println(new Rebuild(directories.member(), options(), out::println).run());
+            return 0;
+        } catch (StatusRuntimeException e) {
+            throw new CommandException("a member returned an error: " + Refusal.text(e), e);
+        }
+    }
+
+    RebuildOptions options() throws CommandException {
+        return new RebuildOptions(
+                endpoints.stream().map(RebuildCommand::url).toList(),
+                from == null ? null : url(from),
+                member,
+                new ClientSecurity(authority, certificate, key, user, !skipVerify),
+                timeout());
+    }
+
+    private static String url(String endpoint) {
+        return endpoint.contains("://") ? endpoint : "http://" + endpoint;
+    }
+
+    private Duration timeout() throws CommandException {
+        if (!timeout.matches("\\d{1,9}s?")) {
+            throw new CommandException("--timeout: " + timeout + " is not a number of seconds");
+        }
+        return Duration.ofSeconds(Long.parseLong(timeout.replace("s", "")));
+    }
+}
