@@ -38,6 +38,7 @@
     <module>bundles/endpoint</module>
     <module>bundles/peer</module>
     <module>bundles/v3</module>
+    <module>bundles/client</module>
     <module>bundles/operations</module>
     <module>bundles/shell</module>
     <module>bundles/ctl</module>
@@ -118,6 +119,11 @@
       <dependency>
         <groupId>dev.quoin</groupId>
         <artifactId>rpc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quoin</groupId>
+        <artifactId>client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

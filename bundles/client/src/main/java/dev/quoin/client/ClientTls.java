@@ -1,0 +1,95 @@
+package dev.quoin.client;
+
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.Objects;
+import java.util.Optional;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+/** TLS settings of a client, from the PEM files that {@code etcdctl} takes. */
+public final class ClientTls {
+    private final SSLContext context;
+    private final @Nullable String serverName;
+
+    private ClientTls(SSLContext context, @Nullable String serverName) {
+        this.context = context;
+        this.serverName = serverName;
+    }
+
+    /** Trusts the JVM's certificate authorities and presents no certificate. */
+    public static ClientTls system() {
+        try {
+            return of(SSLContext.getDefault());
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("the JVM has no default TLS context", e);
+        }
+    }
+
+    public static ClientTls of(SSLContext context) {
+        return new ClientTls(context, null);
+    }
+
+    /**
+     * Reads PEM files. The certificate and key are read again for each new connection, so they can be rotated.
+     *
+     * @param caFile the authorities to trust, or null for the JVM's
+     * @param certFile the client's certificate chain, or null for none
+     * @param keyFile its private key in PKCS #8, PKCS #1 or SEC 1 form, or null for none
+     * @param skipVerify whether to accept any server certificate
+     * @throws IOException with a message that names the file at fault
+     */
+    public static ClientTls fromFiles(
+            @Nullable Path caFile, @Nullable Path certFile, @Nullable Path keyFile, boolean skipVerify)
+            throws IOException {
+        if ((certFile == null) != (keyFile == null)) {
+            throw new IOException("KeyFile and CertFile must both be present[key: " + Objects.toString(keyFile, "")
+                    + ", cert: " + Objects.toString(certFile, "") + "]");
+        }
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(
+                    certFile == null || keyFile == null ? null : new KeyManager[] {new FileIdentity(certFile, keyFile)},
+                    skipVerify ? InsecureTrustManagerFactory.INSTANCE.getTrustManagers() : trust(caFile),
+                    null);
+            return of(context);
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot set up TLS: " + e.getMessage(), e);
+        }
+    }
+
+    private static TrustManager @Nullable [] trust(@Nullable Path caFile) throws IOException, GeneralSecurityException {
+        if (caFile == null) {
+            return null;
+        }
+        KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
+        authorities.load(null, null);
+        for (X509Certificate certificate : Pem.certificates(caFile)) {
+            authorities.setCertificateEntry("ca-" + authorities.size(), certificate);
+        }
+        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        factory.init(authorities);
+        return factory.getTrustManagers();
+    }
+
+    /** The same settings, but server certificates must be valid for this name instead of the endpoint's host. */
+    public ClientTls withServerName(String name) {
+        return new ClientTls(context, name);
+    }
+
+    public Optional<String> serverName() {
+        return Optional.ofNullable(serverName);
+    }
+
+    /** The context, also for clients of HTTPS. */
+    public SSLContext sslContext() {
+        return context;
+    }
+}

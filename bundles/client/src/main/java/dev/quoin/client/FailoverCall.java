@@ -1,0 +1,299 @@
+package dev.quoin.client;
+
+import static java.util.Objects.requireNonNull;
+
+import io.grpc.Attributes;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientStreamTracer;
+import io.grpc.Context;
+import io.grpc.Deadline;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.SynchronizationContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call, made of attempts. It holds back the caller's messages until an endpoint and a token are available, and keeps a
+ * single request until the first response, so that it can be sent again.
+ *
+ * <p>All state belongs to {@link #serial}, which runs tasks in order on the threads that submit them.
+ */
+final class FailoverCall<Q, R> extends ClientCall<Q, R> {
+    private static final long BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final int TOKEN_RENEWALS_MAX = 3;
+
+    private final FailoverChannel channel;
+    private final MethodDescriptor<Q, R> method;
+    private final CallOptions options;
+    private final Context context = Context.current();
+    private final SynchronizationContext serial = new SynchronizationContext((thread, failure) -> abort(failure));
+    private final List<Q> messages = new ArrayList<>(1);
+    private final long started = System.nanoTime();
+    private Metadata headers = new Metadata();
+    private @Nullable Listener<R> listener;
+    private volatile @Nullable ClientCall<Q, R> delegate;
+    private Endpoints.@Nullable Waiter waiter;
+    private long requested;
+    private boolean halfClosed;
+    private boolean ended;
+    private int attempts;
+    private int renewals;
+
+    FailoverCall(FailoverChannel channel, MethodDescriptor<Q, R> method, CallOptions options) {
+        this.channel = channel;
+        this.method = method;
+        this.options = options;
+    }
+
+    @Override
+    public void start(Listener<R> responses, Metadata requestHeaders) {
+        serial.execute(() -> {
+            listener = responses;
+            headers = requestHeaders;
+            authenticate();
+        });
+    }
+
+    private void authenticate() {
+        if (ended) {
+            return;
+        }
+        CompletableFuture<String> token = channel.tokens.forCall(method, headers);
+        if (token.isDone()) {
+            connect(token);
+            return;
+        }
+        Deadline deadline = options.getDeadline();
+        Future<?> timeout = deadline == null
+                ? new CompletableFuture<Void>()
+                : channel.transport.schedule(
+                        () -> serial.execute(() -> fail(Status.DEADLINE_EXCEEDED.withDescription(
+                                "context deadline exceeded while authenticating"))),
+                        deadline.timeRemaining(TimeUnit.NANOSECONDS));
+        Calls.onDone(token, (value, failure) -> {
+            timeout.cancel(false);
+            serial.execute(() -> connect(token));
+        });
+    }
+
+    private void connect(CompletableFuture<String> token) {
+        if (ended) {
+            return;
+        }
+        if (channel.endpoints.isClosed()) {
+            fail(Status.CANCELLED.withDescription("the client is closed"));
+            return;
+        }
+        Channel endpoint = channel.endpoints.connected();
+        long remaining = remainingNanos();
+        if (endpoint != null || remaining <= 0 || token.isCompletedExceptionally()) {
+            // Without a connection the attempt fails, and its status says why.
+            attempt(endpoint == null ? channel.endpoints.current() : endpoint, token);
+        } else {
+            waiter = channel.endpoints.awaitConnection(remaining, () -> serial.execute(() -> connect(token)));
+        }
+    }
+
+    private long remainingNanos() {
+        long remaining = channel.failoverNanos - (System.nanoTime() - started);
+        Deadline deadline = options.getDeadline() == null ? context.getDeadline() : options.getDeadline();
+        return deadline == null ? remaining : Math.min(remaining, deadline.timeRemaining(TimeUnit.NANOSECONDS));
+    }
+
+    private void attempt(Channel endpoint, CompletableFuture<String> token) {
+        Metadata sent = new Metadata();
+        sent.merge(headers);
+        try {
+            if (!token.join().isEmpty()) {
+                sent.put(Tokens.HEADER, token.join());
+            }
+        } catch (CompletionException e) {
+            fail(Status.fromThrowable(e));
+            return;
+        }
+        attempts++;
+        Attempt attempt = new Attempt(endpoint, token);
+        Context previous = context.attach();
+        ClientCall<Q, R> call;
+        try {
+            call = endpoint.newCall(method, options.withStreamTracerFactory(attempt.tracer));
+        } finally {
+            context.detach(previous);
+        }
+        call.start(attempt, sent);
+        delegate = call;
+        if (requested > 0) {
+            call.request((int) Math.min(requested, Integer.MAX_VALUE));
+        }
+        messages.forEach(call::sendMessage);
+        if (halfClosed) {
+            call.halfClose();
+        }
+        if (!method.getType().clientSendsOneMessage()) {
+            messages.clear();
+        }
+    }
+
+    @Override
+    public void request(int count) {
+        serial.execute(() -> {
+            requested += count;
+            if (delegate != null) {
+                delegate.request(count);
+            }
+        });
+    }
+
+    @Override
+    public void sendMessage(Q message) {
+        serial.execute(() -> {
+            if (!ended && (delegate == null || method.getType().clientSendsOneMessage())) {
+                messages.add(message);
+            }
+            if (!ended && delegate != null) {
+                delegate.sendMessage(message);
+            }
+        });
+    }
+
+    @Override
+    public void halfClose() {
+        serial.execute(() -> {
+            halfClosed = true;
+            if (!ended && delegate != null) {
+                delegate.halfClose();
+            }
+        });
+    }
+
+    @Override
+    public void cancel(@Nullable String message, @Nullable Throwable cause) {
+        serial.execute(() -> {
+            if (delegate == null) {
+                fail(Status.CANCELLED.withDescription(message).withCause(cause));
+            } else {
+                ended = true;
+                delegate.cancel(message == null ? "cancelled" : message, cause);
+            }
+        });
+    }
+
+    @Override
+    public boolean isReady() {
+        ClientCall<Q, R> call = delegate;
+        return call != null && call.isReady();
+    }
+
+    private void abort(Throwable failure) {
+        cancel("the call failed in the client: " + failure, failure);
+    }
+
+    /** Ends the call while no attempt is running. */
+    private void fail(Status status) {
+        if (!ended && delegate == null) {
+            ended = true;
+            if (waiter != null) {
+                waiter.wake();
+            }
+            close(status, new Metadata());
+        }
+    }
+
+    /** Blocking stubs wait on the executor of the call's options, so the listener must be called there. */
+    private void close(Status status, Metadata trailers) {
+        Listener<R> responses = listener;
+        if (responses != null) {
+            Executor executor = options.getExecutor() == null ? channel.transport::callback : options.getExecutor();
+            executor.execute(() -> responses.onClose(status, trailers));
+        }
+    }
+
+    private final class Attempt extends Listener<R> {
+        private final Channel endpoint;
+        private final CompletableFuture<String> token;
+        private final Listener<R> responses = requireNonNull(listener);
+        private final SendTracer tracer = new SendTracer();
+        private @Nullable Metadata responseHeaders;
+        private boolean answered;
+
+        Attempt(Channel endpoint, CompletableFuture<String> token) {
+            this.endpoint = endpoint;
+            this.token = token;
+        }
+
+        @Override
+        public void onHeaders(Metadata received) {
+            responseHeaders = received;
+        }
+
+        @Override
+        public void onMessage(R message) {
+            if (!answered) {
+                answered = true;
+                responses.onHeaders(responseHeaders == null ? new Metadata() : responseHeaders);
+            }
+            responses.onMessage(message);
+        }
+
+        @Override
+        public void onReady() {
+            responses.onReady();
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            if (RetryPolicy.blamesEndpoint(status)) {
+                channel.endpoints.failed(endpoint);
+            }
+            boolean renewed = Tokens.isRejection(status.getDescription()) && channel.tokens.invalidate(token);
+            if (status.isOk() || answered || !method.getType().clientSendsOneMessage()) {
+                responses.onClose(status, trailers);
+            } else {
+                serial.execute(() -> retryOrClose(status, trailers, renewed));
+            }
+        }
+
+        private void retryOrClose(Status status, Metadata trailers, boolean renewed) {
+            delegate = null;
+            int endpoints = channel.endpoints.names().size();
+            if (!ended && renewed && renewals++ < TOKEN_RENEWALS_MAX) {
+                authenticate();
+            } else if (!ended
+                    && RetryPolicy.mayRetry(method, status, tracer.sent || !tracer.attached, endpoints)
+                    && (remainingNanos() > BACKOFF_NANOS || (attempts < endpoints && tracer.sent))) {
+                waiter = channel.endpoints.pause(
+                        attempts % endpoints == 0 ? BACKOFF_NANOS : 0, () -> serial.execute(FailoverCall.this::authenticate));
+            } else {
+                ended = true;
+                close(status, trailers);
+            }
+        }
+    }
+
+    /** Records whether an attempt reached a connection. A channel that ignores tracers counts as having sent it. */
+    private static final class SendTracer extends ClientStreamTracer.Factory {
+        volatile boolean attached;
+        volatile boolean sent;
+
+        @Override
+        public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
+            attached = true;
+            return new ClientStreamTracer() {
+                @Override
+                public void streamCreated(Attributes transport, Metadata requestHeaders) {
+                    sent = true;
+                }
+            };
+        }
+    }
+}

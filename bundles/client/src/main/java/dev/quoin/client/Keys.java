@@ -1,0 +1,42 @@
+package dev.quoin.client;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
+
+/** Builds keys and key ranges. */
+public final class Keys {
+    /** As a range end: no upper bound. As both key and range end: all keys. */
+    public static final ByteString UNBOUNDED = ByteString.copyFrom(new byte[] {0});
+
+    private Keys() {}
+
+    /** The UTF-8 bytes of a key or value. */
+    public static ByteString of(String text) {
+        return ByteString.copyFromUtf8(text);
+    }
+
+    /** The range end that selects all keys with this prefix. */
+    public static ByteString prefixEnd(ByteString prefix) {
+        byte[] end = prefix.toByteArray();
+        for (int i = end.length - 1; i >= 0; i--) {
+            if (end[i] != (byte) 0xff) {
+                end[i]++;
+                return ByteString.copyFrom(end, 0, i + 1);
+            }
+        }
+        return UNBOUNDED;
+    }
+
+    /** A request for all keys with this prefix. */
+    public static RangeRequest.Builder rangeOfPrefix(ByteString prefix) {
+        return RangeRequest.newBuilder().setKey(prefix.isEmpty() ? UNBOUNDED : prefix).setRangeEnd(prefixEnd(prefix));
+    }
+
+    /** A watch of all keys with this prefix. */
+    public static WatchCreateRequest.Builder watchOfPrefix(ByteString prefix) {
+        return WatchCreateRequest.newBuilder()
+                .setKey(prefix.isEmpty() ? UNBOUNDED : prefix)
+                .setRangeEnd(prefixEnd(prefix));
+    }
+}

@@ -1,0 +1,164 @@
+package dev.quoin.client;
+
+import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveRequest;
+import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveResponse;
+import dev.quoin.rpc.etcdserverpb.LeaseRevokeRequest;
+import dev.quoin.rpc.etcdserverpb.LeaseRevokeResponse;
+import dev.quoin.rpc.grpc.etcdserverpb.LeaseGrpc;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A lease that renews itself three times per TTL.
+ *
+ * <p>It counts as lost one TTL after the last acknowledged renewal was <em>sent</em>, which is before the server can expire
+ * it. A stalled process can still act on a lost lease, so guard writes with {@link Ownership#fence}.
+ */
+public final class Lease implements AutoCloseable {
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final int RENEWALS_PER_TTL = 3;
+
+    private final Client client;
+    private final Transport transport;
+    private final long id;
+    private final Consumer<LeaseKeepAliveResponse> listener;
+    private final CompletableFuture<Void> done = new CompletableFuture<>();
+    private final Set<Runnable> endActions = ConcurrentHashMap.newKeySet();
+    private volatile Duration ttl = Duration.ZERO;
+    private volatile long expiry;
+    private volatile @Nullable Future<?> expiryCheck;
+    private volatile @Nullable Future<?> renewal;
+
+    Lease(Client client, Transport transport, long id, Consumer<LeaseKeepAliveResponse> listener) {
+        this.client = client;
+        this.transport = transport;
+        this.id = id;
+        this.listener = listener;
+    }
+
+    public long id() {
+        return id;
+    }
+
+    /** Whether the lease is still being renewed and, by the local clock, has not expired. */
+    public boolean isAlive() {
+        return !done.isDone() && expiry - System.nanoTime() > 0;
+    }
+
+    /**
+     * Completes normally after {@link #close} or {@link #revoke}, and exceptionally when the lease is lost: {@code NOT_FOUND}
+     * if the server no longer has it, {@code DEADLINE_EXCEEDED} if no renewal was acknowledged in time.
+     */
+    public CompletableFuture<Void> done() {
+        return done.copy();
+    }
+
+    /** Stops renewing and revokes the lease, which deletes its keys. */
+    public CompletableFuture<LeaseRevokeResponse> revoke() {
+        close();
+        return client.call(LeaseGrpc.getLeaseRevokeMethod(), LeaseRevokeRequest.newBuilder().setID(id).build());
+    }
+
+    /** Stops renewing. The lease expires by itself. */
+    @Override
+    public void close() {
+        done.complete(null);
+        stop();
+    }
+
+    /** Runs an action when the lease ends, unless the future completes first. */
+    void onEnd(Runnable action, CompletableFuture<?> until) {
+        endActions.add(action);
+        Calls.onDone(until, (result, failure) -> endActions.remove(action));
+        if (done.isDone()) {
+            action.run();
+        }
+    }
+
+    void start(long grantSent, Duration granted) {
+        acknowledged(grantSent, granted);
+    }
+
+    /** Takes on a lease of unknown TTL, which is given up if no renewal succeeds within the timeout. */
+    void adopt(Duration timeout) {
+        extend(System.nanoTime(), timeout.plusSeconds(1));
+        renew();
+    }
+
+    private void acknowledged(long sent, Duration granted) {
+        extend(sent, granted);
+        renewal = transport.schedule(this::renew, sent + granted.toNanos() / RENEWALS_PER_TTL - System.nanoTime());
+    }
+
+    private void extend(long from, Duration granted) {
+        ttl = granted;
+        expiry = from + granted.toNanos();
+        cancel(expiryCheck);
+        expiryCheck = transport.schedule(
+                () -> transport.callback(() -> {
+                    if (!isAlive()) {
+                        lose(Status.DEADLINE_EXCEEDED.withDescription("the lease could not be renewed in time"));
+                    }
+                }),
+                expiry - System.nanoTime());
+    }
+
+    /** One short stream for each renewal: it finds a working endpoint and a valid token like any other call. */
+    private void renew() {
+        if (done.isDone()) {
+            return;
+        }
+        long sent = System.nanoTime();
+        // With one endpoint there is no other to try, so a slow answer is worth waiting for.
+        Duration timeout = client.endpoints().size() == 1 ? ttl : ttl.dividedBy(RENEWALS_PER_TTL);
+        CompletableFuture<LeaseKeepAliveResponse> answer = client.call(
+                LeaseGrpc.getLeaseKeepAliveMethod(),
+                LeaseKeepAliveRequest.newBuilder().setID(id).build(),
+                Calls.withTimeout(timeout));
+        Calls.onDone(answer, (response, failure) -> {
+            if (done.isDone()) {
+                return;
+            }
+            if (failure != null) {
+                retryOrLose(Status.fromThrowable(failure));
+            } else if (response.getTTL() <= 0) {
+                lose(Status.NOT_FOUND.withDescription("etcdserver: requested lease not found"));
+            } else {
+                acknowledged(sent, Duration.ofSeconds(response.getTTL()));
+                listener.accept(response);
+            }
+        });
+    }
+
+    private void retryOrLose(Status status) {
+        if (status.getCode() == Status.Code.PERMISSION_DENIED || status.getCode() == Status.Code.NOT_FOUND) {
+            lose(status);
+        } else {
+            renewal = transport.schedule(this::renew, RETRY_NANOS);
+        }
+    }
+
+    private void lose(Status status) {
+        done.completeExceptionally(status.asRuntimeException());
+        stop();
+    }
+
+    private void stop() {
+        cancel(expiryCheck);
+        cancel(renewal);
+        endActions.forEach(Runnable::run);
+    }
+
+    private static void cancel(@Nullable Future<?> task) {
+        if (task != null) {
+            task.cancel(false);
+        }
+    }
+}

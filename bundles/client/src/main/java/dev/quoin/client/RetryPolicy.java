@@ -1,0 +1,59 @@
+package dev.quoin.client;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.util.Set;
+
+/** Which failed calls may be sent again. A write is repeated only if it cannot have been applied. */
+final class RetryPolicy {
+    private static final Set<String> REPEATABLE = Set.of(
+            "Range",
+            "RangeStream",
+            "LeaseTimeToLive",
+            "LeaseLeases",
+            "MemberList",
+            "Status",
+            "Hash",
+            "HashKV",
+            "Snapshot",
+            "Authenticate",
+            "AuthStatus",
+            "UserGet",
+            "UserList",
+            "RoleGet",
+            "RoleList",
+            "Leader",
+            "Observe");
+
+    private RetryPolicy() {}
+
+    /** Whether another endpoint may do better. */
+    static boolean blamesEndpoint(Status status) {
+        return status.getCode() == Status.Code.UNAVAILABLE
+                || status.getCode() == Status.Code.DEADLINE_EXCEEDED
+                || isLearner(status);
+    }
+
+    static boolean mayRetry(MethodDescriptor<?, ?> method, Status status, boolean sent, int endpoints) {
+        if (isLearner(status)) {
+            return endpoints > 1;
+        }
+        return status.getCode() == Status.Code.UNAVAILABLE
+                && (!sent
+                        || "etcdserver: no leader".equals(status.getDescription())
+                        || REPEATABLE.contains(String.valueOf(method.getBareMethodName())));
+    }
+
+    /** Whether a watch or keep-alive stream that ended with this status should be opened again. */
+    static boolean mayReopen(Status status) {
+        return switch (status.getCode()) {
+            case OK, UNAVAILABLE, INTERNAL, CANCELLED, DEADLINE_EXCEEDED -> true;
+            case UNKNOWN -> status.getCause() != null;
+            default -> isLearner(status);
+        };
+    }
+
+    private static boolean isLearner(Status status) {
+        return "etcdserver: rpc not supported for learner".equals(status.getDescription());
+    }
+}

@@ -1,0 +1,132 @@
+package dev.quoin.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.env.fixture.EtcdProcess;
+import dev.quoin.env.fixture.Ports;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
+import java.util.List;
+import java.util.Map;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
+import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
+import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Against an etcd that demands client certificates, and whose own is valid for {@code localhost} only. */
+@Timeout(120)
+final class ClientTlsTest {
+    @TempDir
+    static Path files;
+
+    private static KeyPair authority;
+    private static EtcdProcess etcd;
+    private static int port;
+
+    @BeforeAll
+    static void start() throws Exception {
+        EtcdProcess.assumeInstalled();
+        authority = issue("ca", "EC", true);
+        issue("server", "EC", true);
+        issue("sec1", "EC", false);
+        issue("pkcs1", "RSA", false);
+        issue("pkcs8", "EC", true);
+        port = Ports.free();
+        etcd = EtcdProcess.launch(EtcdProcess.SERVER, files.resolve("data"), Ports.free(), Map.of(), List.of(
+                "--listen-client-urls=https://127.0.0.1:" + port + ",unix://client-test:" + port,
+                "--client-cert-auth",
+                "--trusted-ca-file=" + files.resolve("ca.crt"),
+                "--cert-file=" + files.resolve("server.crt"),
+                "--key-file=" + files.resolve("server.key")));
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        etcd.close();
+    }
+
+    private static KeyPair issue(String name, String algorithm, boolean pkcs8) throws Exception {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm, new BouncyCastleProvider());
+        generator.initialize(algorithm.equals("EC") ? 256 : 2048);
+        KeyPair pair = generator.generateKeyPair();
+        var certificate = new JcaX509v3CertificateBuilder(
+                        new X500Name("CN=ca"),
+                        BigInteger.valueOf(System.nanoTime()).abs(),
+                        Date.from(Instant.now().minusSeconds(3600)),
+                        Date.from(Instant.now().plusSeconds(3600)),
+                        new X500Name("CN=" + name),
+                        pair.getPublic())
+                .addExtension(Extension.basicConstraints, true, new BasicConstraints(authority == null))
+                .addExtension(Extension.subjectAlternativeName, false,
+                        new GeneralNames(new GeneralName(GeneralName.dNSName, "localhost")))
+                .build(new JcaContentSignerBuilder("SHA256withECDSA")
+                        .build((authority == null ? pair : authority).getPrivate()));
+        write(name + ".crt", certificate);
+        write(name + ".key", pkcs8 ? new JcaPKCS8Generator(pair.getPrivate(), null) : pair.getPrivate());
+        return pair;
+    }
+
+    private static void write(String name, Object content) throws IOException {
+        try (JcaPEMWriter out = new JcaPEMWriter(Files.newBufferedWriter(files.resolve(name)))) {
+            out.writeObject(content);
+        }
+    }
+
+    private static ClientTls tls(String certificate, String key, boolean skipVerify) throws IOException {
+        return ClientTls.fromFiles(
+                files.resolve("ca.crt"), files.resolve(certificate + ".crt"), files.resolve(key + ".key"), skipVerify);
+    }
+
+    private static long put(String endpoint, ClientTls tls, int seconds) {
+        try (Client client = Client.builder().endpoints(endpoint).tls(tls).failoverTimeout(Duration.ofSeconds(seconds)).build()) {
+            return client.put("k", "v").join().getHeader().getRevision();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sec1", "pkcs1", "pkcs8"})
+    void presentsEachFormOfKey(String name) throws IOException {
+        assertThat(put("localhost:" + port, tls(name, name, false), 60)).isPositive();
+    }
+
+    @Test
+    void checksTheServersName() throws IOException {
+        String endpoint = "https://127.0.0.1:" + port;
+        assertThat(put(endpoint, tls("sec1", "sec1", true), 60)).isPositive();
+        assertThat(put(endpoint, tls("sec1", "sec1", false).withServerName("localhost"), 60)).isPositive();
+        assertThatThrownBy(() -> put(endpoint, tls("sec1", "sec1", false), 1))
+                .hasStackTraceContaining("No subject alternative names matching IP address 127.0.0.1");
+    }
+
+    @Test
+    void dialsAUnixSocket() {
+        assertThat(put("unix://client-test:" + port, ClientTls.system(), 60)).isPositive();
+    }
+
+    @Test
+    void namesTheFileAtFault() {
+        assertThatThrownBy(() -> tls("sec1", "pkcs8", false)).hasMessageContaining("does not match public key");
+        assertThatThrownBy(() -> tls("absent", "sec1", false)).hasMessageEndingWith("absent.crt: no such file or directory");
+    }
+}
