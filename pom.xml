@@ -34,6 +34,7 @@
     <module>bundles/backend.mvstore</module>
     <module>itests/backend-contract</module>
     <module>bundles/mvcc</module>
+    <module>bundles/auth</module>
     <module>bundles/server</module>
     <module>bundles/endpoint</module>
     <module>bundles/peer</module>
@@ -79,6 +80,9 @@
     <slf4j.version>2.0.20</slf4j.version>
     <guava.version>33.8.0-jre</guava.version>
     <gson.version>2.14.0</gson.version>
+    <bcrypt.version>0.10.2</bcrypt.version>
+    <bytes.version>1.5.0</bytes.version>
+    <nimbus.version>10.10</nimbus.version>
     <jackson.version>2.22.4</jackson.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <picocli.version>4.7.7</picocli.version>
@@ -265,6 +269,16 @@
         <version>${error-prone.version}</version>
       </dependency>
 
+      <dependency>
+        <groupId>at.favre.lib</groupId>
+        <artifactId>bcrypt</artifactId>
+        <version>${bcrypt.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>nimbus-jose-jwt</artifactId>
+        <version>${nimbus.version}</version>
+      </dependency>
       <!-- OSGi -->
       <dependency>
         <groupId>org.osgi</groupId>

@@ -107,6 +107,12 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>auth</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>server</artifactId>
       <version>${project.version}</version>
       <scope>provided</scope>
@@ -251,6 +257,7 @@
                     <feature>storage-memory</feature>
                     <feature>server</feature>
                     <feature>cluster</feature>
+                    <feature>auth</feature>
                     <feature>storage-mvstore</feature>
                     <feature>commands</feature>
                     <feature>api-v3</feature>

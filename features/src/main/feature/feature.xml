@@ -75,6 +75,15 @@
     <bundle start-level="20">mvn:dev.quoin/peer/${project.version}</bundle>
   </feature>
 
+  <!-- Users, roles and tokens. Without it a member serves only while authentication is disabled. -->
+  <feature name="auth" version="${project.version}">
+    <feature>runtime</feature>
+    <bundle start-level="10">mvn:at.favre.lib/bytes/${bytes.version}</bundle>
+    <bundle start-level="10">mvn:at.favre.lib/bcrypt/${bcrypt.version}</bundle>
+    <bundle start-level="10">mvn:com.nimbusds/nimbus-jose-jwt/${nimbus.version}</bundle>
+    <bundle start-level="20">mvn:dev.quoin/auth/${project.version}</bundle>
+  </feature>
+
   <!-- The v3 gRPC API. -->
   <feature name="api-v3" version="${project.version}">
     <feature>server</feature>
@@ -93,6 +102,7 @@
     <feature>storage-mvstore</feature>
     <feature>storage-memory</feature>
     <feature>cluster</feature>
+    <feature>auth</feature>
     <feature>api-v3</feature>
     <feature>commands</feature>
   </feature>

@@ -10,4 +10,22 @@ public record Caller(String token, String commonName) {
 
     /** A caller without credentials. */
     public static final Caller ANONYMOUS = new Caller("", "");
+
+    /**
+     * The member's own process, such as its shell and admin socket, which may do what root may. It is recognized by identity,
+     * so no credentials that arrive with a request can name it. Never use it on behalf of a client.
+     */
+    public static final Caller LOCAL = new Caller("", "");
+
+    /** Whether this is {@link #LOCAL} itself. */
+    @SuppressWarnings("ReferenceEquality") // an equal caller is merely anonymous
+    public boolean isLocal() {
+        return this == LOCAL;
+    }
+
+    /** Leaves the token out. */
+    @Override
+    public String toString() {
+        return "Caller[token=" + (token.isEmpty() ? "" : "(hidden)") + ", commonName=" + commonName + "]";
+    }
 }

@@ -55,6 +55,11 @@ public interface Member {
     /** Maintenance. */
     MaintenanceRequests maintenance();
 
+    /** Users, roles and tokens. */
+    default AuthRequests auth() {
+        return AuthRequests.STOPPED;
+    }
+
     /** The version announced. */
     CompatibilityLevel level();
 

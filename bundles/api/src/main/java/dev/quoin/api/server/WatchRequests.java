@@ -19,4 +19,17 @@ public interface WatchRequests {
 
     /** Whether the caller may watch what the request asks for; to be called before each watcher is made. */
     boolean mayWatch(Caller caller, WatchCreateRequest request);
+
+    /**
+     * The same with the reason for a refusal, and with time to learn of a token that another member has just issued.
+     *
+     * @param reply takes the request if it is permitted; usually on the calling thread
+     */
+    default void authorize(Caller caller, WatchCreateRequest request, Reply<WatchCreateRequest> reply) {
+        if (mayWatch(caller, request)) {
+            reply.done(request);
+        } else {
+            reply.failed(new MemberException(EtcdError.PERMISSION_DENIED));
+        }
+    }
 }

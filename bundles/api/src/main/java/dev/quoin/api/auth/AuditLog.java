@@ -1,0 +1,17 @@
+package dev.quoin.api.auth;
+
+import org.osgi.annotation.versioning.ProviderType;
+
+/** Records who changed what, and who was refused. Any thread; never blocks. */
+@ProviderType
+public interface AuditLog {
+    /**
+     * Adds a record.
+     *
+     * @param user the caller, or the empty string where none was identified
+     * @param action the name of the RPC, such as {@code Put}
+     * @param target the keys, lease, member, user or role concerned; never a value, a password or a token
+     * @param error the error returned to the caller, or the empty string
+     */
+    void add(String user, String action, String target, String error);
+}

@@ -1,0 +1,104 @@
+package dev.quoin.auth;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.api.auth.AuthState;
+import dev.quoin.rpc.authpb.Permission;
+import dev.quoin.rpc.authpb.Role;
+import dev.quoin.rpc.authpb.User;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** An immutable set of users and roles. A user's permissions are merged when they are first needed. */
+final class Accounts implements AuthState {
+    /** The order of the names' UTF-8 bytes, which is how etcd sorts them. */
+    static final Comparator<String> NAME_ORDER = (a, b) -> Arrays.compareUnsigned(a.getBytes(UTF_8), b.getBytes(UTF_8));
+
+    private final boolean enabled;
+    private final long revision;
+    private final Map<String, User> users;
+    private final Map<String, Role> roles;
+    private final Map<String, KeyPermissions> merged = new ConcurrentHashMap<>();
+
+    /** The maps must not be changed afterwards. */
+    Accounts(boolean enabled, long revision, Map<String, User> users, Map<String, Role> roles) {
+        this.enabled = enabled;
+        this.revision = revision;
+        this.users = users;
+        this.roles = roles;
+    }
+
+    Map<String, User> userRecords() {
+        return users;
+    }
+
+    Map<String, Role> roleRecords() {
+        return roles;
+    }
+
+    @Override
+    public boolean enabled() {
+        return enabled;
+    }
+
+    @Override
+    public long revision() {
+        return revision;
+    }
+
+    @Override
+    public List<String> users() {
+        return users.keySet().stream().sorted(NAME_ORDER).toList();
+    }
+
+    @Override
+    public List<String> roles() {
+        return roles.keySet().stream().sorted(NAME_ORDER).toList();
+    }
+
+    @Override
+    public @Nullable List<String> rolesOf(String user) {
+        User found = users.get(user);
+        return found == null ? null : found.getRolesList();
+    }
+
+    @Override
+    public @Nullable List<Permission> permissionsOf(String role) {
+        Role found = roles.get(role);
+        return found == null ? null : found.getKeyPermissionList();
+    }
+
+    @Override
+    public boolean mayRead(String user, ByteString key, ByteString rangeEnd) {
+        return permissions(user).coversRead(key, rangeEnd);
+    }
+
+    @Override
+    public boolean mayWrite(String user, ByteString key, ByteString rangeEnd) {
+        return permissions(user).coversWrite(key, rangeEnd);
+    }
+
+    private KeyPermissions permissions(String name) {
+        KeyPermissions known = merged.get(name);
+        if (known != null) {
+            return known;
+        }
+        List<Permission> all = new ArrayList<>();
+        User user = users.get(name);
+        if (user == null) {
+            return new KeyPermissions(all);
+        }
+        for (String role : user.getRolesList()) {
+            all.addAll(roles.getOrDefault(role, Role.getDefaultInstance()).getKeyPermissionList());
+        }
+        KeyPermissions permissions = new KeyPermissions(all);
+        merged.put(name, permissions);
+        return permissions;
+    }
+}

@@ -1,0 +1,147 @@
+package dev.quoin.auth;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonObject;
+import dev.quoin.api.auth.AuditLog;
+import dev.quoin.api.env.Clock;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Appends audit records to a file, one JSON object a line, on a thread of its own. The file is opened anew for each batch, so
+ * it can be rotated by renaming. Requests never wait for it: records that do not fit the queue, or cannot be written, are
+ * counted in a later line.
+ */
+final class AuditFile implements AuditLog, AutoCloseable {
+    static final int QUEUED_MAX = 20_000;
+    static final int FIELD_CHARS_MAX = 1_024;
+
+    private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);
+    private static final long POLL_MILLIS = 100;
+    private static final long CLOSE_MILLIS = 2_000;
+
+    private record Event(long millis, String user, String action, String target, String error) {}
+
+    private final Path file;
+    private final Clock clock;
+    private final BlockingQueue<Event> queue = new ArrayBlockingQueue<>(QUEUED_MAX);
+    private final AtomicLong lost = new AtomicLong();
+    private final Thread writer = new Thread(this::run, "quoin-audit");
+    private volatile boolean closed;
+    private boolean failing;
+
+    private AuditFile(Path file, Clock clock) {
+        this.file = file;
+        this.clock = clock;
+    }
+
+    static AuditFile open(Path file, Clock clock) throws IOException {
+        AuditFile log = new AuditFile(file, clock);
+        try {
+            log.append("");
+        } catch (IOException e) {
+            throw new IOException(
+                    "--auth-audit-log: cannot write " + file + " (" + e.getClass().getSimpleName() + ")", e);
+        }
+        log.writer.setDaemon(true);
+        log.writer.start();
+        return log;
+    }
+
+    @Override
+    public void add(String user, String action, String target, String error) {
+        if (!queue.offer(new Event(clock.wallMillis(), cut(user), cut(action), cut(target), cut(error)))) {
+            lost.incrementAndGet();
+        }
+    }
+
+    private static String cut(String text) {
+        return text.length() <= FIELD_CHARS_MAX ? text : text.substring(0, FIELD_CHARS_MAX) + "...";
+    }
+
+    private void run() {
+        try {
+            while (!closed || !queue.isEmpty()) {
+                Event first = queue.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
+                if (first != null) {
+                    List<Event> batch = new ArrayList<>(List.of(first));
+                    queue.drainTo(batch);
+                    write(batch);
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void write(List<Event> batch) {
+        StringBuilder lines = new StringBuilder();
+        batch.forEach(event -> lines.append(json(event)).append('\n'));
+        long missing = lost.getAndSet(0);
+        if (missing > 0) {
+            lines.append(json(new Event(clock.wallMillis(), "", "AuditLog", "", missing + " records were lost")))
+                    .append('\n');
+        }
+        try {
+            append(lines.toString());
+            failing = false;
+        } catch (IOException e) {
+            lost.addAndGet(missing + batch.size());
+            if (!failing) {
+                failing = true;
+                LOG.atError().addKeyValue("path", file).setCause(e).log("failed to write the audit log");
+            }
+        }
+    }
+
+    private static JsonObject json(Event event) {
+        JsonObject json = new JsonObject();
+        json.addProperty("ts", Instant.ofEpochMilli(event.millis()).toString());
+        json.addProperty("user", event.user());
+        json.addProperty("action", event.action());
+        json.addProperty("target", event.target());
+        json.addProperty("result", event.error().isEmpty() ? "ok" : event.error());
+        return json;
+    }
+
+    private void append(String lines) throws IOException {
+        FileAttribute<?>[] ownerOnly = file.getFileSystem().supportedFileAttributeViews().contains("posix")
+                ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))}
+                : new FileAttribute<?>[0];
+        try (SeekableByteChannel out =
+                Files.newByteChannel(file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND), ownerOnly)) {
+            ByteBuffer bytes = UTF_8.encode(lines);
+            while (bytes.hasRemaining()) {
+                out.write(bytes);
+            }
+        }
+    }
+
+    /** Writes what is queued, for a bounded time. */
+    @Override
+    public void close() {
+        closed = true;
+        try {
+            writer.join(CLOSE_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package dev.quoin.auth;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.rpc.authpb.Permission;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The keys that a list of permissions covers. Adjacent and overlapping permissions add up. Immutable. */
+final class KeyPermissions {
+    static final Comparator<ByteString> KEY_ORDER = ByteString.unsignedLexicographicalComparator();
+
+    private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+
+    /** The keys from {@code first} up to {@code end}, exclusive; null for no upper bound. */
+    private record Span(ByteString first, @Nullable ByteString end) {
+        boolean reaches(ByteString other) {
+            return end == null || KEY_ORDER.compare(end, other) >= 0;
+        }
+    }
+
+    private final NavigableMap<ByteString, Span> readable;
+    private final NavigableMap<ByteString, Span> writable;
+
+    KeyPermissions(List<Permission> permissions) {
+        readable = merge(permissions, Permission.Type.READ);
+        writable = merge(permissions, Permission.Type.WRITE);
+    }
+
+    boolean coversRead(ByteString key, ByteString rangeEnd) {
+        return covers(readable, key, rangeEnd);
+    }
+
+    boolean coversWrite(ByteString key, ByteString rangeEnd) {
+        return covers(writable, key, rangeEnd);
+    }
+
+    /** Whether a permission names at least one key. etcd 3.4 also stores those that do not; they grant nothing. */
+    static boolean isValid(Permission permission) {
+        ByteString end = permission.getRangeEnd();
+        return !permission.getKey().isEmpty()
+                && (end.isEmpty() || end.equals(ZERO) || KEY_ORDER.compare(permission.getKey(), end) < 0);
+    }
+
+    /** As in etcd, a range that ends at or before its first key needs the permission for that key. */
+    private static boolean covers(NavigableMap<ByteString, Span> spans, ByteString key, ByteString rangeEnd) {
+        Map.Entry<ByteString, Span> floor = spans.floorEntry(key);
+        if (floor == null) {
+            return false;
+        }
+        ByteString end = floor.getValue().end();
+        if (end == null) {
+            return true;
+        }
+        return KEY_ORDER.compare(key, end) < 0 && !rangeEnd.equals(ZERO) && KEY_ORDER.compare(rangeEnd, end) <= 0;
+    }
+
+    private static NavigableMap<ByteString, Span> merge(List<Permission> permissions, Permission.Type access) {
+        List<Span> sorted = permissions.stream()
+                .filter(one -> one.getPermType() == access || one.getPermType() == Permission.Type.READWRITE)
+                .filter(KeyPermissions::isValid)
+                .map(KeyPermissions::span)
+                .sorted(Comparator.comparing(Span::first, KEY_ORDER))
+                .toList();
+        NavigableMap<ByteString, Span> disjoint = new TreeMap<>(KEY_ORDER);
+        for (Span next : sorted) {
+            Span last = disjoint.isEmpty() ? null : disjoint.lastEntry().getValue();
+            ByteString end = next.end();
+            if (last == null || !last.reaches(next.first())) {
+                disjoint.put(next.first(), next);
+            } else if (end == null || !last.reaches(end)) {
+                disjoint.put(last.first(), new Span(last.first(), end));
+            }
+        }
+        return disjoint;
+    }
+
+    private static Span span(Permission permission) {
+        ByteString key = permission.getKey();
+        ByteString end = permission.getRangeEnd();
+        if (end.isEmpty()) {
+            return new Span(key, key.concat(ZERO));
+        }
+        return new Span(key, end.equals(ZERO) ? null : end);
+    }
+}

@@ -1,0 +1,106 @@
+package dev.quoin.auth;
+
+import com.google.protobuf.ByteString;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.cert.CertificateFactory;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.spec.X509EncodedKeySpec;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads the key files that etcd reads: PKCS #1, SEC 1 and PKCS #8 private keys, public keys, and certificates. */
+final class PemKeys {
+    private static final Pattern BLOCK = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END ", Pattern.DOTALL);
+    private static final int SEQUENCE = 0x30;
+    private static final int BIT_STRING = 0x03;
+    private static final int OCTET_STRING = 0x04;
+
+    private final String algorithm;
+
+    /** The DER AlgorithmIdentifier that the older formats lack and the JDK needs. */
+    private final byte[] identifier;
+
+    private record Block(String label, ByteString der) {}
+
+    PemKeys(String method) {
+        algorithm = method.equals("EdDSA") ? "Ed25519" : method.startsWith("ES") ? "EC" : "RSA";
+        identifier = HexFormat.of()
+                .parseHex(
+                        switch (method) {
+                            case "ES256" -> "301306072a8648ce3d020106082a8648ce3d030107";
+                            case "ES384" -> "301006072a8648ce3d020106052b81040022";
+                            case "ES512" -> "301006072a8648ce3d020106052b81040023";
+                            default -> "300d06092a864886f70d0101010500";
+                        });
+    }
+
+    PrivateKey privateKey(byte[] file) throws GeneralSecurityException {
+        Block block = find(file, "priv-key", Set.of("PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY"));
+        byte[] der = block.der().toByteArray();
+        if (!block.label().equals("PRIVATE KEY")) {
+            der = element(SEQUENCE, new byte[] {2, 1, 0}, identifier, element(OCTET_STRING, der));
+        }
+        return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(der));
+    }
+
+    PublicKey publicKey(byte[] file) throws GeneralSecurityException {
+        Block block = find(file, "pub-key", Set.of("PUBLIC KEY", "RSA PUBLIC KEY", "CERTIFICATE"));
+        byte[] der =
+                switch (block.label()) {
+                    case "CERTIFICATE" ->
+                        CertificateFactory.getInstance("X.509")
+                                .generateCertificate(block.der().newInput())
+                                .getPublicKey()
+                                .getEncoded();
+                    case "RSA PUBLIC KEY" ->
+                        element(SEQUENCE, identifier, element(BIT_STRING, new byte[1], block.der().toByteArray()));
+                    default -> block.der().toByteArray();
+                };
+        return KeyFactory.getInstance(algorithm).generatePublic(new X509EncodedKeySpec(der));
+    }
+
+    private static Block find(byte[] file, String option, Set<String> labels) throws InvalidKeyException {
+        Matcher block = BLOCK.matcher(new String(file, StandardCharsets.ISO_8859_1));
+        while (block.find()) {
+            if (labels.contains(block.group(1)) && !block.group(2).contains("ENCRYPTED")) {
+                try {
+                    return new Block(block.group(1), ByteString.copyFrom(Base64.getMimeDecoder().decode(block.group(2))));
+                } catch (IllegalArgumentException e) {
+                    throw new InvalidKeyException(option + " is not valid base64", e);
+                }
+            }
+        }
+        throw new InvalidKeyException(option + " has no unencrypted PEM block of the types " + new TreeSet<>(labels));
+    }
+
+    private static byte[] element(int tag, byte[]... parts) {
+        ByteArrayOutputStream content = new ByteArrayOutputStream();
+        for (byte[] part : parts) {
+            content.writeBytes(part);
+        }
+        int length = content.size();
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        out.write(tag);
+        if (length < 0x80) {
+            out.write(length);
+        } else {
+            int bytes = (Integer.SIZE - Integer.numberOfLeadingZeros(length) + 7) / 8;
+            out.write(0x80 | bytes);
+            for (int i = bytes - 1; i >= 0; i--) {
+                out.write(length >>> (8 * i));
+            }
+        }
+        out.writeBytes(content.toByteArray());
+        return out.toByteArray();
+    }
+}

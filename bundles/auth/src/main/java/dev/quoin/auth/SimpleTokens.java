@@ -1,0 +1,84 @@
+package dev.quoin.auth;
+
+import com.google.common.base.Ticker;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import dev.quoin.api.auth.Identity;
+import dev.quoin.api.env.Clock;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * etcd's simple tokens, {@code <16 random letters>.<index of the login's log entry>}. Every member learns them from the log
+ * and keeps them in memory only. Each use restarts a token's time to live on the member that is asked.
+ */
+final class SimpleTokens implements Tokens {
+    /** Beyond this the least recently used tokens are dropped, and their clients log in again. */
+    static final int TOKENS_MAX = 200_000;
+
+    private static final long DEFAULT_TTL_SECONDS = 300;
+
+    private final Cache<String, String> owners;
+
+    SimpleTokens(long ttlSeconds, Clock clock) {
+        owners = CacheBuilder.newBuilder()
+                .maximumSize(TOKENS_MAX)
+                .expireAfterAccess(Duration.ofSeconds(ttlSeconds > 0 ? ttlSeconds : DEFAULT_TTL_SECONDS))
+                .ticker(new Ticker() {
+                    @Override
+                    public long read() {
+                        return clock.nanos();
+                    }
+                })
+                .build();
+    }
+
+    /** The log index in a token; 0 if it is not a simple token. */
+    static long index(String token) {
+        int dot = token.indexOf('.');
+        try {
+            return dot < 0 ? 0 : Math.max(0, Long.parseLong(token, dot + 1, token.length(), 10));
+        } catch (NumberFormatException e) {
+            return 0;
+        }
+    }
+
+    @Override
+    public @Nullable Identity identify(String token, long currentRevision) {
+        String user = owners.getIfPresent(token);
+        return user == null ? null : new Identity(user, currentRevision);
+    }
+
+    @Override
+    public String sign(String user, long revision) {
+        return "";
+    }
+
+    @Override
+    public String assign(String user, String prefix, long index) {
+        if (prefix.isEmpty()) {
+            // From an etcd member that issues JWTs. The index alone could be guessed.
+            return "";
+        }
+        String token = prefix + "." + index;
+        owners.put(token, user);
+        return token;
+    }
+
+    @Override
+    public void revoke(Set<String> users) {
+        // Not values().removeIf, which reads each entry by its key and so renews it.
+        for (Map.Entry<String, String> token : owners.asMap().entrySet()) {
+            if (users.contains(token.getValue())) {
+                owners.invalidate(token.getKey());
+            }
+        }
+    }
+
+    @Override
+    public void revokeAll() {
+        owners.invalidateAll();
+    }
+}
