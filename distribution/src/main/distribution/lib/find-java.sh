@@ -12,6 +12,9 @@ elif ! java=$(command -v java); then
   exit 1
 fi
 
+# Arguments and file names are UTF-8 in any locale; the JVM takes their encoding from the locale alone.
+[ ! -d /proc/self ] || export LC_ALL=C.UTF-8
+
 # run CLASS [ARGUMENT...]: in place of this process.
 run() {
   class_path=$home/lib/ctl.jar:$home/lib/lib.log.jar:$home/lib/picocli.jar

@@ -121,11 +121,48 @@ class DistributionIT {
         }
     }
 
+    @Test
+    void keepsNamesThatAreNotAsciiUnderTheCLocale() throws Exception {
+        String clientUrl = "http://127.0.0.1:" + Ports.free();
+        // By the shell, so that the bytes do not depend on this JVM's locale.
+        List<String> shell = List.of("sh", "-c", "exec \"$@\" --name \"$(printf 'k\\303\\274che')\"", "sh");
+        Process etcd = start(shell, clientUrl, Map.of("LC_ALL", "C", "LANG", "C"));
+        try {
+            assertThat(awaitHealth(etcd, clientUrl)).contains("\"health\":\"true\"");
+            assertThat(log()).contains("\"name\":\"küche\"");
+        } finally {
+            etcd.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void needsNoTemporaryDirectoryButItsDataDirectory() throws Exception {
+        String clientUrl = "http://127.0.0.1:" + Ports.free();
+        String unusable = Files.createFile(directory.resolve("file")).toString();
+        String socket = directory.resolve("notify").toString();
+        try (DatagramListener manager = new DatagramListener(socket, PATIENCE.toSeconds())) {
+            Process etcd = start(
+                    clientUrl,
+                    Map.of("TMPDIR", unusable, "QUOIN_JAVA_OPTS", "-Djava.io.tmpdir=" + unusable, "NOTIFY_SOCKET", socket));
+            try {
+                assertThat(manager.receive()).describedAs(log()).isEqualTo("READY=1");
+            } finally {
+                etcd.destroy();
+                etcd.waitFor();
+            }
+        }
+        assertThat(directory.resolve("data")).isDirectoryNotContaining("glob:**/quoin-cache-*");
+    }
+
     private Process start(String clientUrl) throws IOException {
         return start(clientUrl, Map.of());
     }
 
     private Process start(String clientUrl, Map<String, String> variables) throws IOException {
+        return start(List.of(), clientUrl, variables);
+    }
+
+    private Process start(List<String> prefix, String clientUrl, Map<String, String> variables) throws IOException {
         String peerUrl = "http://127.0.0.1:" + Ports.free();
         ProcessBuilder builder = new ProcessBuilder(
                         HOME.resolve("bin/etcd").toString(),
@@ -137,6 +174,7 @@ class DistributionIT {
                         "--initial-advertise-peer-urls=" + peerUrl)
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("log").toFile());
+        builder.command().addAll(0, prefix);
         builder.environment().putAll(variables);
         return builder.start();
     }

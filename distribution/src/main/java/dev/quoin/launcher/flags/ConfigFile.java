@@ -2,139 +2,208 @@ package dev.quoin.launcher.flags;
 
 import dev.quoin.launcher.flags.Refusal.Form;
 import java.io.IOException;
+import java.io.InputStream;
 import java.math.BigDecimal;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /**
- * A configuration file, YAML or JSON, with etcd's keys: a flag's name, or two names with a dot between for those that are
- * nested. Unknown keys are ignored, durations are nanoseconds.
+ * A configuration file, YAML or JSON, with etcd's keys in any letter case: a flag's name, or two names with a dot between for
+ * those that are nested. Durations are nanoseconds. Where text is expected, any scalar counts as it is written.
  */
 final class ConfigFile {
+    private static final int BYTES_MAX = 1 << 20;
     private static final String UNMARSHAL = "error unmarshaling JSON: while decoding JSON: json: cannot unmarshal ";
 
     private final Path path;
     private final Settings settings;
+    private final Map<String, Flag> flags = new HashMap<>();
+    private final List<String> unknown = new ArrayList<>();
 
     ConfigFile(Path path, Settings settings) {
         this.path = path;
         this.settings = settings;
-    }
-
-    /** Takes what the file says into the settings. */
-    void read() throws Refusal {
-        if (!(parsed() instanceof Map<?, ?> keys)) {
-            return;
-        }
         for (Flag flag : settings.table().all()) {
-            Object value = flag.key().isEmpty() ? null : find(keys, flag.key());
-            if (value != null) {
-                give(flag, value);
+            if (!flag.key().isEmpty()) {
+                flags.put(flag.key().toLowerCase(Locale.ROOT), flag);
             }
         }
     }
 
-    private @Nullable Object parsed() throws Refusal {
+    /** Takes what the file says into the settings, and returns the keys that are no settings. */
+    List<String> read() throws Refusal {
         try {
-            return new Yaml(new SafeConstructor(new LoaderOptions())).load(Files.readString(path));
+            Node root = YamlDocument.parse(bytes());
+            if (root instanceof MappingNode mapping) {
+                read(mapping, "");
+            } else if (root != null && !isNull(root)) {
+                throw new Refusal(
+                        Form.VERIFY,
+                        UNMARSHAL + typeOf(root) + " into Go value of type embed.configYAML: " + path
+                                + " must be a YAML mapping, with lines such as \"name: m1\"");
+            }
+            return unknown;
+        } catch (YAMLException e) {
+            throw new Refusal(Form.VERIFY, "error converting YAML to JSON: yaml: " + reason(e));
+        }
+    }
+
+    /** Without the excerpt of the file that SnakeYAML adds: it may hold a password. */
+    private static String reason(YAMLException e) {
+        if (e instanceof MarkedYAMLException marked && marked.getProblemMark() != null) {
+            return "line " + (marked.getProblemMark().getLine() + 1) + ": " + marked.getProblem();
+        }
+        return String.valueOf(e.getMessage()).replaceAll("\\s+", " ").strip();
+    }
+
+    private byte[] bytes() throws Refusal {
+        try (InputStream in = Files.newInputStream(path)) {
+            byte[] bytes = in.readNBytes(BYTES_MAX + 1);
+            if (bytes.length > BYTES_MAX) {
+                throw new Refusal(Form.VERIFY, "read " + path + ": a configuration file may have at most 1 MiB");
+            }
+            return bytes;
         } catch (NoSuchFileException e) {
             throw new Refusal(Form.VERIFY, "open " + path + ": no such file or directory");
+        } catch (AccessDeniedException e) {
+            throw new Refusal(Form.VERIFY, "open " + path + ": permission denied");
         } catch (IOException e) {
-            throw new Refusal(Form.VERIFY, "open " + path + ": " + e.getMessage());
-        } catch (YAMLException e) {
-            String reason =
-                    String.valueOf(e.getMessage()).replaceAll("\\s+", " ").strip();
-            throw new Refusal(Form.VERIFY, "error converting YAML to JSON: yaml: " + reason);
+            throw new Refusal(Form.VERIFY, "read " + path + ": " + e.getMessage());
         }
     }
 
-    private static @Nullable Object find(Map<?, ?> keys, String key) {
-        int dot = key.indexOf('.');
-        if (dot < 0) {
-            return keys.get(key);
+    /** In the order of the keys, as etcd: of two spellings of one key, the one in lower case counts. */
+    private void read(MappingNode mapping, String prefix) throws Refusal {
+        for (Map.Entry<String, Node> entry : new TreeMap<>(YamlDocument.entries(mapping)).entrySet()) {
+            String key = prefix + entry.getKey().toLowerCase(Locale.ROOT);
+            Flag flag = entry.getKey().contains(".") ? null : flags.get(key);
+            Node value = entry.getValue();
+            if (isNull(value)) {
+                continue;
+            }
+            if (flag != null) {
+                give(flag, value);
+            } else if (flags.keySet().stream().noneMatch(known -> known.startsWith(key + "."))) {
+                unknown.add(prefix + entry.getKey());
+            } else if (value instanceof MappingNode nested) {
+                read(nested, key + ".");
+            } else {
+                throw mismatch(key, typeOf(value), "struct");
+            }
         }
-        return keys.get(key.substring(0, dot)) instanceof Map<?, ?> nested ? nested.get(key.substring(dot + 1)) : null;
     }
 
-    private void give(Flag flag, Object value) throws Refusal {
+    private void give(Flag flag, Node value) throws Refusal {
         try {
-            settings.give(flag, converted(flag, value));
+            Object converted = converted(flag, value);
+            if (converted != null) {
+                settings.give(flag, converted);
+            }
         } catch (FlagValueException e) {
             // etcd reads these two without its usual error path.
             boolean list = flag.kind() == Kind.URLS || flag.kind() == Kind.ORIGINS;
+            String name = flag.name().equals("initial-cluster-state") ? "clusterState" : flag.name();
             throw list
-                    ? new Refusal(Form.RAW, "unexpected error setting up " + flag.name() + ": " + e.getMessage())
+                    ? new Refusal(Form.RAW, "unexpected error setting up " + name + ": " + e.getMessage())
                     : new Refusal(
                             Form.VERIFY,
-                            "unexpected " + (flag.name().equals("initial-cluster-state") ? "clusterState" : flag.name())
-                                    + " " + Quoted.text(value.toString()));
+                            "unexpected " + name + " " + Quoted.text(text(flag, value))
+                                    + (flag.kind() == Kind.GATES ? ": " + e.getMessage() : ""));
         }
     }
 
-    private Object converted(Flag flag, Object value) throws FlagValueException, Refusal {
+    /** Null where the value leaves the default in force. */
+    private static @Nullable Object converted(Flag flag, Node node) throws FlagValueException, Refusal {
+        Object value = node instanceof ScalarNode scalar ? YamlScalar.value(scalar) : node;
         return switch (flag.kind()) {
-            case STRING, URLS, ORIGINS, CHOICE, GATES, BOOLS -> {
-                if (value instanceof List || value instanceof Map) {
-                    throw mismatch(flag, value, "string");
-                }
-                yield flag.parse(value.toString());
-            }
+            case STRING, BOOLS -> flag.parse(text(flag, node));
+            case URLS, ORIGINS, CHOICE, GATES -> text(flag, node).isEmpty() ? null : flag.parse(text(flag, node));
             case BOOL -> {
                 if (!(value instanceof Boolean)) {
-                    throw mismatch(flag, value, "bool");
+                    throw mismatch(flag.key(), typeOf(node), "bool");
                 }
                 yield value;
             }
-            case UINT, UINT32, INT -> number(flag, value);
-            case DURATION -> {
-                if (!(value instanceof Number)) {
-                    throw mismatch(flag, value, "time.Duration");
-                }
-                yield GoDuration.millisOfNanos(new BigDecimal(value.toString()));
-            }
-            case STRINGS, NAMES -> {
-                // host-whitelist is the one list that is a comma list in files too.
-                if (value instanceof List<?> elements) {
-                    yield elements.stream().map(String::valueOf).toList();
-                }
-                if (!flag.name().equals("host-whitelist")) {
-                    throw mismatch(flag, value, "[]string");
-                }
-                yield flag.parse(value.toString());
-            }
+            case UINT, UINT32, INT, DURATION -> number(flag, node, value);
+            case STRINGS, NAMES -> list(flag, node);
         };
     }
 
-    private static Object number(Flag flag, Object value) throws Refusal {
-        String type = flag.kind() == Kind.INT ? "int64" : flag.kind() == Kind.UINT32 ? "uint32" : "uint";
-        if (value instanceof Integer || value instanceof Long) {
-            try {
-                return flag.parse(value.toString());
-            } catch (FlagValueException e) {
-                throw new Refusal(
-                        Form.VERIFY,
-                        UNMARSHAL + "number " + value + " into Go struct field configYAML." + flag.key() + " of type "
-                                + type);
+    private static @Nullable Object list(Flag flag, Node node) throws FlagValueException, Refusal {
+        if (node instanceof SequenceNode sequence) {
+            List<String> elements = new ArrayList<>();
+            for (Node element : sequence.getValue()) {
+                elements.add(isNull(element) ? "" : text(flag, element));
             }
+            return elements.isEmpty() ? null : elements;
         }
-        throw mismatch(flag, value, type);
+        // The one list that is separated by commas in files too.
+        if (!flag.name().equals("host-whitelist")) {
+            throw mismatch(flag.key(), typeOf(node), "[]string");
+        }
+        return text(flag, node).isEmpty() ? null : flag.parse(text(flag, node));
     }
 
-    private static Refusal mismatch(Flag flag, Object value, String type) {
-        String found = value instanceof Boolean
-                ? "bool"
-                : value instanceof Number
-                        ? "number"
-                        : value instanceof List ? "array" : value instanceof Map ? "object" : "string";
+    private static String text(Flag flag, Node node) throws Refusal {
+        if (node instanceof ScalarNode scalar) {
+            return scalar.getValue();
+        }
+        throw mismatch(flag.key(), typeOf(node), "string");
+    }
+
+    private static Object number(Flag flag, Node node, @Nullable Object value) throws Refusal {
+        String type = switch (flag.kind()) {
+            case INT -> "int64";
+            case UINT32 -> "uint32";
+            case DURATION -> "time.Duration";
+            default -> "uint";
+        };
+        if (!(value instanceof BigDecimal number)) {
+            throw mismatch(flag.key(), typeOf(node), type);
+        }
+        try {
+            return flag.kind() == Kind.DURATION
+                    ? (Object) GoDuration.millisOfNanos(BigDecimal.valueOf(number.longValueExact()))
+                    : flag.parse(number.toBigIntegerExact().toString());
+        } catch (FlagValueException | ArithmeticException e) {
+            throw mismatch(flag.key(), "number " + text(flag, node), type);
+        }
+    }
+
+    private static boolean isNull(Node node) {
+        return node instanceof ScalarNode scalar && YamlScalar.value(scalar) == null;
+    }
+
+    private static String typeOf(Node node) {
+        if (node instanceof ScalarNode scalar) {
+            Object value = YamlScalar.value(scalar);
+            return value instanceof Boolean ? "bool" : value instanceof BigDecimal ? "number" : "string";
+        }
+        if (node instanceof MappingNode mapping) {
+            // Refuses an unexpanded {{template}} by its name.
+            YamlDocument.entries(mapping);
+            return "object";
+        }
+        return "array";
+    }
+
+    private static Refusal mismatch(String key, String found, String type) {
         return new Refusal(
-                Form.VERIFY, UNMARSHAL + found + " into Go struct field configYAML." + flag.key() + " of type " + type);
+                Form.VERIFY, UNMARSHAL + found + " into Go struct field configYAML." + key + " of type " + type);
     }
 }

@@ -1,6 +1,5 @@
 package dev.quoin.launcher.flags;
 
-import dev.quoin.launcher.flags.Refusal.Form;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,8 +17,6 @@ final class Configurations {
     /** The letters of {@code flags.txt}. */
     static final Map<String, String> PIDS = Map.of("m", MEMBER, "e", ENDPOINT);
 
-    private static final String RETENTION = "auto-compaction-retention";
-
     private final Settings settings;
 
     Configurations(Settings settings) {
@@ -28,7 +25,6 @@ final class Configurations {
 
     /** The maps, in the order of their PIDs. */
     Map<String, Map<String, Object>> build() throws Refusal {
-        checkRetention();
         Map<String, Map<String, Object>> configurations = new TreeMap<>();
         for (Flag flag : settings.table().all()) {
             if (!settings.isSettled(flag)) {
@@ -51,17 +47,5 @@ final class Configurations {
         }
         Object value = settings.value(flag);
         configuration.put(property, value instanceof List<?> list ? list.toArray(new String[0]) : value);
-    }
-
-    /** The member reads the retention itself; what it could not read is refused here, in etcd's words. */
-    private void checkRetention() throws Refusal {
-        String text = settings.text(RETENTION);
-        try {
-            if (!text.matches("\\+?\\d{1,18}")) {
-                GoDuration.nanos(text);
-            }
-        } catch (FlagValueException e) {
-            throw new Refusal(Form.FATAL, "error parsing CompactionRetention: " + e.getMessage());
-        }
     }
 }

@@ -1,9 +1,8 @@
 package dev.quoin.launcher.flags;
 
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -32,9 +31,16 @@ final class EtcdUrls {
     static List<String> parsed(String text) throws FlagValueException {
         Set<String> urls = new TreeSet<>();
         for (String element : text.split(",", -1)) {
-            urls.add(checked(element.strip()));
+            urls.add(checked(normalized(element)));
         }
         return new ArrayList<>(urls);
+    }
+
+    /** Without surrounding white space, and with its scheme in lower case. */
+    static String normalized(String text) {
+        String url = text.strip();
+        int scheme = Math.max(0, url.indexOf("://"));
+        return url.substring(0, scheme).toLowerCase(Locale.ROOT) + url.substring(scheme);
     }
 
     private static String checked(String url) throws FlagValueException {
@@ -56,12 +62,8 @@ final class EtcdUrls {
 
     /** The host of a checked URL, without brackets. */
     static String host(String url) {
-        try {
-            String host = new URI(url).getHost();
-            return host == null ? "" : host.replaceAll("[\\[\\]]", "");
-        } catch (URISyntaxException e) {
-            return "";
-        }
+        Matcher address = ADDRESS.matcher(url.substring(url.indexOf("://") + "://".length()));
+        return address.matches() ? address.group(1).replaceAll("[\\[\\]]", "") : "";
     }
 
     static String scheme(String url) {

@@ -41,7 +41,10 @@ final class InitialCluster {
         List<String> advertised =
                 settings.list("initial-advertise-peer-urls").stream().sorted().toList();
         urls.sort(null);
-        if (advertised.equals(urls)) {
+        // A member that joins is known to its cluster by the URLs that it was added with.
+        if (advertised.equals(urls)
+                || settings.text("initial-cluster-state").equals("existing")
+                || (advertised.size() == urls.size() && (needsResolving(advertised) || needsResolving(urls)))) {
             return;
         }
         String difference = advertised.size() == urls.size()
@@ -53,6 +56,11 @@ final class InitialCluster {
                 Form.FATAL,
                 "--initial-cluster has " + of(name, missing) + " but missing from --initial-advertise-peer-urls="
                         + String.join(",", advertised) + " (" + difference + ")");
+    }
+
+    /** Host names, and IPv6 addresses with their many spellings, are compared by the member once it has resolved them. */
+    private static boolean needsResolving(List<String> urls) {
+        return urls.stream().map(EtcdUrls::host).anyMatch(host -> !host.matches("localhost|[0-9.]*"));
     }
 
     private boolean hasLog(Path dataDir) {

@@ -89,7 +89,9 @@ public final class Launch {
         for (String name : List.copyOf(settings.explicit())) {
             settings.forget(name);
         }
-        new ConfigFile(Path.of(file), settings).read();
+        for (String key : new ConfigFile(Path.of(file), settings).read()) {
+            log.write(LogLevel.WARN, "unknown key in the configuration file, ignoring", "key", key);
+        }
         settings.replace("config-file", file);
         return true;
     }
@@ -97,6 +99,7 @@ public final class Launch {
     private Plan checked() throws Refusal, IOException {
         Completion completion = new Completion(settings, log);
         completion.drop();
+        new Normalization(settings, log).apply();
         if (settings.text("config-file").isEmpty()) {
             completion.completeCommandLine();
         }

@@ -1,17 +1,24 @@
 package dev.quoin.launcher.framework;
 
+import dev.quoin.launcher.flags.Refusal;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class CacheDirectory implements AutoCloseable {
     private static final String PREFIX = "quoin-cache-";
     private static final String LOCK = "lock";
+    private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
 
     private final Path directory;
     private final FileChannel lockFile;
@@ -29,6 +37,40 @@ public final class CacheDirectory implements AutoCloseable {
     private CacheDirectory(Path directory, FileChannel lockFile) {
         this.directory = directory;
         this.lockFile = lockFile;
+    }
+
+    /**
+     * Makes one in the first of the parents that can be written.
+     *
+     * @param executable whether to prefer a parent from which native libraries can be loaded, that is, without {@code noexec}
+     */
+    public static CacheDirectory createInFirst(List<Path> parents, boolean executable) throws Refusal {
+        List<String> failures = new ArrayList<>();
+        for (Path parent : parents) {
+            try {
+                if (!Files.exists(parent)) {
+                    Files.createDirectories(parent, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+                }
+                CacheDirectory cache = create(parent);
+                if (!executable || cache.allowsExecution()) {
+                    return cache;
+                }
+                cache.close();
+            } catch (IOException e) {
+                failures.add(parent + ": "
+                        + (e instanceof FileSystemException f && f.getReason() != null ? f.getReason() : "permission denied"));
+            }
+        }
+        if (executable) {
+            return createInFirst(parents, false);
+        }
+        throw new Refusal(
+                Refusal.Form.FATAL, "cannot create a temporary directory " + failures + "; set TMPDIR to a writable one");
+    }
+
+    private boolean allowsExecution() throws IOException {
+        return Files.isExecutable(
+                Files.createFile(libraries().resolve("probe"), PosixFilePermissions.asFileAttribute(OWNER_ONLY)));
     }
 
     /** Makes one below {@code parent}, after having removed those without an owner. */

@@ -1,18 +1,24 @@
 package dev.quoin.launcher.framework;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import javax.xml.stream.XMLInputFactory;
+import javax.xml.stream.XMLStreamConstants;
+import javax.xml.stream.XMLStreamException;
+import javax.xml.stream.XMLStreamReader;
 
 /**
  * Features in Karaf's schema. Read are {@code feature}, {@code bundle} and {@code start-level}; what else stands there is
  * for Karaf, and so are features and bundles marked as a dependency.
  */
-public final class FeatureFile implements XmlScanner.Visitor {
+public final class FeatureFile {
     /** Karaf's default for a bundle that names none. */
     private static final int START_LEVEL_DEFAULT = 80;
 
@@ -22,54 +28,50 @@ public final class FeatureFile implements XmlScanner.Visitor {
     /** A bundle by its {@code mvn:} URL. */
     public record BundleEntry(String url, int startLevel) {}
 
-    private final Map<String, Feature> features = new LinkedHashMap<>();
-    private final StringBuilder text = new StringBuilder();
-    private Feature current = new Feature(new ArrayList<>(), new ArrayList<>());
-    private int depth;
-    private int startLevel;
-    private boolean skipped;
-
     private FeatureFile() {}
 
     static Map<String, Feature> read(Path file) throws IOException {
-        FeatureFile visitor = new FeatureFile();
-        try {
-            new XmlScanner(Files.readString(file), visitor).scan();
-        } catch (IllegalArgumentException e) {
+        XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
+        factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
+        Map<String, Feature> features = new LinkedHashMap<>();
+        try (InputStream in = Files.newInputStream(file)) {
+            XMLStreamReader xml = factory.createXMLStreamReader(in);
+            while (xml.hasNext()) {
+                if (xml.next() == XMLStreamConstants.START_ELEMENT && xml.getLocalName().equals("feature")) {
+                    features.put(Objects.requireNonNullElse(xml.getAttributeValue(null, "name"), ""), feature(xml));
+                }
+            }
+        } catch (XMLStreamException | NumberFormatException e) {
             throw new IOException(file + ": " + e.getMessage(), e);
         }
-        return visitor.features;
+        return features;
     }
 
-    @Override
-    public void open(String element, Map<String, String> attributes) {
-        depth++;
-        text.setLength(0);
-        if (depth == 2 && element.equals("feature")) {
-            current = new Feature(new ArrayList<>(), new ArrayList<>());
-            features.put(attributes.getOrDefault("name", ""), current);
-        } else if (depth == 3) {
-            skipped = attributes.getOrDefault("dependency", "false").equals("true");
-            startLevel =
-                    Integer.parseInt(attributes.getOrDefault("start-level", Integer.toString(START_LEVEL_DEFAULT)));
-        }
-    }
-
-    @Override
-    public void text(String more) {
-        text.append(more);
-    }
-
-    @Override
-    public void close(String element) {
-        if (depth == 3 && !skipped) {
-            String content = text.toString().strip();
-            if (element.equals("feature")) {
-                current.features.add(content);
-            } else if (element.equals("bundle")) {
-                current.bundles.add(new BundleEntry(content, startLevel));
+    /** Reads up to the end of the feature's element. */
+    private static Feature feature(XMLStreamReader xml) throws XMLStreamException {
+        Feature feature = new Feature(new ArrayList<>(), new ArrayList<>());
+        for (int depth = 0; depth >= 0; ) {
+            int event = xml.next();
+            if (event == XMLStreamConstants.END_ELEMENT) {
+                depth--;
+            } else if (event == XMLStreamConstants.START_ELEMENT
+                    && (depth > 0 || "true".equals(xml.getAttributeValue(null, "dependency")) || !add(xml, feature))) {
+                depth++;
             }
         }
-        depth--;
+        return feature;
+    }
+
+    /** Whether the element is one that counts, and was read to its end. */
+    private static boolean add(XMLStreamReader xml, Feature feature) throws XMLStreamException {
+        if (xml.getLocalName().equals("feature")) {
+            return feature.features().add(xml.getElementText().strip());
+        }
+        if (xml.getLocalName().equals("bundle")) {
+            String level = xml.getAttributeValue(null, "start-level");
+            int startLevel = level == null ? START_LEVEL_DEFAULT : Integer.parseInt(level);
+            return feature.bundles().add(new BundleEntry(xml.getElementText().strip(), startLevel));
+        }
+        return false;
     }
 }

@@ -4,6 +4,7 @@ import dev.quoin.launcher.flags.LaunchLog;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.framework.CacheDirectory;
 import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
+import dev.quoin.launcher.framework.FrameworkFacts;
 import dev.quoin.lib.log.LogLevel;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.osgi.framework.BundleException;
 
 /**
@@ -38,23 +40,29 @@ public final class ServerProcess {
         this.log = log;
     }
 
-    public static ServerProcess create(Path home, LaunchLog log, Map<String, String> facts) throws IOException {
-        CacheDirectory cache = CacheDirectory.create(Path.of(System.getProperty("java.io.tmpdir")));
+    public static ServerProcess create(Path home, LaunchLog log, Map<String, String> facts)
+            throws IOException, Refusal {
+        CacheDirectory cache =
+                CacheDirectory.createInFirst(temporaryDirectories(facts), System.getenv(ServiceManager.SOCKET) != null);
         ServerProcess process = new ServerProcess(ServerFramework.create(home, cache, facts), cache, log);
         // Every end comes through here: a signal, System.exit, and the last thread's return.
         Runtime.getRuntime().addShutdownHook(new Thread(process::end, "quoin-stop"));
         return process;
     }
 
-    /** Does what is left to do as soon as the member serves, on a thread of its own; tells a service manager first. */
+    /** The data directory comes last: under a read-only root file system it may be all that can be written. */
+    private static List<Path> temporaryDirectories(Map<String, String> facts) {
+        return Stream.of(
+                        Optional.ofNullable(System.getenv("TMPDIR")).map(Path::of).filter(Path::isAbsolute),
+                        Optional.of(Path.of(System.getProperty("java.io.tmpdir"))),
+                        Optional.ofNullable(facts.get(FrameworkFacts.UPDATES)).map(Path::of).map(Path::getParent))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    /** Tells the service manager as soon as the member serves, on a thread of its own. */
     public void whenServing(Optional<ServiceManager> manager) {
-        framework.whenServing(() -> new Thread(
-                        () -> {
-                            manager.ifPresent(this::tell);
-                            yieldToRequests();
-                        },
-                        "quoin-notify")
-                .start());
+        manager.ifPresent(present -> framework.whenServing(() -> new Thread(() -> tell(present), "quoin-notify").start()));
     }
 
     private void tell(ServiceManager manager) {
@@ -62,14 +70,6 @@ public final class ServerProcess {
             manager.tellReady(cache.libraries());
         } catch (IOException e) {
             log.write(LogLevel.WARN, "cannot tell the service manager that the member is ready", "error", e.toString());
-        }
-    }
-
-    private void yieldToRequests() {
-        try {
-            CollectorThreads.giveWay(cache.libraries());
-        } catch (IOException e) {
-            log.write(LogLevel.DEBUG, "the collector's threads keep their priority", "error", e.toString());
         }
     }
 

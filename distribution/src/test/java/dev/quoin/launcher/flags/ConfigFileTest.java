@@ -106,6 +106,62 @@ class ConfigFileTest {
                         + "URL scheme must be http, https, unix, or unixs: foo");
     }
 
+    @Test
+    void takesEmptyStringsAndListsAsDefaults() throws IOException {
+        Launched launched = read("""
+                auto-compaction-retention: ""
+                auto-compaction-mode: ""
+                initial-cluster-state: ""
+                listen-client-urls: ""
+                log-level: ""
+                log-outputs: []
+                cors: ""
+                wal-dir:
+                """);
+        assertThat(launched.configuration(Configurations.MEMBER))
+                .containsEntry("auto-compaction-retention", "0")
+                .containsEntry("auto-compaction-mode", "periodic")
+                .containsEntry("initial-cluster-state", "new");
+        assertThat(launched.settings().list("listen-client-urls")).containsExactly("http://localhost:2379");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2031-03-09", "010", "1.10", "no", "12:30", "1e3"})
+    void keepsTextAsItIsWritten(String text) throws IOException {
+        assertThat(read("initial-cluster-token: " + text).settings().text("initial-cluster-token"))
+                .isEqualTo(text);
+    }
+
+    @Test
+    void warnsOfKeysThatAreNoSettings() throws IOException {
+        assertThat(read("cert-file: c.pem\npeer-transport-security: {cert: c.pem}").log())
+                .anyMatch(line -> line.contains("unknown key") && line.contains("\"cert-file\""))
+                .anyMatch(line -> line.contains("unknown key") && line.contains("peer-transport-security.cert"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"periodic,+2,2", "periodic,.5h,1800000ms", "periodic,1h30m,1h30m", "revision,1us,1000", "'',5,0"})
+    void normalizesTheRetention(String mode, String given, String expected) throws IOException {
+        assertThat(read("auto-compaction-mode: '%s'\nauto-compaction-retention: '%s'".formatted(mode, given))
+                        .configuration(Configurations.MEMBER))
+                .containsEntry("auto-compaction-retention", expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "m=http://127.0.0.1:1,,        | new      | m=http://127.0.0.1:1",
+                "m= HTTP://127.0.0.1:1         | new      | m=http://127.0.0.1:1",
+                "m=http://etcd_1:1             | new      | m=http://etcd_1:1",
+                "m=http://127.0.0.2:1          | existing | m=http://127.0.0.2:1"
+            })
+    void acceptsTheInitialClustersThatEtcdAccepts(String given, String state, String expected) throws IOException {
+        Launched launched = read("name: m\ninitial-advertise-peer-urls: HTTP://127.0.0.1:1\ninitial-cluster: " + given
+                + "\ninitial-cluster-state: " + state);
+        assertThat(launched.configuration(Configurations.MEMBER)).containsEntry("initial-cluster", expected);
+    }
+
     private Launched read(String content) throws IOException {
         return Launched.with(directory, "--config-file", write(content).toString());
     }

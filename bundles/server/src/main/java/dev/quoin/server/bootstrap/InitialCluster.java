@@ -105,7 +105,10 @@ record InitialCluster(long memberId, long clusterId, List<ClusterMember> members
         Map<String, List<String>> urlsByName = new LinkedHashMap<>();
         for (String item : list.split(",", -1)) {
             int equals = item.indexOf('=');
-            if (equals <= 0) {
+            if (item.isEmpty()) {
+                continue;
+            }
+            if (equals < 0) {
                 throw new BootException("--initial-cluster has \"" + item + "\" where name=peerURL is expected");
             }
             urlsByName

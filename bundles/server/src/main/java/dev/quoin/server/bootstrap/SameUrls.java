@@ -1,7 +1,8 @@
 package dev.quoin.server.bootstrap;
 
+import dev.quoin.api.endpoint.MemberUrl;
 import java.net.InetAddress;
-import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.util.Collection;
 import java.util.Set;
@@ -26,15 +27,14 @@ final class SameUrls {
         return resolved;
     }
 
-    private static String resolved(String url) {
+    private static String resolved(String text) {
         try {
-            URI uri = URI.create(url);
-            String host = uri.getHost();
-            return host == null
-                    ? url
-                    : uri.getScheme() + "://" + InetAddress.getByName(host).getHostAddress() + ":" + uri.getPort();
-        } catch (UnknownHostException | IllegalArgumentException e) {
-            return url;
+            MemberUrl url = MemberUrl.parse(text);
+            return url.isFile()
+                    ? text
+                    : url.scheme() + "://" + InetAddress.getByName(url.host()).getHostAddress() + ":" + url.port();
+        } catch (UnknownHostException | URISyntaxException e) {
+            return text;
         }
     }
 }

@@ -1,0 +1,132 @@
+package dev.quoin.launcher.flags;
+
+import java.io.StringReader;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.CoderResult;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.Mark;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.Event;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.scanner.ScannerException;
+
+/**
+ * The first document of a YAML file, with the syntax that etcd's reader accepts: UTF-8, or UTF-16 with a byte order mark, and
+ * tabs anywhere but in the indentation of a block. Scalars stay text; {@link YamlScalar} types them.
+ */
+final class YamlDocument {
+    private static final int MERGE_DEPTH_MAX = 16;
+    private static final int TAB_RUNS_MAX = 5_000;
+
+    private YamlDocument() {}
+
+    /** The root node, or null for a file without a document. Throws {@link YAMLException} where it is no YAML. */
+    static @Nullable Node parse(byte[] bytes) {
+        StringBuilder text = new StringBuilder(decode(bytes));
+        List<ScannerException> indentingTabs = new ArrayList<>();
+        for (int runs = 0; ; runs++) {
+            try {
+                refuseInBlocks(indentingTabs, text.toString());
+                Iterator<Node> documents =
+                        new Yaml().composeAll(new StringReader(text.toString())).iterator();
+                return documents.hasNext() ? documents.next() : null;
+            } catch (ScannerException e) {
+                if (runs == TAB_RUNS_MAX || indentingTabs.contains(e) || !replaceTabs(text, e, indentingTabs)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** The entries of a mapping, merge keys applied; of a repeated key the last value counts. */
+    static Map<String, Node> entries(MappingNode mapping) {
+        Map<String, Node> entries = new LinkedHashMap<>();
+        addEntries(mapping, entries, 0);
+        return entries;
+    }
+
+    private static void addEntries(Node node, Map<String, Node> entries, int depth) {
+        if (!(node instanceof MappingNode mapping) || depth > MERGE_DEPTH_MAX) {
+            throw new YAMLException("map merge requires map or sequence of maps as the value");
+        }
+        for (NodeTuple entry : mapping.getValue()) {
+            Node value = entry.getValueNode();
+            if (entry.getKeyNode().getTag().equals(Tag.MERGE)) {
+                List<Node> merged = value instanceof SequenceNode list ? list.getValue() : List.of(value);
+                for (int i = merged.size() - 1; i >= 0; i--) {
+                    addEntries(merged.get(i), entries, depth + 1);
+                }
+            } else if (entry.getKeyNode() instanceof ScalarNode key) {
+                entries.put(key.getValue(), value);
+            } else {
+                int line = entry.getKeyNode().getStartMark().getLine() + 1;
+                throw new YAMLException("line " + line + ": invalid map key; is a {{template}} variable left unset?");
+            }
+        }
+    }
+
+    /** SnakeYAML stops at a tab between tokens: turns that run of tabs into spaces. False for any other error. */
+    private static boolean replaceTabs(StringBuilder text, ScannerException error, List<ScannerException> indenting) {
+        Mark mark = error.getProblemMark();
+        int at = mark == null ? text.length() : text.offsetByCodePoints(0, mark.getIndex());
+        if (at >= text.length() || text.charAt(at) != '\t') {
+            return false;
+        }
+        int end = at;
+        while (end < text.length() && (text.charAt(end) == '\t' || text.charAt(end) == ' ')) {
+            text.setCharAt(end++, ' ');
+        }
+        boolean content = end < text.length() && "#\r\n".indexOf(text.charAt(end)) < 0;
+        if (content && text.substring(text.lastIndexOf("\n", at) + 1, at).isBlank()) {
+            indenting.add(error);
+        }
+        return true;
+    }
+
+    /** A tab may indent a line only inside {@code {...}} or {@code [...]}, where indentation has no meaning. */
+    private static void refuseInBlocks(List<ScannerException> indentingTabs, String text) {
+        if (indentingTabs.isEmpty()) {
+            return;
+        }
+        ScannerException tab = indentingTabs.get(indentingTabs.size() - 1);
+        String before = text.substring(0, text.offsetByCodePoints(0, tab.getProblemMark().getIndex()));
+        try {
+            // What precedes the tab is complete YAML unless a bracket is still open.
+            for (Event event : new Yaml().parse(new StringReader(before))) {
+                if (event.is(Event.ID.StreamEnd)) {
+                    break;
+                }
+            }
+        } catch (YAMLException bracketOpen) {
+            return;
+        }
+        throw tab;
+    }
+
+    private static String decode(byte[] bytes) {
+        boolean utf16 = bytes.length > 1 && (bytes[0] == -1 && bytes[1] == -2 || bytes[0] == -2 && bytes[1] == -1);
+        Charset charset = utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+        CharBuffer decoded = CharBuffer.allocate(bytes.length);
+        CoderResult result = charset.newDecoder().decode(ByteBuffer.wrap(bytes), decoded, true);
+        String text = decoded.flip().toString();
+        if (result.isError() || text.indexOf(0) >= 0) {
+            long line = result.isError() ? text.chars().filter(c -> c == '\n').count() + 1 : 1;
+            throw new YAMLException("line " + line + ": the file is not valid " + charset + "; save it as UTF-8");
+        }
+        return text.startsWith("\uFEFF") ? text.substring(1) : text;
+    }
+}
