@@ -1,6 +1,5 @@
 package dev.quoin.compat;
 
-import dev.quoin.env.fixture.EtcdLevel;
 import dev.quoin.env.fixture.EtcdProcess;
 import dev.quoin.env.fixture.Etcdctl;
 import dev.quoin.env.fixture.Ports;
@@ -16,8 +15,10 @@ import java.util.Map;
 public final class Server implements AutoCloseable {
 
     private final EtcdProcess process;
+    private final Release release;
 
-    private Server(EtcdProcess process) {
+    private Server(EtcdProcess process, Release release) {
+        this.release = release;
         this.process = process;
     }
 
@@ -37,7 +38,15 @@ public final class Server implements AutoCloseable {
     /** As {@link #start(Kind, Path, String...)}, with more environment variables. */
     public static Server start(Kind kind, Path dataDirectory, Map<String, String> environment, String... options)
             throws IOException {
-        Server server = launch(kind, dataDirectory, environment, options);
+        return healthy(launch(kind, dataDirectory, environment, options));
+    }
+
+    /** As {@link #start(Kind, Path, String...)}, with another release of etcd or at its level. */
+    public static Server start(Kind kind, Release release, Path dataDirectory, String... options) throws IOException {
+        return healthy(launch(kind, release, dataDirectory, Map.of(), options));
+    }
+
+    private static Server healthy(Server server) throws IOException {
         try {
             server.awaitHealthy();
         } catch (IOException e) {
@@ -58,15 +67,27 @@ public final class Server implements AutoCloseable {
     /** Starts a server without waiting for anything. */
     public static Server launch(Kind kind, Path dataDirectory, Map<String, String> environment, String... options)
             throws IOException {
-        Path binary = kind == Kind.ETCD ? EtcdProcess.SERVER : Distribution.program("etcd");
+        return launch(kind, Release.INSTALLED, dataDirectory, environment, options);
+    }
+
+    /** Starts another release of etcd, or Quoin at its level, without waiting for anything. */
+    public static Server launch(
+            Kind kind, Release release, Path dataDirectory, Map<String, String> environment, String... options)
+            throws IOException {
+        Path binary = kind == Kind.ETCD ? release.server() : Distribution.program("etcd");
         List<String> all = new ArrayList<>();
         if (kind == Kind.QUOIN) {
-            all.add(EtcdLevel.FLAG);
+            all.add(release.flag());
         }
         all.addAll(List.of(options));
         Map<String, String> variables = new HashMap<>(Map.of("QUOIN_HEAP", "400m"));
         variables.putAll(environment);
-        return new Server(EtcdProcess.launch(binary, dataDirectory, peerPort(dataDirectory), variables, all));
+        return new Server(EtcdProcess.launch(binary, dataDirectory, peerPort(dataDirectory), variables, all), release);
+    }
+
+    /** The release that it is, or behaves as. */
+    public Release release() {
+        return release;
     }
 
     /** Waits until the health page says true. */

@@ -2,17 +2,20 @@ package dev.quoin.compat.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.compat.Release;
 import dev.quoin.compat.Seeds;
 import dev.quoin.compat.Server;
 import dev.quoin.compat.State;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The same log, applied by etcd and by Quoin, leads to the same history, leases, alarms and members. */
@@ -21,19 +24,27 @@ class DifferentialApplyTest {
 
     private static final int LOGS = 16;
     private static final int LOGS_FULL = 1_000;
+    private static final int LOGS_FULL_NEWER = 100;
 
-    static LongStream seeds() throws IOException {
-        return Seeds.of(Seeds.full() ? LOGS_FULL : LOGS);
+    static List<Arguments> seeds() throws IOException {
+        List<Arguments> runs = new ArrayList<>();
+        for (Release release : Release.tested()) {
+            int full = release.equals(Release.INSTALLED) ? LOGS_FULL : LOGS_FULL_NEWER;
+            Seeds.of(Integer.getInteger("logs", Seeds.full() ? full : LOGS))
+                    .forEach(seed -> runs.add(Arguments.of(seed, release)));
+        }
+        return runs;
     }
 
-    @ParameterizedTest(name = "mvn -f itests/compat/pom.xml verify -Dtest=DifferentialApplyTest -Dseed={0}")
+    @ParameterizedTest(
+            name = "mvn -f itests/compat/pom.xml verify -Dtest=DifferentialApplyTest -Dseed={0} -Dreleases={1}")
     @MethodSource("seeds")
-    void comesToTheSameState(long seed, @TempDir Path directory) throws Exception {
-        RandomLog log = new RandomLog(seed);
+    void comesToTheSameState(long seed, Release release, @TempDir Path directory) throws Exception {
+        RandomLog log = new RandomLog(seed, release);
         Pair whole = apply(log, log.length(), directory);
         Pair different = whole.agrees() ? whole : firstDifferent(log, whole, directory);
         assertThat(different.quoin())
-                .as("seed %d, after entry %d: %s", seed, different.count(), log.words(different.count()))
+                .as("%s, seed %d, after entry %d: %s", release, seed, different.count(), log.words(different.count()))
                 .isEqualTo(different.etcd());
     }
 
@@ -64,8 +75,8 @@ class DifferentialApplyTest {
         Path quoinData = directory.resolve("quoin-" + count);
         log.write(etcdData, count);
         log.write(quoinData, count);
-        try (Server quoin = Server.launch(Server.Kind.QUOIN, quoinData, Map.of());
-                Server etcd = Server.launch(Server.Kind.ETCD, etcdData, Map.of())) {
+        try (Server quoin = Server.launch(Server.Kind.QUOIN, log.release(), quoinData, Map.of());
+                Server etcd = Server.launch(Server.Kind.ETCD, log.release(), etcdData, Map.of())) {
             int index = log.written(count);
             return new Pair(count, state(etcd, index, directory), state(quoin, index, directory));
         }

@@ -6,11 +6,15 @@ import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.EntryType;
 import dev.quoin.api.raft.HardState;
 import dev.quoin.api.wal.WriteAheadLog;
+import dev.quoin.compat.Release;
 import dev.quoin.env.LocalDisk;
-import dev.quoin.env.fixture.EtcdLevel;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.Metadata;
 import dev.quoin.rpc.etcdserverpb.Request;
+import dev.quoin.rpc.etcdserverpb.RequestHeader;
+import dev.quoin.rpc.membershippb.Attributes;
+import dev.quoin.rpc.membershippb.ClusterMemberAttrSetRequest;
+import dev.quoin.rpc.membershippb.ClusterVersionSetRequest;
 import dev.quoin.rpc.raftpb.ConfChange;
 import dev.quoin.rpc.raftpb.ConfChangeType;
 import dev.quoin.wal.SegmentedLogs;
@@ -33,40 +37,38 @@ final class RandomLog {
     private static final Clock CLOCK = new dev.quoin.env.SystemClock();
 
     private final long seed;
+    private final Release release;
     private final List<LoggedEntry> entries = new ArrayList<>();
 
     /** Who votes besides the member after each entry. */
     private final List<Set<Long>> otherVoters = new ArrayList<>();
 
-    RandomLog(long seed) {
+    RandomLog(long seed, Release release) {
+        this.release = release;
         this.seed = seed;
         Random random = new Random(seed);
         RandomRequests requests = new RandomRequests(random, MEMBER);
-        RandomMembers members = new RandomMembers(random, MEMBER, "http://127.0.0.1:2380");
+        RandomMembers members = new RandomMembers(random, MEMBER, "http://127.0.0.1:2380", release.minor() >= 5);
         entries.add(founding());
         entries.add(LoggedEntry.normal(new byte[0], "a leader's first entry"));
-        entries.add(v2Put("/0/members/" + Long.toHexString(MEMBER) + "/attributes", "{\"name\":\"m\"}"));
-        entries.add(v2Put("/0/version", "3.0.0"));
+        entries.add(attributes(MEMBER, "m", List.of()));
+        entries.add(version("3.0.0"));
         int length = LENGTH_MIN + random.nextInt(LENGTH_SPREAD);
         fill(otherVoters, members);
         while (entries.size() < length) {
-            entries.add(
-                    entries.size() == length / 2
-                            ? v2Put("/0/version", EtcdLevel.NAME + ".0")
-                            : next(random, requests, members));
+            entries.add(entries.size() == length / 2 ? version(release + ".0") : next(random, requests, members));
             fill(otherVoters, members);
         }
     }
 
-    private static LoggedEntry next(Random random, RandomRequests requests, RandomMembers members) {
+    private LoggedEntry next(Random random, RandomRequests requests, RandomMembers members) {
         int kind = random.nextInt(50);
         if (kind == 0) {
             return LoggedEntry.normal(new byte[0], "a leader's first entry");
         } else if (kind < 6) {
             return members.next();
         } else if (kind == 6) {
-            String path = "/0/members/" + Long.toHexString(members.published()) + "/attributes";
-            return v2Put(path, "{\"name\":\"n" + random.nextInt(9) + "\",\"clientURLs\":[\"http://127.0.0.1:9\"]}");
+            return attributes(members.published(), "n" + random.nextInt(9), List.of("http://127.0.0.1:9"));
         }
         InternalRaftRequest request = requests.next();
         return LoggedEntry.normal(request.toByteArray(), request);
@@ -76,6 +78,10 @@ final class RandomLog {
         while (voters.size() < entries.size()) {
             voters.add(members.otherVoters());
         }
+    }
+
+    Release release() {
+        return release;
     }
 
     int length() {
@@ -138,6 +144,33 @@ final class RandomLog {
                 .setContext(ByteString.copyFromUtf8(member))
                 .build();
         return new LoggedEntry(EntryType.CONF_CHANGE, change.toByteArray(), member);
+    }
+
+    private LoggedEntry attributes(long member, String name, List<String> clientUrls) {
+        if (release.minor() >= 6) {
+            return v3(InternalRaftRequest.newBuilder()
+                    .setClusterMemberAttrSet(ClusterMemberAttrSetRequest.newBuilder()
+                            .setMemberID(member)
+                            .setMemberAttributes(
+                                    Attributes.newBuilder().setName(name).addAllClientUrls(clientUrls))));
+        }
+        String urls = clientUrls.isEmpty() ? "" : ",\"clientURLs\":[\"" + String.join("\",\"", clientUrls) + "\"]";
+        return v2Put(
+                "/0/members/" + Long.toHexString(member) + "/attributes", "{\"name\":\"" + name + "\"" + urls + "}");
+    }
+
+    private LoggedEntry version(String version) {
+        return release.minor() >= 6
+                ? v3(InternalRaftRequest.newBuilder()
+                        .setClusterVersionSet(
+                                ClusterVersionSetRequest.newBuilder().setVer(version)))
+                : v2Put("/0/version", version);
+    }
+
+    private static LoggedEntry v3(InternalRaftRequest.Builder builder) {
+        InternalRaftRequest request =
+                builder.setHeader(RequestHeader.newBuilder().setID(1)).build();
+        return LoggedEntry.normal(request.toByteArray(), request);
     }
 
     private static LoggedEntry v2Put(String path, String value) {

@@ -2,7 +2,6 @@ package dev.quoin.compat.apply;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.api.raft.EntryType;
-import dev.quoin.env.fixture.EtcdLevel;
 import dev.quoin.rpc.raftpb.ConfChange;
 import dev.quoin.rpc.raftpb.ConfChangeType;
 import java.util.ArrayList;
@@ -32,10 +31,12 @@ final class RandomMembers {
     private final Set<Long> removed = new HashSet<>();
     private final Set<Long> voters = new TreeSet<>();
     private long requestId = 1;
+    private final boolean updatesKeepLearners;
 
     private record Known(Set<String> urls, boolean learner) {}
 
-    RandomMembers(Random random, long self, String url) {
+    RandomMembers(Random random, long self, String url, boolean updatesKeepLearners) {
+        this.updatesKeepLearners = updatesKeepLearners;
         this.random = random;
         this.self = self;
         members.put(self, new Known(Set.of(url), false));
@@ -110,7 +111,7 @@ final class RandomMembers {
         Set<String> urls = urls();
         Known known = members.get(id);
         if (known != null && !taken(urls, id)) {
-            members.put(id, new Known(urls, known.learner() && EtcdLevel.from3(5)));
+            members.put(id, new Known(urls, known.learner() && updatesKeepLearners));
         }
         return entry(requestId++, ConfChangeType.ConfChangeUpdateNode, id, json(id, urls, ""));
     }

@@ -2,7 +2,6 @@ package dev.quoin.compat.session;
 
 import com.google.protobuf.Message;
 import dev.quoin.compat.Server;
-import dev.quoin.env.fixture.EtcdLevel;
 import dev.quoin.env.fixture.Etcdctl;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -45,7 +44,7 @@ final class Session implements AutoCloseable {
 
     List<String> take(List<Step> steps) throws IOException, InterruptedException {
         // The cluster decides on its version some time after the start.
-        server.awaitAnswer("/version", "\"etcdcluster\":\"" + EtcdLevel.NAME + ".0\"");
+        server.awaitAnswer("/version", "\"etcdcluster\":\"" + server.release() + ".0\"");
         List<String> answers = new ArrayList<>();
         for (Step step : steps) {
             answers.add(take(step));

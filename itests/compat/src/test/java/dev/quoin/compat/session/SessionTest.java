@@ -2,6 +2,7 @@ package dev.quoin.compat.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.compat.Release;
 import dev.quoin.compat.Server;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,27 +13,67 @@ import java.util.Locale;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class SessionTest {
 
     private static final Path TRANSCRIPTS = Path.of("target", "session");
     private static final Path DIFFERENCES = Path.of("..", "..", "distribution", "docs", "differences.md");
+    private static final boolean RECORD = System.getProperty("record") != null;
 
-    static List<String> scripts() {
+    private static List<String> scripts() {
         String chosen = System.getProperty("scripts");
         return chosen == null ? Script.NAMES : List.of(chosen.split(","));
     }
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("scripts")
-    void answersAsEtcdDoes(String name, @TempDir Path directory) throws Exception {
-        Script script = Script.read(name);
-        FutureTask<List<String>> other =
-                new FutureTask<>(() -> hold(script, Server.Kind.ETCD, directory.resolve("etcd")));
+    /** Scripts that run against a real server; with {@code -Drecord} its answers are recorded. */
+    static List<Arguments> live() {
+        List<Arguments> sessions = new ArrayList<>();
+        for (Release release : RECORD ? Release.NEWER : Release.tested()) {
+            for (String name : scripts()) {
+                Script script = Script.read(name, release);
+                boolean wanted = RECORD || release.equals(Release.INSTALLED) || new Recording(release, script).exists();
+                if (wanted && !script.steps().isEmpty()) {
+                    sessions.add(Arguments.of(name, release, true));
+                }
+            }
+        }
+        return sessions;
+    }
+
+    /** Scripts that run against a recording. One that equals that of the next release would show nothing new. */
+    static List<Arguments> recorded() throws IOException {
+        List<Arguments> sessions = new ArrayList<>();
+        if (RECORD || !Release.tested().equals(List.of(Release.INSTALLED))) {
+            return sessions;
+        }
+        for (String name : scripts()) {
+            for (Release release : Release.NEWER) {
+                Recording recording = new Recording(release, Script.read(name, release));
+                Recording next = new Recording(new Release(release.minor() + 1), recording.script());
+                if (recording.exists() && !(next.exists() && next.text().equals(recording.text()))) {
+                    sessions.add(Arguments.of(name, release, false));
+                }
+            }
+        }
+        return sessions;
+    }
+
+    @ParameterizedTest(name = "{0} at {1}, real server: {2}")
+    @MethodSource({"live", "recorded"})
+    void answersAsEtcdDoes(String name, Release release, boolean live, @TempDir Path directory) throws Exception {
+        Script script = Script.read(name, release);
+        Recording recording = new Recording(release, script);
+        FutureTask<List<String>> other = new FutureTask<>(
+                () -> live ? hold(script, Server.Kind.ETCD, release, directory.resolve("etcd")) : recording.answers());
         new Thread(other, "etcd").start();
-        List<String> quoin = hold(script, Server.Kind.QUOIN, directory.resolve("quoin"));
+        List<String> quoin = hold(script, Server.Kind.QUOIN, release, directory.resolve("quoin"));
         List<String> etcd = other.get();
+        if (RECORD) {
+            recording.write(etcd);
+        }
+
         String documented = Files.readString(DIFFERENCES);
         List<String> complaints = new ArrayList<>();
         for (int i = 0; i < script.steps().size(); i++) {
@@ -46,19 +87,20 @@ class SessionTest {
                 complaints.add(step + "\n  is not explained in differences.md");
             }
         }
-        assertThat(String.join("\n", complaints)).isEmpty();
+        assertThat(String.join("\n", complaints)).as("%s at %s", name, release).isEmpty();
     }
 
-    private static List<String> hold(Script script, Server.Kind kind, Path data) throws Exception {
-        try (Server server = Server.start(kind, data, script.options().toArray(String[]::new));
+    private static List<String> hold(Script script, Server.Kind kind, Release release, Path data)
+            throws Exception {
+        try (Server server = Server.start(kind, release, data, script.options().toArray(String[]::new));
                 Session session = new Session(server)) {
             List<String> answers = session.take(script.steps());
-            write(script, kind, answers);
+            write(script, kind.name().toLowerCase(Locale.ROOT) + "-" + release, answers);
             return answers;
         }
     }
 
-    private static void write(Script script, Server.Kind kind, List<String> answers) throws IOException {
+    private static void write(Script script, String server, List<String> answers) throws IOException {
         Files.createDirectories(TRANSCRIPTS);
         StringBuilder out = new StringBuilder();
         for (int i = 0; i < answers.size(); i++) {
@@ -67,8 +109,7 @@ class SessionTest {
                     .append(indented(answers.get(i)))
                     .append('\n');
         }
-        Files.writeString(
-                TRANSCRIPTS.resolve(script.name() + "-" + kind.name().toLowerCase(Locale.ROOT) + ".txt"), out);
+        Files.writeString(TRANSCRIPTS.resolve(script.name() + "-" + server + ".txt"), out);
     }
 
     private static String indented(String text) {

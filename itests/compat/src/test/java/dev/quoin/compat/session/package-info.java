@@ -5,6 +5,7 @@
  *
  * <pre>
  * options --max-txn-ops=8              flags of the server, before the first step
+ * levels 3.5-3.6                       what follows is for these levels only; also 3.6-, -3.5, and - for all
  * == KV.Range: limit, more             what the steps below are about: RPC, then field, option or error
  * KV/Range key: "a" limit: 2           a unary call, the request in protobuf's text format
  * repeat 5 KV/Put key: "k${i}"         the same call for i = 1…5
@@ -25,7 +26,8 @@
  * An indented line continues the line above it. {@code ${x*100}} is a hundred times x,
  * {@code $MEMBER}, {@code $HEX} and {@code $PEER} are the member's id, the same in hex, and its peer URL. {@code ~differs NAME} before a
  * step says that the two answer differently on purpose and that the section NAME of
- * {@code distribution/docs/differences.md} tells why; such a step has to differ.
+ * {@code distribution/docs/differences.md} tells why; such a step has to differ. {@code ~differs 3.6- NAME}
+ * says so for some levels only.
  */
 @NullMarked
 package dev.quoin.compat.session;
