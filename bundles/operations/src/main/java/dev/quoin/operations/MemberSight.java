@@ -66,7 +66,7 @@ final class MemberSight {
     /** The version announced, or the empty string. */
     String version() {
         Member present = member;
-        return present == null ? "" : present.level().announced();
+        return present == null ? "" : present.announcedVersion();
     }
 
     /** What the member says of itself; zeros where it does not answer within {@value #STATUS_SECONDS_MAX} s. */

@@ -26,6 +26,7 @@ import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.config.MemberParts;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.loop.TickAdvance;
+import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.MemberVersions;
 import dev.quoin.server.snapshot.Checkpoints;
@@ -63,19 +64,20 @@ final class EtcdServer implements AutoCloseable {
             MemberOptions options,
             MemberParts parts,
             Booted booted,
-            CompatibilityLevel level,
+            EtcdRelease release,
             Checkpoints checkpoints,
             MemberEvents.Observer observer)
             throws IOException {
+        this.level = release.level();
         LevelSettings settings = new LevelSettings(options, level);
         this.options = options;
         this.backend = parts.backend();
-        this.level = level;
         this.state = ReplicatedState.open(booted, parts.keyValues(), settings.keyValues());
-        state.membership().setOwnLevel(level);
+        state.membership().versions().setOwn(release);
         RemoteCluster joined = booted.remote();
         if (joined != null) {
             state.membership().joins(joined.members());
+            joined.version().ifPresent(state.membership().versions()::joins);
         }
         this.peers = new PeerPath(settings, parts, booted, state, checkpoints, this::removedFromCluster);
         this.consensus = Consensus.open(settings, parts, booted, state, checkpoints, peers, observer::fatal);
@@ -94,12 +96,11 @@ final class EtcdServer implements AutoCloseable {
         MemberPublisher publication =
                 new MemberPublisher(options, headers, state.membership(), requests.proposals, requests.entries);
         ClusterVersions versions = new ClusterVersions(
-                level,
                 booted.memberId(),
                 state.membership(),
                 new MemberVersions(access.requests()),
                 consensus.loop(),
-                publication::proposeVersion);
+                publication);
         this.events = new MemberEvents(
                 observer,
                 publication,
@@ -151,6 +152,9 @@ final class EtcdServer implements AutoCloseable {
             requests.ticker.now(new TickAdvance(peers.peers::active, loop(), requests.ticker, ticks));
         }
         background.start(events::monitorVersion);
+        if (options.cluster().downgradeCheckMillis() > 0) {
+            requests.ticker.every(options.cluster().downgradeCheckMillis(), events::monitorDowngrade);
+        }
         requests.ticker.every(LOOK_MILLIS, this::lookForDatabase);
         requests.ticker.every(LogRefill.INTERVAL_MILLIS, refill);
     }
@@ -173,6 +177,11 @@ final class EtcdServer implements AutoCloseable {
     /** How long a hand-over can take: Raft gives it up after one election time-out, and the new leader has to be heard of. */
     long handOverMillisMax() {
         return 2 * options.raft().electionMillis();
+    }
+
+    /** The version that this member announces, such as {@code 3.5.33}. */
+    String announcedVersion() {
+        return state.membership().versions().own().version().toString();
     }
 
     /** A response header at the current revision. */

@@ -57,6 +57,11 @@ public final class MemberComponent implements ServingMember {
     }
 
     @Override
+    public String announcedVersion() {
+        return serving(EtcdServer::announcedVersion, level().announced());
+    }
+
+    @Override
     public long warningUnaryMillis() {
         return warningUnaryMillis;
     }

@@ -10,6 +10,7 @@ import dev.quoin.server.apply.Headers;
 import dev.quoin.server.background.ClusterVersions;
 import dev.quoin.server.background.MemberPublisher;
 import dev.quoin.server.loop.RaftListener;
+import dev.quoin.server.membership.InvalidDowngradeException;
 import dev.quoin.server.membership.MemberIds;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -142,6 +143,9 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
 
     @Override
     public void applied(long index, long term, ConfState confState) {
+        if (state.membership().versions().takeSnapshotRequest()) {
+            consensus.snapshots().cutLog();
+        }
         consensus.snapshots().applied(index, term, confState, consensus.loop());
         publish();
     }
@@ -171,6 +175,11 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
         versions.monitor();
     }
 
+    /** Ends a downgrade that is complete; called from time to time. */
+    void monitorDowngrade() {
+        versions.monitorDowngrade();
+    }
+
     /**
      * Publishes this member once, as soon as its leader is one of the members that it has applied: to another, which it may hear
      * before, the proposal would find no way and be lost until its time is over. The apply lane.
@@ -183,6 +192,12 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
     }
 
     private void published() {
+        try {
+            state.membership().versions().caughtUp();
+        } catch (InvalidDowngradeException e) {
+            fatal("the cluster version is above this member's", e);
+            return;
+        }
         versions.monitor();
         observer.ready();
     }

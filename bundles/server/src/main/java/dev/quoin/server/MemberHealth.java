@@ -65,7 +65,14 @@ record MemberHealth(EtcdServer member) implements Health {
 
     @Override
     public String serverVersion() {
-        return member.level.announced();
+        return member.announcedVersion();
+    }
+
+    @Override
+    public String storageVersion() {
+        return member.level.atLeast(CompatibilityLevel.V3_6)
+                ? member.state.membership().versions().storageVersion()
+                : "";
     }
 
     @Override

@@ -1,18 +1,19 @@
 package dev.quoin.server;
 
 import dev.quoin.api.backend.BackendException;
-import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.EngineMissingException;
-import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.bootstrap.Bootstrap;
 import dev.quoin.server.bootstrap.RemoteCluster;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.config.MemberParts;
+import dev.quoin.server.membership.EtcdRelease;
+import dev.quoin.server.membership.InvalidDowngradeException;
+import dev.quoin.server.membership.Version;
+import dev.quoin.server.membership.VersionState;
 import dev.quoin.server.snapshot.Checkpoints;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -48,7 +49,7 @@ record MemberOpening(MemberOptions options, MemberParts parts, MemberEvents.Obse
 
     private EtcdServer build(Booted booted, Checkpoints checkpoints) throws IOException, BootException {
         try {
-            return new EtcdServer(options, parts, booted, level(booted), checkpoints, observer);
+            return new EtcdServer(options, parts, booted, release(booted), checkpoints, observer);
         } catch (IOException | BootException | RuntimeException e) {
             booted.log().close();
             booted.store().close();
@@ -60,21 +61,17 @@ record MemberOpening(MemberOptions options, MemberParts parts, MemberEvents.Obse
      * The level asked for, which the cluster's version must allow, or else the version of the cluster, of the directory or
      * the one that is being joined, or else 3.5.
      */
-    private CompatibilityLevel level(Booted booted) throws IOException, BootException {
-        byte[] stored = booted.store().get(Bucket.CLUSTER, "clusterVersion".getBytes(StandardCharsets.UTF_8));
-        Optional<CompatibilityLevel> cluster =
-                stored == null ? Optional.empty() : CompatibilityLevel.of(new String(stored, StandardCharsets.UTF_8));
-        RemoteCluster joined = booted.remote();
-        Optional<CompatibilityLevel> joining = joined == null
-                ? Optional.empty()
-                : joined.version().flatMap(version -> CompatibilityLevel.of(version.toString()));
-        CompatibilityLevel level =
-                options.requestedLevel().or(() -> cluster).or(() -> joining).orElse(CompatibilityLevel.V3_5);
-        if (cluster.isPresent() && !level.atLeast(cluster.get())) {
-            throw new BootException("invalid downgrade: --compatibility-level=" + level.minor()
-                    + " is below the cluster's version " + cluster.get().minor()
-                    + "; start with --compatibility-level=" + cluster.get().minor());
+    private EtcdRelease release(Booted booted) throws IOException, BootException {
+        Optional<Version> stored = VersionState.storedVersion(booted.store());
+        Optional<Version> joined = Optional.ofNullable(booted.remote()).flatMap(RemoteCluster::version);
+        EtcdRelease release = options.requestedRelease()
+                .or(() -> stored.or(() -> joined).flatMap(version -> EtcdRelease.of(version.toString())))
+                .orElse(EtcdRelease.V3_5);
+        try {
+            VersionState.checkStored(booted.store(), release);
+        } catch (InvalidDowngradeException e) {
+            throw new BootException(String.valueOf(e.getMessage()), e);
         }
-        return level;
+        return release;
     }
 }

@@ -3,7 +3,6 @@ package dev.quoin.server;
 import dev.quoin.api.peer.LocalPeer;
 import dev.quoin.api.peer.PeerTransports;
 import dev.quoin.api.raft.Snapshot;
-import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.server.RequestPath.PeerAccess;
 import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.bootstrap.RemoteCluster;
@@ -38,7 +37,6 @@ final class PeerPath implements AutoCloseable {
     private final MemberOptions options;
     private final MemberParts parts;
     private final Booted booted;
-    private final CompatibilityLevel level;
     private final ReplicatedState state;
     private final ReceivedDatabases databases;
     private final SnapshotInstall install;
@@ -52,7 +50,6 @@ final class PeerPath implements AutoCloseable {
             Checkpoints checkpoints,
             Peers.Removal removal) {
         this.options = settings.options();
-        this.level = settings.level();
         this.parts = parts;
         this.booted = booted;
         this.state = state;
@@ -95,7 +92,7 @@ final class PeerPath implements AutoCloseable {
             LocalPeer local = new LocalPeer(
                     booted.memberId(),
                     booted.clusterId(),
-                    level.announced(),
+                    state.membership().versions().own().version().toString(),
                     MIN_CLUSTER_VERSION,
                     options.advertisePeerUrls(),
                     options.raft().electionMillis(),

@@ -24,6 +24,7 @@ import dev.quoin.server.membership.Membership;
 import dev.quoin.server.membership.Reconfiguration;
 import dev.quoin.server.request.CaughtUp;
 import dev.quoin.server.request.Clusters;
+import dev.quoin.server.request.Downgrades;
 import dev.quoin.server.request.Guard;
 import dev.quoin.server.request.KeyValues;
 import dev.quoin.server.request.LeaderCalls;
@@ -155,7 +156,13 @@ final class RequestPath {
                 state.membership(),
                 parts.images(),
                 level,
-                quota);
+                quota,
+                new Downgrades(
+                        state.membership().versions(),
+                        proposals,
+                        reads,
+                        guard,
+                        () -> headers.at(state.keyValues().revision())));
         return new Maintenances(
                 maintained, proposals, guard, headers, transfers, workers, parts.clock(), parts.meters());
     }

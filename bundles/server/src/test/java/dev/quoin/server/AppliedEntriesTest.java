@@ -48,6 +48,7 @@ import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakePeers;
 import dev.quoin.server.fixture.KeyValueState;
 import dev.quoin.server.fixture.ManualClock;
+import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.Membership;
 import dev.quoin.v2store.ReplicatedTrees;
 import java.util.ArrayList;
@@ -255,7 +256,7 @@ class AppliedEntriesTest {
     @EnumSource(CompatibilityLevel.class)
     void removeMembersThatOnlyTheDatabaseNamesFromLevel35On(CompatibilityLevel level) throws Exception {
         try (Member member = new Member(level, null)) {
-            member.membership.setOwnLevel(level);
+            member.membership.versions().setOwn(EtcdRelease.of(level));
             member.put(Bucket.MEMBERS, "ff", "{}");
             member.membership.recoverStored(member.state.store);
             member.applier.apply(List.of(log.confChange(1)));
@@ -270,7 +271,7 @@ class AppliedEntriesTest {
     @Test
     void thatAddAMemberNameItAlsoAfterARestart() throws Exception {
         try (Member member = new Member(CompatibilityLevel.V3_5, null)) {
-            member.membership.setOwnLevel(CompatibilityLevel.V3_5);
+            member.membership.versions().setOwn(EtcdRelease.of(CompatibilityLevel.V3_5));
             member.applier.apply(List.of(log.confChange(ConfChangeType.ADD_NODE, 1, ",\"name\":\"one\"")));
             String stored = member.stored(Bucket.MEMBERS, "1");
             assertThat(stored).contains("\"name\":\"one\"");
@@ -318,7 +319,7 @@ class AppliedEntriesTest {
                 .addSuccess(RequestOp.newBuilder()
                         .setRequestPut(PutRequest.newBuilder().setKey(bytes("n"))));
         try (Member member = new Member(level, null)) {
-            member.membership.setOwnLevel(level);
+            member.membership.versions().setOwn(EtcdRelease.of(level));
             member.applier.apply(List.of(
                     log.confChange(ConfChangeType.ADD_LEARNER_NODE, 1, ",\"isLearner\":true"), log.entry(noSpace(2))));
             for (CompatibilityLevel version : CompatibilityLevel.values()) {

@@ -2,16 +2,17 @@ package dev.quoin.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.server.background.ClusterVersions;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.FakePeers;
 import dev.quoin.server.fixture.ScriptedLoop;
+import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.MemberVersions;
 import dev.quoin.server.membership.Version;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The leader decides the lowest version of all members, and never lowers it. Member 1 of three, at level 3.5. */
+/** The leader decides the lowest version of all members, and lowers it only in a downgrade. Member 1 of three, at level 3.5. */
 class ClusterVersionsTest {
 
     private final FakePeers peers = new FakePeers();
@@ -28,15 +29,11 @@ class ClusterVersionsTest {
     private final List<String> proposed = new ArrayList<>();
     private final List<Runnable> underWay = new ArrayList<>();
     private final ClusterVersions versions = new ClusterVersions(
-            CompatibilityLevel.V3_5,
-            ScriptedLoop.ID,
-            members.membership,
-            new MemberVersions(peers),
-            scripted.loop,
-            this::propose);
+            ScriptedLoop.ID, members.membership, new MemberVersions(peers), scripted.loop, new Proposer());
 
     @BeforeEach
     void lead() throws Exception {
+        members.membership.versions().setOwn(EtcdRelease.V3_5);
         scripted.leads(ScriptedLoop.ID);
         announces(2, "3.5.33");
         announces(3, "3.4.23");
@@ -85,22 +82,16 @@ class ClusterVersionsTest {
     /** What keeps a migration reversible: the version is never above the level of a member that has not been raised. */
     @Test
     void aMemberAtLevel34KeepsTheClusterAtItsVersionWhateverTheOthersAre() throws Exception {
-        ClusterVersions below = new ClusterVersions(
-                CompatibilityLevel.V3_4,
-                ScriptedLoop.ID,
-                members.membership,
-                new MemberVersions(peers),
-                scripted.loop,
-                this::propose);
+        members.membership.versions().setOwn(EtcdRelease.V3_4);
         announces(3, "3.5.33");
-        below.monitor();
+        versions.monitor();
         assertThat(proposed).containsExactly("3.4.0");
         underWay.remove(0).run();
         members.version("3.4.0");
-        below.monitor();
+        versions.monitor();
         members.membership.remove(members.store.begin(), 2);
         members.membership.remove(members.store.begin(), 3);
-        below.monitor();
+        versions.monitor();
         assertThat(proposed).hasSize(1);
     }
 
@@ -116,7 +107,7 @@ class ClusterVersionsTest {
         "3.5.0, 3.4.0, ''",
     })
     void decidesAsEtcdDoes(String current, String lowest, String decided) {
-        assertThat(ClusterVersions.decide(Version.parse(lowest), current)
+        assertThat(ClusterVersions.decide(Version.parse(lowest).stream().toList(), current, Optional.empty())
                         .map(Version::toString)
                         .orElse(""))
                 .isEqualTo(decided);
@@ -139,9 +130,67 @@ class ClusterVersionsTest {
         assertThat(proposed).containsExactly("3.4.0");
     }
 
-    private void propose(Version version, Runnable done) {
-        proposed.add(version.toString());
-        underWay.add(done);
+    @Test
+    void lowersTheVersionAtOnceAndEndsTheDowngradeWhenAllMembersRunTheTarget() {
+        members.membership.versions().setOwn(EtcdRelease.V3_7);
+        members.version("3.7.0").membership.setDowngrade(members.store.begin(), true, "3.6.0");
+        announces(2, "3.7.1");
+        announces(3, "3.7.1");
+        assertThat(round()).containsExactly("3.6.0");
+
+        members.version("3.6.0");
+        assertThat(round()).as("not raised again").isEmpty();
+        announces(2, "3.6.14");
+        announces(3, "3.6.14");
+        assertThat(round()).as("this member still runs 3.7").isEmpty();
+        members.membership.versions().setOwn(EtcdRelease.V3_6);
+        assertThat(round()).containsExactly("end");
+    }
+
+    @Test
+    void raisesTheVersionAgainAfterACancelledDowngrade() {
+        members.membership.versions().setOwn(EtcdRelease.V3_7);
+        announces(2, "3.7.1");
+        announces(3, "3.7.1");
+        members.version("3.6.0").membership.setDowngrade(members.store.begin(), true, "3.6.0");
+        assertThat(round()).isEmpty();
+        members.membership.setDowngrade(members.store.begin(), false, "");
+        assertThat(round()).containsExactly("3.7.0");
+    }
+
+    @Test
+    void lowersTheVersionTo34OnlyWhenNoMemberOf35IsLeft() {
+        members.membership.versions().setOwn(EtcdRelease.V3_4);
+        members.version("3.5.0").membership.setDowngrade(members.store.begin(), true, "3.4.0");
+        assertThat(round()).isEmpty();
+        announces(2, "3.4.23");
+        assertThat(round()).containsExactly("3.4.0");
+        members.version("3.4.0");
+        assertThat(round()).containsExactly("end");
+    }
+
+    /** What one run of both monitors proposes. */
+    private List<String> round() {
+        proposed.clear();
+        versions.monitor();
+        versions.monitorDowngrade();
+        underWay.forEach(Runnable::run);
+        underWay.clear();
+        return proposed;
+    }
+
+    private final class Proposer implements ClusterVersions.Proposer {
+        @Override
+        public void proposeVersion(Version version, Runnable done) {
+            proposed.add(version.toString());
+            underWay.add(done);
+        }
+
+        @Override
+        public void proposeEndOfDowngrade(Runnable done) {
+            proposed.add("end");
+            underWay.add(done);
+        }
     }
 
     private void announces(long id, String version) {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The forms that older members could not apply depend on the cluster's version alone. */
+/** etcd 3.4 cannot apply the v3 forms, and etcd 3.7 cannot apply the v2 forms. */
 class MemberPublisherTest {
 
     static final MemberOptions OPTIONS =
@@ -54,7 +54,7 @@ class MemberPublisherTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"V3_4, 3.4.0", "V3_5, 3.4.0", "V3_7, 3.4.0", "V3_7, 3.5.0", "V3_5, ''", "V3_4, ''"})
+    @CsvSource({"V3_4, 3.4.0", "V3_5, 3.4.0", "V3_7, 3.4.0", "V3_5, 3.5.0", "V3_5, ''", "V3_4, ''"})
     void publishesAsAV2RequestUpTo35(CompatibilityLevel level, String clusterVersion) throws Exception {
         decided(clusterVersion);
         publication(level).publish(() -> {});
@@ -65,7 +65,7 @@ class MemberPublisherTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"V3_6, 3.6.0", "V3_7, 3.6.0", "V3_6, ''"})
+    @CsvSource({"V3_6, 3.6.0", "V3_7, 3.6.0", "V3_6, ''", "V3_6, 3.5.0", "V3_7, 3.0.0"})
     void publishesAsAV3RequestFrom36OnAndInANewClusterOfItsOwn(CompatibilityLevel level, String clusterVersion)
             throws Exception {
         decided(clusterVersion);
@@ -77,10 +77,11 @@ class MemberPublisherTest {
     }
 
     @Test
-    void publishesInTheOldFormWhereOthersMayNotKnowTheNewOneYet() throws Exception {
+    void neverPublishesAsAV2RequestAtLevel37WhileTheVersionIsUndecided() throws Exception {
         join(2);
-        publication(CompatibilityLevel.V3_6).publish(() -> {});
-        assertThat(Request.parseFrom(onlyEntry()).getMethod()).isEqualTo("PUT");
+        publication(CompatibilityLevel.V3_7).publish(() -> {});
+        assertThat(InternalRaftRequest.parseFrom(onlyEntry()).hasClusterMemberAttrSet())
+                .isTrue();
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.quoin.v3;
 
 import dev.quoin.rpc.etcdserverpb.AlarmRequest;
 import dev.quoin.rpc.etcdserverpb.DefragmentRequest;
+import dev.quoin.rpc.etcdserverpb.DowngradeRequest;
 import dev.quoin.rpc.etcdserverpb.HashKVRequest;
 import dev.quoin.rpc.etcdserverpb.HashRequest;
 import dev.quoin.rpc.etcdserverpb.MoveLeaderRequest;
@@ -54,6 +55,10 @@ public final class MaintenanceService implements BindableService {
                         MaintenanceGrpc.getMoveLeaderMethod(),
                         MoveLeaderRequest.getDefaultInstance(),
                         (member, caller, request, reply) -> member.maintenance().moveLeader(caller, request, reply))
+                .unary(
+                        MaintenanceGrpc.getDowngradeMethod(),
+                        DowngradeRequest.getDefaultInstance(),
+                        (member, caller, request, reply) -> member.maintenance().downgrade(caller, request, reply))
                 .add(
                         MaintenanceGrpc.getSnapshotMethod(),
                         SnapshotRequest.getDefaultInstance(),

@@ -34,7 +34,7 @@ final class SnapshotHandler implements ServerCallHandler<SnapshotRequest, Snapsh
                     member.maintenance().snapshot(CallHeaders.caller(call, headers), new Reply<>() {
                         @Override
                         public void done(PinnedImage pinned) {
-                            stream.send(pinned.image(), member.level());
+                            stream.send(pinned.image(), member.maintenance().snapshotVersion());
                         }
 
                         @Override

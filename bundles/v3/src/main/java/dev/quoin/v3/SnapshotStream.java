@@ -2,7 +2,6 @@ package dev.quoin.v3;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.snapshot.DatabaseImage;
 import dev.quoin.rpc.etcdserverpb.SnapshotResponse;
 import io.grpc.Metadata;
@@ -38,11 +37,8 @@ final class SnapshotStream {
     }
 
     /** Sends the whole image and ends the call; returns when that is done or the client is gone. */
-    void send(DatabaseImage image, CompatibilityLevel level) {
-        SnapshotResponse.Builder response = SnapshotResponse.newBuilder();
-        if (level.atLeast(CompatibilityLevel.V3_6)) {
-            response.setVersion(level.clusterVersion());
-        }
+    void send(DatabaseImage image, String storageVersion) {
+        SnapshotResponse.Builder response = SnapshotResponse.newBuilder().setVersion(storageVersion);
         LOGGER.atInfo().addKeyValue("total-bytes", image.size()).log("sending database snapshot to client");
         try {
             call.sendHeaders(new Metadata());

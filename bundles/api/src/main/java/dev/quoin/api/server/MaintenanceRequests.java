@@ -4,6 +4,8 @@ import dev.quoin.rpc.etcdserverpb.AlarmRequest;
 import dev.quoin.rpc.etcdserverpb.AlarmResponse;
 import dev.quoin.rpc.etcdserverpb.DefragmentRequest;
 import dev.quoin.rpc.etcdserverpb.DefragmentResponse;
+import dev.quoin.rpc.etcdserverpb.DowngradeRequest;
+import dev.quoin.rpc.etcdserverpb.DowngradeResponse;
 import dev.quoin.rpc.etcdserverpb.HashKVRequest;
 import dev.quoin.rpc.etcdserverpb.HashKVResponse;
 import dev.quoin.rpc.etcdserverpb.HashRequest;
@@ -41,4 +43,14 @@ public interface MaintenanceRequests {
 
     /** Hands leadership over. */
     void moveLeader(Caller caller, MoveLeaderRequest request, Reply<MoveLeaderResponse> reply);
+
+    /** Validates, enables or cancels a downgrade of the cluster; from level 3.5 on. */
+    default void downgrade(Caller caller, DowngradeRequest request, Reply<DowngradeResponse> reply) {
+        reply.failed(new MemberException(EtcdError.NOT_CAPABLE));
+    }
+
+    /** The storage version that a snapshot taken now records, such as {@code 3.6.0}; the empty string below 3.6. */
+    default String snapshotVersion() {
+        return "";
+    }
 }

@@ -60,8 +60,13 @@ public interface Member {
         return AuthRequests.STOPPED;
     }
 
-    /** The version announced. */
+    /** The level whose formats and defaults apply. At {@code --compatibility-level 3.3} that is 3.4. */
     CompatibilityLevel level();
+
+    /** The etcd version that this member announces, such as {@code 3.3.15} or {@code 3.5.33}. */
+    default String announcedVersion() {
+        return level().announced();
+    }
 
     /** Milliseconds after which a request of one response is worth a warning ({@code --warning-unary-request-duration}). */
     default long warningUnaryMillis() {

@@ -24,6 +24,12 @@ public final class MemberException extends Exception {
         this.code = EtcdError.Code.UNKNOWN;
     }
 
+    /** An error that {@link EtcdError} does not list. */
+    public MemberException(EtcdError.Code code, String text) {
+        super(text, null, false, false);
+        this.code = code;
+    }
+
     /** The gRPC code. */
     public EtcdError.Code code() {
         return code;

@@ -208,6 +208,7 @@ public final class EntryApplier implements Applier {
         } else if (entry.size() == 0) {
             begun = entry.term();
         } else if (EntryForm.isV2(entry.data())) {
+            membership.versions().appliedV2Entry();
             Request request = Request.parseFrom(entry.data());
             v2.apply(txn, request);
             slow.entryBegins();

@@ -1,43 +1,40 @@
 package dev.quoin.server.background;
 
-import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MemberVersions;
 import dev.quoin.server.membership.Membership;
 import dev.quoin.server.membership.Version;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiPredicate;
 
 /**
- * Decides the cluster's version, on the leader only: the lowest version of all members, never lowered. While not all
- * members can be asked nothing is decided, but for the first time, when it is the lowest there is.
+ * The leader's version monitor. It raises the cluster version to the lowest version of all members, lowers it during a
+ * downgrade, and ends the downgrade when all members run the target version. It changes nothing while a member is
+ * unreachable, except that a new cluster starts at 3.0.0.
  */
 public final class ClusterVersions {
 
-    private final Version own;
     private final long self;
     private final Membership membership;
     private final MemberVersions versions;
     private final RaftLoop loop;
     private final Proposer proposer;
     private final AtomicBoolean deciding = new AtomicBoolean();
+    private final AtomicBoolean checking = new AtomicBoolean();
 
-    /** Proposes a version, and runs {@code done} when that has come to its end, whatever it is. */
-    @FunctionalInterface
+    /** Each method runs {@code done} when its proposal has succeeded or failed. */
     public interface Proposer {
-        void propose(Version version, Runnable done);
+        void proposeVersion(Version version, Runnable done);
+
+        void proposeEndOfDowngrade(Runnable done);
     }
 
     public ClusterVersions(
-            CompatibilityLevel level,
-            long self,
-            Membership membership,
-            MemberVersions versions,
-            RaftLoop loop,
-            Proposer proposer) {
-        this.own = Version.parse(level.announced()).orElseThrow();
+            long self, Membership membership, MemberVersions versions, RaftLoop loop, Proposer proposer) {
         this.self = self;
         this.membership = membership;
         this.versions = versions;
@@ -45,33 +42,73 @@ public final class ClusterVersions {
         this.proposer = proposer;
     }
 
-    /**
-     * Asks the members, and proposes what follows; nothing while the last decision is on its way. Called every few seconds and
-     * when a term begins; does not block.
-     */
-    @SuppressWarnings("FutureReturnValueIgnored") // no answer is an answer too
+    /** Proposes a new cluster version if one is due. Called every few seconds and when a term begins; does not block. */
     public void monitor() {
-        if (!loop.leading() || !deciding.compareAndSet(false, true)) {
+        withVersions(deciding, (all, done) -> {
+            Optional<Version> decided = decide(
+                    all, membership.clusterVersion(), membership.versions().downgradeTarget());
+            decided.ifPresent(version -> proposer.proposeVersion(version, done));
+            return decided.isPresent();
+        });
+    }
+
+    /** Ends a downgrade that is complete. Called every {@code --downgrade-check-time}; does not block. */
+    public void monitorDowngrade() {
+        if (membership.versions().downgradeTarget().isEmpty()) {
+            return;
+        }
+        withVersions(checking, (all, done) -> {
+            boolean complete = membership
+                    .versions()
+                    .downgradeTarget()
+                    .filter(target -> allAt(all, target) && target.toString().equals(membership.clusterVersion()))
+                    .isPresent();
+            if (complete) {
+                proposer.proposeEndOfDowngrade(done);
+            }
+            return complete;
+        });
+    }
+
+    /**
+     * Asks the members, one round at a time.
+     *
+     * @param step returns whether it has proposed something, and runs its second argument afterwards
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // a member that does not answer yields an empty list
+    private void withVersions(AtomicBoolean busy, BiPredicate<List<Version>, Runnable> step) {
+        if (!loop.leading() || !busy.compareAndSet(false, true)) {
             return;
         }
         List<ClusterMember> others = membership.members().stream()
                 .filter(member -> member.id() != self)
                 .toList();
-        versions.lowest(others, own).whenComplete((lowest, failure) -> {
-            Optional<Version> decided = lowest == null || !loop.leading()
-                    ? Optional.empty()
-                    : decide(lowest.map(Version::cluster), membership.clusterVersion());
-            decided.ifPresentOrElse(
-                    version -> proposer.propose(version, () -> deciding.set(false)), () -> deciding.set(false));
+        versions.all(others, membership.versions().own().version()).whenComplete((all, failure) -> {
+            if (all == null || !loop.leading() || !step.test(all, () -> busy.set(false))) {
+                busy.set(false);
+            }
         });
     }
 
-    /** The version to propose, or empty to leave it. */
-    public static Optional<Version> decide(Optional<Version> lowest, String current) {
+    /**
+     * The version to propose, or empty to leave it.
+     *
+     * @param all the versions of all members; empty if one of them is unknown
+     */
+    static Optional<Version> decide(List<Version> all, String current, Optional<Version> downgradeTarget) {
         Optional<Version> now = Version.parse(current);
-        if (now.isEmpty()) {
-            return Optional.of(lowest.orElse(Version.LOWEST));
+        if (all.isEmpty()) {
+            return now.isEmpty() ? Optional.of(Version.LOWEST) : Optional.empty();
         }
-        return lowest.filter(version -> now.get().below(version));
+        if (now.isPresent() && downgradeTarget.isPresent()) {
+            return downgradeTarget.filter(
+                    target -> target.nextMinor().equals(now.get()) && (!target.loweredLast() || allAt(all, target)));
+        }
+        Version lowest = Collections.min(all).cluster();
+        return now.isEmpty() || now.get().below(lowest) ? Optional.of(lowest) : Optional.empty();
+    }
+
+    private static boolean allAt(List<Version> all, Version target) {
+        return !all.isEmpty() && all.stream().map(Version::cluster).allMatch(target::equals);
     }
 }

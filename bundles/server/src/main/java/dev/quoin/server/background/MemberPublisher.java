@@ -14,7 +14,9 @@ import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.Membership;
 import dev.quoin.server.membership.MembershipJson;
 import dev.quoin.server.membership.Version;
+import dev.quoin.server.request.Downgrades;
 import dev.quoin.server.request.Proposals;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,10 +24,9 @@ import org.slf4j.LoggerFactory;
 /**
  * What a member proposes about itself: its name and client URLs after each start and, on the leader, the cluster's version.
  *
- * <p>The form is the cluster version's, never the level's: up to 3.5 a v2 request, from 3.6 on one of v3's own. A member of
- * an older version could not apply the newer form and would stop.
+ * <p>{@link AllowedEntries} decides whether these are v2 or v3 requests.
  */
-public final class MemberPublisher {
+public final class MemberPublisher implements ClusterVersions.Proposer {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberPublisher.class);
 
@@ -91,7 +92,20 @@ public final class MemberPublisher {
         }
     }
 
-    /** Proposes the cluster's version, and runs a task when that has come to its end, whatever it is. */
+    @Override
+    public void proposeEndOfDowngrade(Runnable done) {
+        LOG.atInfo()
+                .addKeyValue("cluster-version", membership.clusterVersion())
+                .log("the cluster has been downgraded");
+        proposals.propose(Downgrades.entry(Optional.empty()), outcome -> {
+            if (outcome.failure() != null) {
+                LOG.atWarn().setCause(outcome.failure()).log("failed to cancel downgrade");
+            }
+            done.run();
+        });
+    }
+
+    @Override
     public void proposeVersion(Version version, Runnable done) {
         String current = membership.clusterVersion();
         LOG.atInfo()

@@ -119,7 +119,7 @@ public final class Bootstrap {
     private Booted join() throws IOException, BootException {
         InitialCluster configured = InitialCluster.joining(options.name(), options.initialCluster(), options.advertisePeerUrls());
         RemoteCluster cluster = lookup("--initial-cluster-state=existing joins a running cluster")
-                .join(configured, options.requestedLevel());
+                .join(configured, options.requestedRelease());
         ClusterMember self = cluster.members().stream()
                 .filter(member -> SameUrls.same(member.peerUrls(), configured.ownUrls()))
                 .findFirst()

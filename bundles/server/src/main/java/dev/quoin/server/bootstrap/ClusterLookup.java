@@ -1,13 +1,11 @@
 package dev.quoin.server.bootstrap;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
 import dev.quoin.api.peer.PeerRequest;
 import dev.quoin.api.peer.PeerRequests;
 import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.server.membership.ClusterMember;
+import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.MembershipJson;
 import dev.quoin.server.membership.Version;
 import java.io.IOException;
@@ -41,7 +39,7 @@ final class ClusterLookup {
      * @param configured the members of {@code --initial-cluster}; their ids count for nothing
      * @param requested the level that this member is to have, where one was asked for
      */
-    RemoteCluster join(InitialCluster configured, Optional<CompatibilityLevel> requested) throws BootException {
+    RemoteCluster join(InitialCluster configured, Optional<EtcdRelease> requested) throws BootException {
         RemoteCluster found = fitting(configured);
         return found.at(version(found, configured.ownUrls(), range(found, configured.ownUrls(), requested)));
     }
@@ -128,10 +126,10 @@ final class ClusterLookup {
      * As etcd from 3.5 on: a cluster that is being downgraded takes only members of the version it goes down to, which is one
      * below its own.
      */
-    private Range range(RemoteCluster cluster, Collection<String> own, Optional<CompatibilityLevel> requested) {
+    private Range range(RemoteCluster cluster, Collection<String> own, Optional<EtcdRelease> requested) {
         Version highest = highest(requested);
         boolean asks =
-                requested.map(level -> level.atLeast(CompatibilityLevel.V3_5)).orElse(true);
+                requested.map(release -> release.level().atLeast(CompatibilityLevel.V3_5)).orElse(true);
         return asks && downgrading(cluster, own)
                 ? new Range(highest.nextMinor(), highest.nextMinor())
                 : new Range(Version.LOWEST, highest);
@@ -159,20 +157,11 @@ final class ClusterLookup {
         for (String url : urls) {
             Optional<PeerResponse> response = get(url, "/version", JOIN_TIMEOUT, true);
             if (response.isPresent()) {
-                return response.flatMap(ClusterLookup::etcdcluster).flatMap(Version::parse);
+                return MembershipJson.versionField(response.get().body(), "etcdcluster")
+                        .flatMap(Version::parse);
             }
         }
         return Optional.empty();
-    }
-
-    private static Optional<String> etcdcluster(PeerResponse response) {
-        try {
-            JsonElement json = JsonParser.parseString(new String(response.body(), StandardCharsets.UTF_8));
-            JsonElement cluster = json.isJsonObject() ? json.getAsJsonObject().get("etcdcluster") : null;
-            return cluster != null && cluster.isJsonPrimitive() ? Optional.of(cluster.getAsString()) : Optional.empty();
-        } catch (JsonParseException e) {
-            return Optional.empty();
-        }
     }
 
     /** The members as one of them lists them, if it answers. */
@@ -216,8 +205,8 @@ final class ClusterLookup {
     }
 
     /** The highest cluster version that a member can serve where nothing else is asked for. */
-    static Version highest(Optional<CompatibilityLevel> requested) {
-        CompatibilityLevel[] levels = CompatibilityLevel.values();
-        return Version.of(requested.orElse(levels[levels.length - 1]));
+    static Version highest(Optional<EtcdRelease> requested) {
+        EtcdRelease[] releases = EtcdRelease.values();
+        return requested.orElse(releases[releases.length - 1]).version().cluster();
     }
 }

@@ -38,6 +38,7 @@ record ForcedCluster(HardState hardState, List<Entry> entries) {
     static Set<Long> members(ConfState start, List<Entry> entries, Rafts rafts) {
         Set<Long> ids = new TreeSet<>(Long::compareUnsigned);
         ids.addAll(start.voters());
+        ids.addAll(start.learners());
         for (Entry entry : entries) {
             if (entry.type() == EntryType.CONF_CHANGE) {
                 for (ConfChangeSingle change : rafts.confChange(entry).changes()) {

@@ -18,7 +18,7 @@ public @interface MemberConfig {
     @AttributeDefinition(description = "directory of the log; empty for <data-dir>/member/wal")
     String wal$_$dir() default "";
 
-    @AttributeDefinition(description = "3.4, 3.5, 3.6 or 3.7; empty for the directory's, else 3.5")
+    @AttributeDefinition(description = "3.3 to 3.7; empty for the directory's, else 3.5")
     String compatibility$_$level() default "";
 
     @AttributeDefinition(description = "entries applied between snapshots; 0 for the level's default")
@@ -89,6 +89,9 @@ public @interface MemberConfig {
 
     @AttributeDefinition(description = "most learners in the cluster, from cluster version 3.6 on")
     int max$_$learners() default 1;
+
+    @AttributeDefinition(description = "milliseconds between checks whether a downgrade is complete; 0 for none")
+    long downgrade$_$check$_$time() default 5_000;
 
     @AttributeDefinition(description = "keep the remaining time of long leases up on all members")
     boolean experimental$_$enable$_$lease$_$checkpoint() default false;

@@ -2,6 +2,7 @@ package dev.quoin.server.config;
 
 import dev.quoin.api.peer.LocalPeer;
 import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.server.membership.EtcdRelease;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -9,12 +10,12 @@ import java.util.Optional;
 /**
  * What the operator decided about a member.
  *
- * @param requestedLevel the level asked for, empty to take the directory's
+ * @param requestedRelease the level asked for, empty to take the directory's
  */
 public record MemberOptions(
         String name,
         DataDirectory directory,
-        Optional<CompatibilityLevel> requestedLevel,
+        Optional<EtcdRelease> requestedRelease,
         List<String> advertiseClientUrls,
         List<String> advertisePeerUrls,
         String initialCluster,
@@ -65,6 +66,7 @@ public record MemberOptions(
      * @param initialCorruptCheck whether the data is compared with the other members' before it is served
      * @param forceNewCluster whether this member goes on alone with its data, whoever else was in its cluster
      * @param corruptCheckMillis time between comparisons of all members' data, 0 for none
+     * @param downgradeCheckMillis time between checks whether a downgrade is complete, 0 for none
      */
     public record Cluster(
             boolean strictReconfigCheck,
@@ -72,7 +74,8 @@ public record MemberOptions(
             boolean leaseCheckpoint,
             boolean initialCorruptCheck,
             boolean forceNewCluster,
-            long corruptCheckMillis) {}
+            long corruptCheckMillis,
+            long downgradeCheckMillis) {}
 
     /**
      * What looks after the data.
@@ -96,7 +99,7 @@ public record MemberOptions(
         return new MemberOptions(
                 name,
                 directory,
-                requestedLevel,
+                requestedRelease,
                 advertiseClientUrls,
                 advertisePeerUrls,
                 initialCluster,
@@ -115,6 +118,11 @@ public record MemberOptions(
                 streams);
     }
 
+    /** The level whose formats and defaults were asked for. */
+    public Optional<CompatibilityLevel> requestedLevel() {
+        return requestedRelease.map(EtcdRelease::level);
+    }
+
     /** How long a request may take: etcd's 5 s for the log and two elections. */
     public long requestTimeoutMillis() {
         return 5_000 + 2 * raft.electionMillis();
@@ -126,7 +134,7 @@ public record MemberOptions(
         return new MemberOptions(
                 config.name(),
                 DataDirectory.of(Path.of(root), config.wal$_$dir()),
-                CompatibilityLevel.of(config.compatibility$_$level()),
+                EtcdRelease.of(config.compatibility$_$level()),
                 split(config.advertise$_$client$_$urls()),
                 split(config.initial$_$advertise$_$peer$_$urls()),
                 config.initial$_$cluster(),
@@ -154,7 +162,8 @@ public record MemberOptions(
                         gates.on("LeaseCheckpoint", config.experimental$_$enable$_$lease$_$checkpoint()),
                         gates.on("InitialCorruptCheck", config.experimental$_$initial$_$corrupt$_$check()),
                         config.force$_$new$_$cluster(),
-                        config.corrupt$_$check$_$time()),
+                        config.corrupt$_$check$_$time(),
+                        config.downgrade$_$check$_$time()),
                 new Integrity(
                         gates.on("CompactHashCheck", config.experimental$_$compact$_$hash$_$check$_$enabled()),
                         config.compact$_$hash$_$check$_$time(),

@@ -42,6 +42,9 @@ public interface Health {
     /** The cluster's version, or the empty string. */
     String clusterVersion();
 
+    /** The storage version, or the empty string below level 3.6. */
+    String storageVersion();
+
     /** Whether the level is at least 3.5: then health carries a reason. */
     boolean givesReason();
 }

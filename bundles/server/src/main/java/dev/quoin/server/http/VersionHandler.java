@@ -1,5 +1,6 @@
 package dev.quoin.server.http;
 
+import com.google.gson.JsonObject;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import java.util.Optional;
@@ -24,6 +25,12 @@ public final class VersionHandler {
         String cluster = member.map(Health::clusterVersion)
                 .filter(version -> !version.isEmpty())
                 .orElse("not_decided");
-        responder.respond(200, Responses.JSON, "{\"etcdserver\":\"" + server + "\",\"etcdcluster\":\"" + cluster + "\"}");
+        JsonObject versions = new JsonObject();
+        versions.addProperty("etcdserver", server);
+        versions.addProperty("etcdcluster", cluster);
+        member.map(Health::storageVersion)
+                .filter(version -> !version.isEmpty())
+                .ifPresent(version -> versions.addProperty("storage", version));
+        responder.respond(200, Responses.JSON, versions.toString());
     }
 }

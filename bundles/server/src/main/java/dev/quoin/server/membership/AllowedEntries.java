@@ -33,27 +33,40 @@ public final class AllowedEntries {
         if (isPlain(request)) {
             return true;
         }
+        if (!request.getUnknownFields().asMap().isEmpty()) {
+            return false;
+        }
+        if (request.hasClusterVersionSet() || request.hasClusterMemberAttrSet()) {
+            return allowsMembershipAsV3();
+        }
+        if (request.hasDowngradeInfoSet() && membership.downgrading()) {
+            // Every member has applied the entry that enabled it.
+            return true;
+        }
         int minor = minor();
-        return request.getUnknownFields().asMap().isEmpty()
-                && request.getAllFields().keySet().stream().allMatch(field -> since(field, request) <= minor);
+        return request.getAllFields().keySet().stream().allMatch(field -> since(field, request) <= minor);
     }
 
-    /** Whether raw v2 requests may be proposed: 3.6 applies but two of them, and 3.7 none. */
+    /** Whether raw v2 requests may be proposed: etcd 3.6 applies only two of them, and 3.7 panics on all. */
     public boolean allowsV2() {
-        return minor() < 6;
+        return !allowsMembershipAsV3();
     }
 
-    /** Whether attributes and the cluster's version are written as requests of v3's own. */
+    /**
+     * Whether member attributes and the cluster version are written as v3 requests, which etcd applies from 3.5 on. From
+     * level 3.6 on they are, even while the version is undecided, unless the cluster is known to be at 3.4 or below.
+     */
     public boolean allowsMembershipAsV3() {
-        return minor() >= 6;
+        VersionState versions = membership.versions();
+        int minor = Math.max(versions.minor(), versions.minorAtStart());
+        return level.atLeast(CompatibilityLevel.V3_6) ? minor == 0 || minor >= 5 : versions.minor() >= 6;
     }
 
     private int minor() {
-        String version = membership.clusterVersion();
-        if (version.isEmpty() && membership.members().size() <= 1) {
+        if (membership.clusterVersion().isEmpty() && membership.members().size() <= 1) {
             return Version.of(level).minor();
         }
-        return Version.parse(version).map(Version::minor).orElse(0);
+        return membership.versions().minor();
     }
 
     /** What every version knows, told without going through the message's fields. */
@@ -96,9 +109,7 @@ public final class AllowedEntries {
                 request.getAuthUserChangePassword().getHashedPassword().isEmpty() ? 0 : 5;
             case InternalRaftRequest.LEASE_CHECKPOINT_FIELD_NUMBER -> 4;
             case InternalRaftRequest.AUTH_STATUS_FIELD_NUMBER, InternalRaftRequest.DOWNGRADE_INFO_SET_FIELD_NUMBER -> 5;
-            case InternalRaftRequest.CLUSTER_VERSION_SET_FIELD_NUMBER,
-                    InternalRaftRequest.CLUSTER_MEMBER_ATTR_SET_FIELD_NUMBER,
-                    InternalRaftRequest.DOWNGRADE_VERSION_TEST_FIELD_NUMBER -> 6;
+            case InternalRaftRequest.DOWNGRADE_VERSION_TEST_FIELD_NUMBER -> 6;
             default -> NEVER;
         };
     }

@@ -1,7 +1,6 @@
 package dev.quoin.server.membership;
 
 import dev.quoin.api.raft.ConfChangeType;
-import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -81,9 +80,7 @@ public final class ConfChangeRules {
     }
 
     private int effectiveLearnersMax() {
-        boolean counts = CompatibilityLevel.of(membership.clusterVersion())
-                .map(version -> version.atLeast(CompatibilityLevel.V3_6))
-                .orElse(false);
+        boolean counts = membership.versions().minor() >= 6;
         return counts ? learnersMax : LEARNERS_MAX;
     }
 

@@ -10,6 +10,6 @@ public final class InvalidDowngradeException extends IOException {
     InvalidDowngradeException(Version own, Version cluster) {
         super("invalid downgrade; server version is lower than determined cluster version (current-server-version: "
                 + own + ", determined-cluster-version: " + cluster.series() + "); start with --compatibility-level="
-                + cluster.series());
+                + cluster.series() + ", and run `etcdctl downgrade enable` before lowering the level");
     }
 }

@@ -1,13 +1,10 @@
 package dev.quoin.server.membership;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
 import dev.quoin.api.peer.PeerRequest;
 import dev.quoin.api.peer.PeerRequests;
 import dev.quoin.api.peer.PeerResponse;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,17 +24,16 @@ public final class MemberVersions {
         this.peers = peers;
     }
 
-    /** The lowest version of all members, {@code own} among them; empty where one of them could not be asked. */
-    public CompletableFuture<Optional<Version>> lowest(List<ClusterMember> others, Version own) {
-        CompletableFuture<Optional<Version>> lowest = CompletableFuture.completedFuture(Optional.of(own));
-        for (ClusterMember member : others) {
-            lowest = lowest.thenCombine(version(member, own), MemberVersions::lower);
-        }
-        return lowest;
-    }
-
-    private static Optional<Version> lower(Optional<Version> one, Optional<Version> other) {
-        return one.flatMap(a -> other.map(b -> b.below(a) ? b : a));
+    /** The versions of all members, {@code own} included; empty if one of them did not answer. */
+    public CompletableFuture<List<Version>> all(List<ClusterMember> others, Version own) {
+        List<CompletableFuture<Optional<Version>>> answers =
+                others.stream().map(member -> version(member, own)).toList();
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> {
+                    List<Version> all = new ArrayList<>(List.of(own));
+                    answers.forEach(answer -> answer.join().ifPresent(all::add));
+                    return all.size() > others.size() ? all : List.of();
+                });
     }
 
     private CompletableFuture<Optional<Version>> version(ClusterMember member, Version own) {
@@ -79,17 +75,8 @@ public final class MemberVersions {
                     return answer;
                 })
                 .thenCompose(answer -> answer.isPresent()
-                        ? CompletableFuture.completedFuture(server(answer.get()))
+                        ? CompletableFuture.completedFuture(
+                                MembershipJson.versionField(answer.get().body(), "etcdserver"))
                         : ask(member, at + 1));
-    }
-
-    private static Optional<String> server(PeerResponse response) {
-        try {
-            JsonElement json = JsonParser.parseString(new String(response.body(), StandardCharsets.UTF_8));
-            JsonElement server = json.isJsonObject() ? json.getAsJsonObject().get("etcdserver") : null;
-            return server != null && server.isJsonPrimitive() ? Optional.of(server.getAsString()) : Optional.empty();
-        } catch (JsonParseException e) {
-            return Optional.empty();
-        }
     }
 }

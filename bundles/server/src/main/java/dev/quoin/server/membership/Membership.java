@@ -1,6 +1,5 @@
 package dev.quoin.server.membership;
 
-import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.server.CompatibilityLevel;
@@ -9,17 +8,13 @@ import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Node;
 import dev.quoin.api.v2store.V2Store;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The members of the cluster and its version.
@@ -30,21 +25,17 @@ import org.slf4j.LoggerFactory;
  */
 public final class Membership {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
     private static final String MEMBERS = "/0/members";
     private static final String REMOVED = "/0/removed_members";
     private static final String VERSION = "/0/version";
-    private static final byte[] DOWNGRADE = "downgrade".getBytes(StandardCharsets.UTF_8);
 
     private final V2Store tree;
     private final TreeMap<Long, ClusterMember> byId = new TreeMap<>(Long::compareUnsigned);
     private final MemberBuckets buckets = new MemberBuckets();
+    private final VersionState versions = new VersionState();
 
     private volatile List<ClusterMember> members = List.of();
     private volatile Set<Long> removed = Set.of();
-    private volatile String clusterVersion = "";
-    private volatile boolean downgrading;
-    private volatile @Nullable CompatibilityLevel own;
 
     /** The learners of a cluster that this member joins, as it was told before its log came. */
     private volatile Set<Long> learnersAtJoining = Set.of();
@@ -70,11 +61,7 @@ public final class Membership {
         removed = children(REMOVED).stream()
                 .map(node -> Long.parseUnsignedLong(lastElement(node.key()), 16))
                 .collect(Collectors.toUnmodifiableSet());
-        clusterVersion = value(VERSION);
-        refuseAbove(clusterVersion);
-        if (!clusterVersion.isEmpty()) {
-            LOG.atInfo().addKeyValue("cluster-version", clusterVersion).log("enabled capabilities for version");
-        }
+        versions.recover(value(VERSION));
         members = List.copyOf(byId.values());
     }
 
@@ -89,8 +76,7 @@ public final class Membership {
                     (id, known) -> known.started() ? known : known.withAttributes(stored.name(), stored.clientUrls()));
         }
         members = List.copyOf(byId.values());
-        byte[] stored = store.get(Bucket.CLUSTER, DOWNGRADE);
-        downgrading = stored != null && MembershipJson.downgrading(new String(stored, StandardCharsets.UTF_8));
+        versions.recoverStored(store);
     }
 
     /** All members, ordered by id. */
@@ -134,7 +120,12 @@ public final class Membership {
 
     /** The cluster's version such as {@code 3.4.0}, or the empty string until it is decided. */
     public String clusterVersion() {
-        return clusterVersion;
+        return versions.clusterVersion();
+    }
+
+    /** The cluster version in detail, and the downgrade in progress. */
+    public VersionState versions() {
+        return versions;
     }
 
     /**
@@ -142,8 +133,8 @@ public final class Membership {
      * the same entry.
      */
     public void align(StoreTxn txn) {
-        CompatibilityLevel level = own;
-        if (level != null && level.atLeast(CompatibilityLevel.V3_5)) {
+        versions.align(txn);
+        if (versions.ownAtLeast(CompatibilityLevel.V3_5)) {
             buckets.align(txn, members);
         }
     }
@@ -153,11 +144,7 @@ public final class Membership {
      * version, so that members of different levels apply alike; until then, which 3.0.0 counts as, they are this member's.
      */
     public boolean appliesFrom(CompatibilityLevel level) {
-        CompatibilityLevel known = own;
-        return CompatibilityLevel.of(clusterVersion)
-                .or(() -> Optional.ofNullable(known))
-                .map(rules -> rules.atLeast(level))
-                .orElse(false);
+        return versions.appliesFrom(level);
     }
 
     /** Adds a member. */
@@ -211,61 +198,23 @@ public final class Membership {
     }
 
     /**
-     * Sets this member's own level: it decides what the cluster has not decided, and cluster versions above it are refused.
+     * Sets the cluster version.
      *
-     * @throws InvalidDowngradeException where the cluster's version is above already
-     */
-    public void setOwnLevel(CompatibilityLevel level) throws InvalidDowngradeException {
-        own = level;
-        refuseAbove(clusterVersion);
-    }
-
-    private void refuseAbove(String version) throws InvalidDowngradeException {
-        CompatibilityLevel highest = own;
-        Version decided = Version.parse(version).orElse(Version.LOWEST);
-        if (highest != null && Version.of(highest).below(decided.cluster())) {
-            throw new InvalidDowngradeException(
-                    Version.parse(highest.announced()).orElseThrow(), decided);
-        }
-    }
-
-    /**
-     * Sets the cluster's version.
-     *
-     * @throws InvalidDowngradeException where this member cannot live with it
+     * @throws InvalidDowngradeException if it is above this member's version
      */
     public void setClusterVersion(StoreTxn txn, String version) throws V2Exception, InvalidDowngradeException {
-        refuseAbove(version);
+        versions.set(txn, version);
         tree.set(VERSION, false, version, 0, false);
-        if (!version.equals(clusterVersion)) {
-            LOG.atInfo()
-                    .addKeyValue("from", clusterVersion)
-                    .addKeyValue("cluster-version", version)
-                    .log(clusterVersion.isEmpty() ? "set initial cluster version" : "updated cluster version");
-            LOG.atInfo().addKeyValue("cluster-version", version).log("enabled capabilities for version");
-        }
-        clusterVersion = version;
-        txn.put(
-                Bucket.CLUSTER,
-                "clusterVersion".getBytes(StandardCharsets.UTF_8),
-                version.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Whether the cluster is on its way to the version before its own, see etcd 3.5's {@code Downgrade}. */
+    /** Whether a downgrade is in progress. */
     public boolean downgrading() {
-        return downgrading;
+        return versions.downgradeTarget().isPresent();
     }
 
     /** Begins or ends a downgrade. */
     public void setDowngrade(StoreTxn txn, boolean enabled, String target) {
-        LOG.atInfo()
-                .addKeyValue("target-version", target)
-                .log(enabled ? "the downgrade is ready to proceed" : "the downgrade is canceled");
-        downgrading = enabled;
-        txn.put(
-                Bucket.CLUSTER,
-                DOWNGRADE,
-                MembershipJson.downgrade(enabled ? target : "", enabled).getBytes(StandardCharsets.UTF_8));
+        versions.setDowngrade(txn, enabled, target);
     }
 
     /** The member that a path is the attributes of, or 0. */

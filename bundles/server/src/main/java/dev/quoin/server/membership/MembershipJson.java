@@ -1,20 +1,32 @@
 package dev.quoin.server.membership;
 
-import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonToken;
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.Strictness;
+import com.google.gson.annotations.SerializedName;
 import com.google.gson.stream.JsonWriter;
 import dev.quoin.api.raft.ConfState;
 import java.io.IOException;
-import java.io.StringReader;
 import java.io.StringWriter;
-import java.util.ArrayList;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * etcd's JSON forms of members: whole in configuration changes and in the {@code members} bucket, in two parts in the v2
  * tree. Field names and their order, and what is left out when empty, are etcd's.
  */
 public final class MembershipJson {
+
+    private static final Gson GSON =
+            new GsonBuilder().setStrictness(Strictness.STRICT).create();
 
     private MembershipJson() {}
 
@@ -34,22 +46,24 @@ public final class MembershipJson {
                 .endObject());
     }
 
-    /** Whether there is a downgrade, by what {@link #downgrade} wrote. */
-    static boolean downgrading(String text) throws IOException {
-        boolean enabled = false;
-        try (JsonReader json = new JsonReader(new StringReader(text))) {
-            json.beginObject();
-            while (json.hasNext()) {
-                if (json.nextName().equals("enabled")) {
-                    enabled = json.nextBoolean();
-                } else {
-                    json.skipValue();
-                }
-            }
-        } catch (IllegalStateException e) {
-            throw new IOException("no downgrade in JSON: " + text, e);
+    /** The target version in what {@link #downgrade} wrote; the empty string if no downgrade is enabled. */
+    static String downgradeTarget(String text) throws IOException {
+        DowngradeFields downgrade = read(text, DowngradeFields.class, "a downgrade");
+        return downgrade.enabled() ? Objects.requireNonNullElse(downgrade.target(), "") : "";
+    }
+
+    private record DowngradeFields(@SerializedName("target-version") @Nullable String target, boolean enabled) {}
+
+    /** A field of the answer to {@code /version}; empty if the answer is malformed. */
+    public static Optional<String> versionField(byte[] body, String name) {
+        try {
+            return Optional.ofNullable(read(new String(body, StandardCharsets.UTF_8), JsonObject.class, "a version")
+                            .get(name))
+                    .filter(JsonElement::isJsonPrimitive)
+                    .map(JsonElement::getAsString);
+        } catch (IOException e) {
+            return Optional.empty();
         }
-        return enabled;
     }
 
     /** A whole member: {@code {"id":…,"peerURLs":[…],"isLearner"?,"name"?,"clientURLs"?}}. */
@@ -117,71 +131,54 @@ public final class MembershipJson {
         });
     }
 
-    /** Reads any of the forms of one member; what is missing stays empty. */
+    /** Reads any of the forms of one member; missing fields stay empty. */
     public static Parsed parse(String text) throws IOException {
-        try (JsonReader json = new JsonReader(new StringReader(text))) {
-            return parse(json);
-        } catch (IllegalStateException | NumberFormatException e) {
-            throw new IOException("not a member in JSON: " + text, e);
-        }
+        return read(text, Parsed.class, "a member");
     }
 
     /** Reads what the peer port's {@code /members} answers. */
     public static List<ClusterMember> parseMembers(String text) throws IOException {
-        List<ClusterMember> members = new ArrayList<>();
-        try (JsonReader json = new JsonReader(new StringReader(text))) {
-            json.beginArray();
-            while (json.hasNext()) {
-                members.add(parse(json).member());
-            }
-            json.endArray();
-        } catch (IllegalStateException | NumberFormatException e) {
-            throw new IOException("no members in JSON: " + text, e);
-        }
-        return members;
+        return Arrays.stream(read(text, Parsed[].class, "a list of members"))
+                .filter(Objects::nonNull)
+                .map(Parsed::member)
+                .toList();
     }
 
-    private static Parsed parse(JsonReader json) throws IOException {
-        Parsed parsed = new Parsed();
-        json.beginObject();
-        while (json.hasNext()) {
-            String field = json.nextName();
-            if (json.peek() == JsonToken.NULL) {
-                json.nextNull();
-                continue;
-            }
-            switch (field) {
-                case "id" -> parsed.id = Long.parseUnsignedLong(json.nextString());
-                case "peerURLs" -> parsed.peerUrls = strings(json);
-                case "isLearner" -> parsed.learner = json.nextBoolean();
-                case "isPromote" -> parsed.promote = json.nextBoolean();
-                case "name" -> parsed.name = json.nextString();
-                case "clientURLs" -> parsed.clientUrls = strings(json);
-                default -> json.skipValue();
-            }
-        }
-        json.endObject();
-        return parsed;
-    }
+    /** The fields of a member. The id is an unsigned 64-bit number. */
+    public record Parsed(
+            @Nullable BigInteger id,
+            @SerializedName("peerURLs") @Nullable List<String> peerUrls,
+            @SerializedName("isLearner") boolean learner,
+            @SerializedName("isPromote") boolean promote,
+            @Nullable String name,
+            @SerializedName("clientURLs") @Nullable List<String> clientUrls) {
 
-    /** What a JSON form held. */
-    public static final class Parsed {
-        private long id;
-        private List<String> peerUrls = List.of();
-        private boolean learner;
-        private boolean promote;
-        private String name = "";
-        private List<String> clientUrls = List.of();
-
-        /** Whether a learner is to become a voter. */
-        public boolean promote() {
-            return promote;
-        }
-
-        /** The parts as a member. */
         public ClusterMember member() {
-            return new ClusterMember(id, peerUrls, learner, name, clientUrls);
+            return new ClusterMember(
+                    id == null ? 0 : id.longValue(),
+                    urls(peerUrls),
+                    learner,
+                    Objects.requireNonNullElse(name, ""),
+                    urls(clientUrls));
         }
+
+        private static List<String> urls(@Nullable List<String> urls) {
+            return urls == null
+                    ? List.of()
+                    : urls.stream().filter(Objects::nonNull).toList();
+        }
+    }
+
+    private static <T> T read(String text, Class<T> type, String what) throws IOException {
+        try {
+            T value = GSON.fromJson(text, type);
+            if (value != null) {
+                return value;
+            }
+        } catch (JsonParseException e) {
+            throw new IOException("not " + what + " in JSON: " + text, e);
+        }
+        throw new IOException("not " + what + " in JSON: " + text);
     }
 
     private static String render(Body body) {
@@ -191,7 +188,8 @@ public final class MembershipJson {
         } catch (IOException e) {
             throw new IllegalStateException("a string writer does not fail", e);
         }
-        return text.toString();
+        // Go escapes these three, and only strings can contain them. Gson's HTML mode would also escape = and '.
+        return text.toString().replace("<", "\\u003c").replace(">", "\\u003e").replace("&", "\\u0026");
     }
 
     private static void writeMember(JsonWriter json, ClusterMember member) throws IOException {
@@ -235,15 +233,5 @@ public final class MembershipJson {
             json.value(value);
         }
         json.endArray();
-    }
-
-    private static List<String> strings(JsonReader json) throws IOException {
-        List<String> values = new ArrayList<>();
-        json.beginArray();
-        while (json.hasNext()) {
-            values.add(json.nextString());
-        }
-        json.endArray();
-        return values;
     }
 }

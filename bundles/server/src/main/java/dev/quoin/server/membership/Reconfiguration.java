@@ -1,5 +1,6 @@
 package dev.quoin.server.membership;
 
+import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +30,9 @@ public final class Reconfiguration {
 
     /** Why a member is not to be added, or null. */
     public @Nullable EtcdError additionRefusal(boolean learner) {
+        if (learner && membership.versions().withoutLearners()) {
+            return EtcdError.NOT_CAPABLE;
+        }
         if (!strict) {
             return null;
         }
@@ -36,7 +40,11 @@ public final class Reconfiguration {
             return EtcdError.NOT_ENOUGH_STARTED_MEMBERS;
         }
         List<ClusterMember> voters = membership.voters();
-        return connections.countSince(healthySince(), voters) == voters.size() ? null : EtcdError.UNHEALTHY;
+        // From 3.5 on etcd asks for a quorum of the enlarged cluster; before, for all voters.
+        int needed = membership.versions().ownAtLeast(CompatibilityLevel.V3_5)
+                ? Math.min(voters.size(), (voters.size() + 1) / 2 + 1)
+                : voters.size();
+        return connections.countSince(healthySince(), voters) >= needed ? null : EtcdError.UNHEALTHY;
     }
 
     /** Why a member is not to be removed, or null. A learner has no part in the quorum. */

@@ -44,6 +44,14 @@ public record Version(int major, int minor, int patch) implements Comparable<Ver
         return new Version(major, minor + 1, 0);
     }
 
+    /**
+     * Whether a downgrade to this version lowers the cluster version after the members have restarted, not before. That is so
+     * for 3.4: a running etcd 3.5 exits when the cluster version drops.
+     */
+    public boolean loweredLast() {
+        return minor < 5;
+    }
+
     /** Major and minor. */
     public String series() {
         return major + "." + minor;

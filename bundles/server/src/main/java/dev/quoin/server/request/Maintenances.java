@@ -25,6 +25,9 @@ import dev.quoin.rpc.etcdserverpb.AlarmResponse;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.rpc.etcdserverpb.DefragmentRequest;
 import dev.quoin.rpc.etcdserverpb.DefragmentResponse;
+import dev.quoin.rpc.etcdserverpb.DowngradeInfo;
+import dev.quoin.rpc.etcdserverpb.DowngradeRequest;
+import dev.quoin.rpc.etcdserverpb.DowngradeResponse;
 import dev.quoin.rpc.etcdserverpb.HashKVRequest;
 import dev.quoin.rpc.etcdserverpb.HashKVResponse;
 import dev.quoin.rpc.etcdserverpb.HashRequest;
@@ -41,6 +44,8 @@ import dev.quoin.server.apply.Quota;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.Membership;
+import dev.quoin.server.membership.Version;
+import dev.quoin.server.membership.VersionState;
 import dev.quoin.server.request.Guard.Action;
 import java.io.IOException;
 import org.slf4j.Logger;
@@ -70,7 +75,8 @@ public final class Maintenances implements MaintenanceRequests {
             Membership membership,
             DatabaseImages images,
             CompatibilityLevel level,
-            Quota quota) {}
+            Quota quota,
+            Downgrades downgrades) {}
 
     public Maintenances(
             State state,
@@ -112,9 +118,10 @@ public final class Maintenances implements MaintenanceRequests {
             return;
         }
         ClusterMember self = state.membership().member(headers.memberId());
+        VersionState versions = state.membership().versions();
         StatusResponse.Builder response = StatusResponse.newBuilder()
                 .setHeader(headers.at(state.keyValues().revision()))
-                .setVersion(state.level().announced())
+                .setVersion(versions.own().version().toString())
                 .setLeader(state.loop().leader())
                 .setRaftIndex(state.loop().committed())
                 .setRaftAppliedIndex(state.applied().get())
@@ -123,7 +130,12 @@ public final class Maintenances implements MaintenanceRequests {
                 .setDbSizeInUse(state.store().sizeInUse())
                 .setIsLearner(self != null && self.learner());
         if (state.level().atLeast(CompatibilityLevel.V3_6)) {
-            response.setStorageVersion(state.level().clusterVersion())
+            response.setStorageVersion(versions.storageVersion())
+                    .setDowngradeInfo(DowngradeInfo.newBuilder()
+                            .setEnabled(versions.downgradeTarget().isPresent())
+                            .setTargetVersion(versions.downgradeTarget()
+                                    .map(Version::toString)
+                                    .orElse("")))
                     .setDbSizeQuota(state.quota().maxBytes());
         }
         if (state.loop().leader() == 0) {
@@ -196,6 +208,18 @@ public final class Maintenances implements MaintenanceRequests {
                 reply.failed(new MemberException(failure));
             }
         });
+    }
+
+    @Override
+    public void downgrade(Caller caller, DowngradeRequest request, Reply<DowngradeResponse> reply) {
+        state.downgrades().handle(caller, request, reply);
+    }
+
+    @Override
+    public String snapshotVersion() {
+        return state.level().atLeast(CompatibilityLevel.V3_6)
+                ? state.membership().versions().recordedStorageVersion()
+                : "";
     }
 
     private HashKVResponse hashKv(long revision) throws MemberException, IOException {

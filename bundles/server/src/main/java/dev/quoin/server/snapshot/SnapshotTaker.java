@@ -72,6 +72,9 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     /** The last applied point; the apply lane's. */
     private SnapshotMetadata applied;
 
+    /** Whether {@link #cutLog()} waits for the next snapshot; the apply thread's. */
+    private boolean cutRequested;
+
     private volatile @Nullable Snapshot latest;
     private volatile boolean busy;
     private volatile boolean closed;
@@ -134,9 +137,11 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         busy = true;
         began(index);
         Snapshot snapshot = new Snapshot(applied, tree.save());
+        boolean cut = cutRequested;
+        cutRequested = false;
         BackendSnapshot pinned;
         try {
-            pinned = checkpointRule.due() ? store.pin() : null;
+            pinned = cut || checkpointRule.due() ? store.pin() : null;
         } catch (BackendException e) {
             failed.accept(e);
             return;
@@ -144,6 +149,9 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         worker.execute(() -> {
             try (pinned) {
                 save(snapshot, pinned, loop);
+                if (cut && !keepsLog.getAsBoolean()) {
+                    loop.compact(index);
+                }
                 busy = false;
             } catch (IOException | RuntimeException e) {
                 saveFailed(snapshot, e);
@@ -151,8 +159,14 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         });
     }
 
+    /** Asks for a snapshot with a checkpoint, so that no member has to replay the entries before it. The apply thread. */
+    public void cutLog() {
+        cutRequested = true;
+    }
+
     private boolean due(long index) {
-        return index - snapshotIndex > settings.snapshotCount()
+        return (cutRequested && index > snapshotIndex)
+                || index - snapshotIndex > settings.snapshotCount()
                 || (index > snapshotIndex && log.bytesWritten() - snapshotAtLogBytes > LogWindow.BYTES_MAX);
     }
 

@@ -8,6 +8,7 @@ import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.server.fixture.FakePeers;
 import dev.quoin.server.membership.ClusterMember;
+import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.MembershipJson;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -91,7 +92,7 @@ class ClusterLookupTest {
     }
 
     private RemoteCluster join(Optional<CompatibilityLevel> level) throws BootException {
-        return new ClusterLookup(peers).join(InitialCluster.joining("c", CLUSTER, List.of("http://c:1")), level);
+        return new ClusterLookup(peers).join(InitialCluster.joining("c", CLUSTER, List.of("http://c:1")), level.map(EtcdRelease::of));
     }
 
     private void cluster(String version, @Nullable String downgrade) {

@@ -234,6 +234,11 @@ class ReadyHandlerTest {
         }
 
         @Override
+        public String storageVersion() {
+            return "";
+        }
+
+        @Override
         public String serverVersion() {
             return "3.4.23";
         }

@@ -126,32 +126,32 @@ class AllowedEntriesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "3.0.0, true, false",
-        "3.4.0, true, false",
-        "3.5.0, true, false",
-        "3.6.0, false, true",
-        "3.7.0, false, true"
+        "V3_5, 3.0.0, false",
+        "V3_5, 3.5.0, false",
+        "V3_6, 3.0.0, true",
+        "V3_6, 3.4.0, false",
+        "V3_6, 3.5.0, true",
+        "V3_7, 3.0.0, true",
+        "V3_7, 3.7.0, true"
     })
-    void writesMembershipAsV2RequestsUpTo35(String version, boolean v2, boolean v3) {
-        AllowedEntries entries = entries(version, CompatibilityLevel.V3_7);
-        assertThat(entries.allowsV2()).isEqualTo(v2);
+    void writesMembershipAsV3RequestsFromLevel36On(CompatibilityLevel level, String version, boolean v3) {
+        AllowedEntries entries = entries(version, level);
+        assertThat(entries.allowsV2()).isEqualTo(!v3);
         assertThat(entries.allowsMembershipAsV3()).isEqualTo(v3);
     }
 
     @Test
-    void takesTheOwnLevelWhereTheMemberIsAloneAndNothingIsDecidedYet() {
-        FakeMembers members = new FakeMembers().voters(1);
-        AllowedEntries entries = new AllowedEntries(members.membership, CompatibilityLevel.V3_6);
-        assertThat(entries.allowsMembershipAsV3()).isTrue();
-        members.voters(2);
-        assertThat(entries.allowsMembershipAsV3())
-                .as("who knows what the other is")
+    void allowsNoV2EntryWhileAJoiningMemberReplaysAnOlderVersion() {
+        FakeMembers members = new FakeMembers().voters(1, 2);
+        members.membership.versions().joins(new Version(3, 7, 0));
+        members.version("3.4.0");
+        assertThat(new AllowedEntries(members.membership, CompatibilityLevel.V3_7).allowsV2())
                 .isFalse();
     }
 
     private static void assertAllowed(InternalRaftRequest request, String since) {
         List<String> allowed = VERSIONS.stream()
-                .filter(version -> entries(version, CompatibilityLevel.V3_7).allows(request))
+                .filter(version -> entries(version, CompatibilityLevel.V3_5).allows(request))
                 .toList();
         int first = VERSIONS.indexOf(since);
         assertThat(allowed).isEqualTo(first < 0 ? List.of() : VERSIONS.subList(first, VERSIONS.size()));

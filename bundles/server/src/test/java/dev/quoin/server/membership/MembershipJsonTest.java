@@ -37,6 +37,18 @@ class MembershipJsonTest {
     }
 
     @Test
+    void escapesWhatGoEscapes() {
+        assertThat(MembershipJson.attributes("a&<b>='", List.of()))
+                .isEqualTo("{\"name\":\"a\\u0026\\u003cb\\u003e='\"}");
+    }
+
+    @Test
+    void readsIdsAboveTheSignedRange() throws IOException {
+        assertThat(MembershipJson.parseMembers(MembershipJson.members(List.of(FOUNDER))))
+                .containsExactly(FOUNDER);
+    }
+
+    @Test
     void readsBackWhatItWrites() throws IOException {
         ClusterMember member = new ClusterMember(7, List.of("http://a:1"), true, "n\"ame", List.of("http://c:1"));
         assertThat(MembershipJson.parse(MembershipJson.member(member)).member()).isEqualTo(member);

@@ -56,6 +56,26 @@ class ReconfigurationTest {
     }
 
     @Test
+    void fromLevel35OnAnAdditionNeedsAQuorumOfTheEnlargedCluster() {
+        members.membership.versions().setOwn(EtcdRelease.V3_5);
+        members.voters(1);
+        assertThat(rules().additionRefusal(false)).isNull();
+        members.voters(2, 3);
+        peers.active(2, LONG_AGO);
+        assertThat(rules().additionRefusal(false)).as("two of four").isEqualTo(EtcdError.UNHEALTHY);
+        members.voters(4);
+        peers.active(3, LONG_AGO);
+        assertThat(rules().additionRefusal(false)).as("three of five").isNull();
+    }
+
+    @Test
+    void refusesALearnerInAClusterOfVersion33() {
+        members.voters(1).version("3.3.0");
+        assertThat(rules().additionRefusal(true)).isEqualTo(EtcdError.NOT_CAPABLE);
+        assertThat(rules().additionRefusal(false)).isNull();
+    }
+
+    @Test
     void refusesToRemoveTheLastMember() {
         members.voters(1);
         assertThat(rules().removalRefusal(1)).isEqualTo(EtcdError.NOT_ENOUGH_STARTED_MEMBERS);
