@@ -81,9 +81,15 @@ final class Session implements AutoCloseable {
             case "raw" -> calls.raw(step.word(), step.tail());
             case "etcdctl" -> etcdctl(calls.filled(step.rest()));
             case "http" -> pages.ask(step.rest());
+            case "await" -> await(step.word(), step.tail());
             case "metrics" -> pages.metrics(step.rest());
             default -> calls.call(step.verb(), step.rest());
         };
+    }
+
+    private String await(String path, String text) throws IOException {
+        server.awaitAnswer(path, text);
+        return "seen";
     }
 
     private String onStream(Step step) throws InterruptedException {

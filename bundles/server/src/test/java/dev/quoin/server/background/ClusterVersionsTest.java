@@ -1,8 +1,7 @@
-package dev.quoin.server;
+package dev.quoin.server.background;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.server.background.ClusterVersions;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.FakePeers;
 import dev.quoin.server.fixture.ScriptedLoop;
