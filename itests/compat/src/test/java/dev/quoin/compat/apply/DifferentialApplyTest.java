@@ -37,7 +37,7 @@ class DifferentialApplyTest {
     }
 
     @ParameterizedTest(
-            name = "mvn -f itests/compat/pom.xml verify -Dtest=DifferentialApplyTest -Dseed={0} -Dreleases={1}")
+            name = "mvn -Dtests -f itests/compat/pom.xml verify -Dtest=DifferentialApplyTest -Dseed={0} -Dreleases={1}")
     @MethodSource("seeds")
     void comesToTheSameState(long seed, Release release, @TempDir Path directory) throws Exception {
         RandomLog log = new RandomLog(seed, release);
