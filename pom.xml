@@ -49,20 +49,18 @@
     <module>distribution/custom-distribution</module>
     <module>bundles/junit</module>
     <module>distribution/examples/leader-election</module>
-    <!-- Last: it looks at what was built before. -->
-    <module>itests/walls</module>
-    <module>itests/benchmark</module>
-    <module>itests/history</module>
-    <module>itests/simulation</module>
-    <module>itests/compat</module>
-    <module>itests/osgi</module>
-    <module>itests/operations</module>
   </modules>
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
+
+    <!-- A plain build compiles no tests and runs no linter: -Dtests and -Dlint do. -->
+    <maven.test.skip>true</maven.test.skip>
+    <lint.warnings>all,-processing</lint.warnings>
+    <!-- OFF where the compiler does not show it type annotations; itests/verify knows which do. -->
+    <nullaway>ERROR</nullaway>
 
     <!-- Most tests are over before the JVM's second compiler helps: without it they take half of the processor time. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
@@ -467,10 +465,7 @@
         <configuration>
           <release>${maven.compiler.release}</release>
           <parameters>true</parameters>
-          <showWarnings>true</showWarnings>
           <compilerArgs>
-            <arg>-Werror</arg>
-            <arg>-Xlint:all,-processing</arg>
             <!-- Each + of strings would be linked by itself when it is first reached: a start reaches hundreds. -->
             <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
@@ -532,20 +527,42 @@ Import-Package: !org.jspecify.annotations,*
             <removeUnusedImports/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>validate</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>tests</name>
+        </property>
+      </activation>
+      <properties>
+        <maven.test.skip>false</maven.test.skip>
+      </properties>
+      <modules>
+        <module>itests/walls</module>
+        <module>itests/benchmark</module>
+        <module>itests/history</module>
+        <module>itests/simulation</module>
+        <module>itests/compat</module>
+        <module>itests/osgi</module>
+        <module>itests/operations</module>
+      </modules>
+    </profile>
+    <profile>
+      <id>one-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <maven.test.skip>false</maven.test.skip>
+      </properties>
+    </profile>
     <profile>
       <id>full</id>
       <activation>
@@ -554,15 +571,34 @@ Import-Package: !org.jspecify.annotations,*
         </property>
       </activation>
       <properties>
+        <maven.test.skip>false</maven.test.skip>
         <test.compiler>-XX:+TieredCompilation</test.compiler>
       </properties>
     </profile>
-    <!-- The checks of every build; -Dfast leaves them out for a quick loop. -->
+    <!-- Warnings that the compiler of Java 17 does not have. -->
     <profile>
-      <id>strict</id>
+      <id>java-21</id>
+      <activation>
+        <jdk>[21,23)</jdk>
+      </activation>
+      <properties>
+        <lint.warnings>all,-processing,-this-escape</lint.warnings>
+      </properties>
+    </profile>
+    <profile>
+      <id>java-23</id>
+      <activation>
+        <jdk>[23,)</jdk>
+      </activation>
+      <properties>
+        <lint.warnings>all,-processing,-this-escape,-dangling-doc-comments</lint.warnings>
+      </properties>
+    </profile>
+    <profile>
+      <id>lint</id>
       <activation>
         <property>
-          <name>!fast</name>
+          <name>lint</name>
         </property>
       </activation>
       <build>
@@ -577,7 +613,7 @@ Import-Package: !org.jspecify.annotations,*
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                    <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                    <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:${nullaway} -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
@@ -595,6 +631,10 @@ Import-Package: !org.jspecify.annotations,*
               </execution>
             </executions>
             <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-Werror</arg>
+                <arg>-Xlint:${lint.warnings}</arg>
+              </compilerArgs>
               <annotationProcessorPaths>
                 <path>
                   <groupId>com.google.errorprone</groupId>
@@ -609,19 +649,21 @@ Import-Package: !org.jspecify.annotations,*
               </annotationProcessorPaths>
             </configuration>
           </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>validate</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <id>fast</id>
-      <activation>
-        <property>
-          <name>fast</name>
-        </property>
-      </activation>
-      <properties>
-        <spotless.check.skip>true</spotless.check.skip>
-      </properties>
     </profile>
   </profiles>
 </project>

@@ -36,6 +36,8 @@
               <goal>test-jar</goal>
             </goals>
             <configuration>
+              <!-- Other modules depend on it, also in a build without tests. -->
+              <skip>false</skip>
               <includes>
                 <include>dev/quoin/env/fixture/**</include>
               </includes>

@@ -49,7 +49,7 @@ class MemberOnBadDiskTest {
         return LongStream.concat(LongStream.range(0, half), LongStream.range(base + half, base + 2L * half));
     }
 
-    @ParameterizedTest(name = "replay with: mvn -f itests/simulation/pom.xml verify -Dseed={0}")
+    @ParameterizedTest(name = "replay with: mvn -Dtests -f itests/simulation/pom.xml verify -Dseed={0}")
     @MethodSource("seeds")
     void keepsEveryAcknowledgedWriteOverCrashesThatLoseOrTearTheRest(long seed) throws Exception {
         Random random = new Random(seed);
@@ -171,7 +171,7 @@ class MemberOnBadDiskTest {
                 .toList();
     }
 
-    @ParameterizedTest(name = "replay with: mvn -f itests/simulation/pom.xml verify -Dseed={0}")
+    @ParameterizedTest(name = "replay with: mvn -Dtests -f itests/simulation/pom.xml verify -Dseed={0}")
     @MethodSource("seeds")
     void stopsAtTheFirstWriteThatFailsAndAcknowledgesNothingAfterIt(long seed) throws Exception {
         Random random = new Random(seed);

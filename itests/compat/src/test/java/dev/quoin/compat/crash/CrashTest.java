@@ -49,7 +49,7 @@ class CrashTest {
         return Seeds.of(Seeds.full() ? RUNS_FULL : RUNS);
     }
 
-    @ParameterizedTest(name = "mvn -f itests/compat/pom.xml verify -Dtest=CrashTest -Dseed={0}")
+    @ParameterizedTest(name = "mvn -Dtests -f itests/compat/pom.xml verify -Dtest=CrashTest -Dseed={0}")
     @MethodSource("seeds")
     void keepsWhatItAcknowledged(long seed, @TempDir Path directory) throws Exception {
         Random random = new Random(seed);

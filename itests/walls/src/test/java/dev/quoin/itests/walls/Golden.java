@@ -12,7 +12,7 @@ import org.assertj.core.util.diff.DiffUtils;
 /** Something of the build as it was reviewed last, line by line: a change of it is a changed file. */
 record Golden(Path file) {
     private static final String ADVICE =
-            "Intended? `mvn -f itests/walls/pom.xml verify -Drewrite` writes the file anew, for review.\n";
+            "Intended? `mvn -Dtests -f itests/walls/pom.xml verify -Drewrite` writes the file anew, for review.\n";
 
     /** Compares what was built now, or takes it for reviewed where that is wanted. */
     void check(List<String> now) throws IOException {

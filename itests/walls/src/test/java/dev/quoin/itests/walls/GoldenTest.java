@@ -21,7 +21,7 @@ final class GoldenTest {
                 +  disk 2.0
                  Export-Package
                 +  log
-                Intended? `mvn -f itests/walls/pom.xml verify -Drewrite` writes the file anew, for review.
+                Intended? `mvn -Dtests -f itests/walls/pom.xml verify -Drewrite` writes the file anew, for review.
                 """);
     }
 
