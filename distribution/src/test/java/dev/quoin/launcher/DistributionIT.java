@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The built distribution: its list against its files, and one member's life as a process. */
 class DistributionIT {
     private static final Path HOME = Path.of(System.getProperty("quoin.home"));
+    private static final String ETCD = HOME.resolve("bin/etcd").toString();
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir
@@ -125,7 +126,7 @@ class DistributionIT {
     void keepsNamesThatAreNotAsciiUnderTheCLocale() throws Exception {
         String clientUrl = "http://127.0.0.1:" + Ports.free();
         // By the shell, so that the bytes do not depend on this JVM's locale.
-        List<String> shell = List.of("sh", "-c", "exec \"$@\" --name \"$(printf 'k\\303\\274che')\"", "sh");
+        List<String> shell = List.of("sh", "-c", "exec \"$@\" --name \"$(printf 'k\\303\\274che')\"", "sh", ETCD);
         Process etcd = start(shell, clientUrl, Map.of("LC_ALL", "C", "LANG", "C"));
         try {
             assertThat(awaitHealth(etcd, clientUrl)).contains("\"health\":\"true\"");
@@ -154,18 +155,38 @@ class DistributionIT {
         assertThat(directory.resolve("data")).isDirectoryNotContaining("glob:**/quoin-cache-*");
     }
 
+    @Test
+    void theArchiveServesWhereverItIsUnpacked() throws Exception {
+        Path place = Files.createDirectories(directory.resolve("my programs"));
+        try (Stream<Path> files = Files.list(HOME.getParent())) {
+            Path archive =
+                    files.filter(file -> file.toString().endsWith(".tar.gz")).findFirst().orElseThrow();
+            Process tar = new ProcessBuilder("tar", "-xzf", archive.toString(), "--strip-components=1")
+                    .directory(place.toFile())
+                    .start();
+            assertThat(tar.waitFor()).isZero();
+        }
+        Path link = Files.createSymbolicLink(directory.resolve("etcd"), place.resolve("bin/etcd"));
+        String clientUrl = "http://127.0.0.1:" + Ports.free();
+        Process etcd = start(List.of(link.toString()), clientUrl, Map.of());
+        try {
+            assertThat(awaitHealth(etcd, clientUrl)).contains("\"health\":\"true\"");
+        } finally {
+            etcd.destroyForcibly().waitFor();
+        }
+    }
+
     private Process start(String clientUrl) throws IOException {
         return start(clientUrl, Map.of());
     }
 
     private Process start(String clientUrl, Map<String, String> variables) throws IOException {
-        return start(List.of(), clientUrl, variables);
+        return start(List.of(ETCD), clientUrl, variables);
     }
 
-    private Process start(List<String> prefix, String clientUrl, Map<String, String> variables) throws IOException {
+    private Process start(List<String> program, String clientUrl, Map<String, String> variables) throws IOException {
         String peerUrl = "http://127.0.0.1:" + Ports.free();
         ProcessBuilder builder = new ProcessBuilder(
-                        HOME.resolve("bin/etcd").toString(),
                         "--name=it",
                         "--data-dir=" + directory.resolve("data"),
                         "--listen-client-urls=" + clientUrl,
@@ -174,7 +195,7 @@ class DistributionIT {
                         "--initial-advertise-peer-urls=" + peerUrl)
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("log").toFile());
-        builder.command().addAll(0, prefix);
+        builder.command().addAll(0, program);
         builder.environment().putAll(variables);
         return builder.start();
     }

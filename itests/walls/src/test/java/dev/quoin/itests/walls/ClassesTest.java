@@ -48,7 +48,8 @@ final class ClassesTest {
         if (bundle.folder().equals("rpc")) {
             return;
         }
-        slices().matching(bundle.rootPackage() + ".(**)")
+        // The root package is a slice too.
+        slices().matching("dev.quoin.(**)")
                 .should()
                 .beFreeOfCycles()
                 .allowEmptyShould(true)

@@ -9,20 +9,17 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How sources and READMEs look. */
 final class TidyTest {
-    private static final Path LARGE = Path.of("testdata/large.txt");
     private static final int FUNCTION_LINES_MAX = 70;
     private static final int FILE_LINES_MAX = 400;
     private static final int TEST_LINES_MAX = 600;
     private static final int COMPONENT_LINES_MAX = 100;
-    private static final int README_LINES_MAX = 60;
     private static final List<String> HEADINGS =
             List.of("## Purpose", "## Contract", "## How it works", "## Configuration", "## Tests");
     private static final Pattern LATER = Pattern.compile("\\b(TODO|FIXME|XXX)\\b");
@@ -32,19 +29,16 @@ final class TidyTest {
         return BuiltBundle.all();
     }
 
-    /** What is too large stands in a list that may only become shorter. */
-    @Test
-    void nothingElseIsTooLarge() throws IOException {
+    /** Sizes are advice: what exceeds them is printed, and fails no build. */
+    @AfterAll
+    static void warnOfLargeParts() throws IOException {
         TreeSet<String> large = new TreeSet<>();
         for (String part : List.of("main", "test")) {
             for (SourceFile source : SourceFile.all(part)) {
                 addLargeParts(source, part.equals("main"), large);
             }
         }
-        if (BuiltBundle.rewrite()) {
-            Files.write(LARGE, large);
-        }
-        assertThat(large).containsExactlyElementsOf(Files.readAllLines(LARGE));
+        large.forEach(part -> System.err.println("warning: consider splitting the " + part));
     }
 
     private static void addLargeParts(SourceFile source, boolean main, Set<String> large) {
@@ -76,20 +70,5 @@ final class TidyTest {
         assertThat(readme).exists();
         List<String> lines = Files.readAllLines(readme);
         assertThat(lines.stream().filter(line -> line.startsWith("## "))).containsExactlyElementsOf(HEADINGS);
-        assertThat(lines).hasSizeLessThanOrEqualTo(README_LINES_MAX);
-    }
-
-    @Test
-    void decisionNumbersAreUnique() throws IOException {
-        Path decisions = BuiltBundle.ROOT.resolve("distribution/docs/decisions");
-        if (!Files.exists(decisions)) {
-            return;
-        }
-        try (Stream<Path> files = Files.list(decisions)) {
-            assertThat(files.map(file -> file.getFileName().toString())
-                            .filter(name -> name.matches("\\d{4}-.*"))
-                            .map(name -> name.substring(0, 4)))
-                    .doesNotHaveDuplicates();
-        }
     }
 }

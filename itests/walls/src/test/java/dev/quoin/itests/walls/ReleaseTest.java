@@ -1,0 +1,86 @@
+package dev.quoin.itests.walls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the release offered is still offered. The files in {@code testdata/released} are never rewritten. */
+final class ReleaseTest {
+    private static final Path RELEASED = Path.of("testdata/released");
+
+    @ParameterizedTest
+    @ValueSource(strings = {"api", "rpc", "junit"})
+    void exportedTypesOnlyGrow(String folder) throws IOException {
+        SortedSet<String> released;
+        try (InputStream in = new GZIPInputStream(Files.newInputStream(RELEASED.resolve(folder + ".txt.gz")))) {
+            released = new TreeSet<>(
+                    new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList());
+        }
+        BuiltBundle bundle = bundle(folder);
+        Set<String> exported = folder.equals("junit")
+                ? Set.of("dev.quoin.junit")
+                : bundle.header("Export-Package").keySet();
+        assertThat(released).isNotEmpty();
+        assertThat(Signatures.breaks(released, Signatures.of(bundle.classes(), exported::contains)))
+                .isEmpty();
+    }
+
+    /** A provider imports a package with the range {@code [1.0,1.1)}. */
+    @Test
+    void exportedPackagesKeepTheirMinorVersion() throws IOException {
+        List<String> now = new ArrayList<>();
+        for (String folder : List.of("api", "rpc")) {
+            bundle(folder)
+                    .header("Export-Package")
+                    .forEach((name, attributes) ->
+                            now.add(name + " " + attributes.getVersion().replaceAll("\\.\\d+$", "")));
+        }
+        assertThat(now).containsAll(Files.readAllLines(RELEASED.resolve("packages.txt")));
+    }
+
+    @Test
+    void flagsAndFeaturesKeepTheirNames() throws IOException {
+        assertThat(names("distribution/src/main/resources/dev/quoin/launcher/flags/flags.txt", "(?m)^([\\w.-]+) \\|"))
+                .containsAll(Files.readAllLines(RELEASED.resolve("flags.txt")));
+        assertThat(names("features/src/main/feature/feature.xml", "<feature name=\"([^\"]+)\""))
+                .containsAll(Files.readAllLines(RELEASED.resolve("features.txt")));
+    }
+
+    @Test
+    void findsARemovedMemberAndANewAbstractMethod() {
+        SortedSet<String> released = new TreeSet<>(List.of("A: public abstract void a();", "A: public void b();"));
+        SortedSet<String> now = new TreeSet<>(
+                List.of("A: public default void a();", "A: public abstract void c();", "B: public abstract void d();"));
+        assertThat(Signatures.breaks(released, now))
+                .containsExactly("gone: A: public void b();", "new and abstract: A: public abstract void c();");
+    }
+
+    private static List<String> names(String file, String pattern) throws IOException {
+        return Pattern.compile(pattern)
+                .matcher(Files.readString(BuiltBundle.ROOT.resolve(file)))
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+    }
+
+    private static BuiltBundle bundle(String folder) throws IOException {
+        return BuiltBundle.all().stream()
+                .filter(bundle -> bundle.folder().equals(folder))
+                .findFirst()
+                .orElseThrow();
+    }
+}
