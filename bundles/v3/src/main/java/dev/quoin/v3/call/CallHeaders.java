@@ -34,10 +34,11 @@ public final class CallHeaders {
             token = headers.get(AUTHORIZATION);
         }
         SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-        if (token == null && session == null) {
+        String name = session == null ? ForwardedName.of(call, headers) : commonName(session);
+        if (token == null && name.isEmpty()) {
             return Caller.ANONYMOUS;
         }
-        return new Caller(token == null ? "" : token, session == null ? "" : commonName(session));
+        return new Caller(token == null ? "" : token, name);
     }
 
     /** Whether the caller wants to be refused while there is no leader. */

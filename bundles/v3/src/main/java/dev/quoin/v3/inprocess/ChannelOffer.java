@@ -80,9 +80,9 @@ final class ChannelOffer implements AutoCloseable {
         try {
             done.get(WITHDRAW_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            LOG.warn("who uses the in-process channel does not let go of it");
+            LOG.warn("timed out waiting for bundles to release the in-process channel");
         } catch (ExecutionException e) {
-            LOG.warn("the in-process channel does not end well", e.getCause());
+            LOG.warn("failed to close the in-process channel", e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -1,5 +1,6 @@
 package dev.quoin.v3.inprocess;
 
+import dev.quoin.v3.call.ForwardedName;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -39,7 +40,7 @@ final class InProcessApi extends Channel implements AutoCloseable {
 
     @Override
     public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
-        return channel().newCall(method, options);
+        return ForwardedName.attach(channel().newCall(method, options), options);
     }
 
     @Override

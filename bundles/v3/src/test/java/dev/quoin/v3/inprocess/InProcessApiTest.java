@@ -1,24 +1,33 @@
 package dev.quoin.v3.inprocess;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
+import dev.quoin.rpc.grpc.caller.CallerOptions;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import dev.quoin.v3.call.CallHeaders;
 import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
+import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.netty.util.internal.ThreadExecutorMap;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -36,6 +45,7 @@ class InProcessApiTest {
     private final OfferedServices services = new OfferedServices();
     private final List<String> counted = new CopyOnWriteArrayList<>();
     private final List<String> tokens = new CopyOnWriteArrayList<>();
+    private final List<String> names = new CopyOnWriteArrayList<>();
 
     private final ServerStreamTracer.Factory tracer = new ServerStreamTracer.Factory() {
         @Override
@@ -52,6 +62,7 @@ class InProcessApiTest {
 
     private ServerCall.Listener<PutRequest> put(ServerCall<PutRequest, PutResponse> call, Metadata headers) {
         tokens.add(CallHeaders.caller(call, headers).token());
+        names.add(CallHeaders.caller(call, headers).commonName());
         call.request(1);
         return new ServerCall.Listener<>() {
             @Override
@@ -77,6 +88,34 @@ class InProcessApiTest {
         }
         assertThat(tokens).containsExactly("t1");
         assertThat(counted).containsExactly("etcdserverpb.KV/Put");
+    }
+
+    @Test
+    void certificateNameComesFromTheCallOptionAndNeverFromAHeader() throws IOException {
+        Metadata claim = new Metadata();
+        claim.put(Metadata.Key.of("quoin-common-name-bin", Metadata.BINARY_BYTE_MARSHALLER), "root".getBytes(UTF_8));
+        var claiming = MetadataUtils.newAttachHeadersInterceptor(claim);
+        services.add(keyValues);
+        try (InProcessApi api = new InProcessApi(services, tracer)) {
+            KVGrpc.KVBlockingStub stub = KVGrpc.newBlockingStub(api).withInterceptors(claiming);
+            assertThat(stub.withOption(CallerOptions.COMMON_NAME, "zoë").put(PUT)).isNotNull();
+            assertThat(stub.put(PUT)).isNotNull();
+        }
+        Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .directExecutor()
+                .addService(keyValues)
+                .build()
+                .start();
+        ManagedChannel network = NettyChannelBuilder.forAddress(server.getListenSockets().get(0))
+                .usePlaintext()
+                .build();
+        try {
+            assertThat(KVGrpc.newBlockingStub(network).withInterceptors(claiming).put(PUT)).isNotNull();
+        } finally {
+            network.shutdownNow();
+            server.shutdownNow();
+        }
+        assertThat(names).containsExactly("zoë", "", "");
     }
 
     @Test

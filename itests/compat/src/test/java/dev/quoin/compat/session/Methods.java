@@ -10,6 +10,8 @@ import dev.quoin.rpc.grpc.etcdserverpb.LeaseGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.WatchGrpc;
 import dev.quoin.rpc.grpc.health.HealthGrpc;
+import dev.quoin.rpc.grpc.v3electionpb.ElectionGrpc;
+import dev.quoin.rpc.grpc.v3lockpb.LockGrpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
@@ -29,6 +31,8 @@ final class Methods {
             ClusterGrpc.getServiceDescriptor(),
             MaintenanceGrpc.getServiceDescriptor(),
             AuthGrpc.getServiceDescriptor(),
+            LockGrpc.getServiceDescriptor(),
+            ElectionGrpc.getServiceDescriptor(),
             HealthGrpc.getServiceDescriptor());
 
     private Methods() {}

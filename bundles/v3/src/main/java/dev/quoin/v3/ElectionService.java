@@ -1,0 +1,34 @@
+package dev.quoin.v3;
+
+import dev.quoin.v3.call.MemberSlot;
+import dev.quoin.v3.concurrency.Elections;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.component.annotations.Reference;
+
+/** The gRPC service Election. */
+@Component(service = BindableService.class, configurationPid = EdgeConfig.PID)
+public final class ElectionService implements BindableService {
+
+    private final MemberSlot slot;
+    private volatile long electionMillis;
+
+    @Activate
+    public ElectionService(@Reference MemberSlot slot, EdgeConfig config) {
+        this.slot = slot;
+        this.electionMillis = config.election$_$timeout();
+    }
+
+    @Modified
+    void modified(EdgeConfig config) {
+        electionMillis = config.election$_$timeout();
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return Elections.service(slot, () -> electionMillis);
+    }
+}

@@ -1,0 +1,51 @@
+package dev.quoin.v3.concurrency;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.rpc.grpc.v3lockpb.LockGrpc;
+import dev.quoin.rpc.v3lockpb.LockRequest;
+import dev.quoin.rpc.v3lockpb.LockResponse;
+import dev.quoin.rpc.v3lockpb.UnlockRequest;
+import dev.quoin.rpc.v3lockpb.UnlockResponse;
+import dev.quoin.v3.call.MemberSlot;
+import dev.quoin.v3.call.Service;
+import io.grpc.ServerServiceDefinition;
+import java.util.concurrent.CompletableFuture;
+
+/** The methods of the Lock service. */
+public final class Locks {
+
+    private static final String EXPIRED = "mutex: session is expired";
+
+    private Locks() {}
+
+    /** The service. */
+    public static ServerServiceDefinition service(MemberSlot slot) {
+        return new Service(LockGrpc.SERVICE_NAME, slot)
+                .add(LockGrpc.getLockMethod(), LockRequest.getDefaultInstance(), SessionCall.unary(slot, Locks::lock))
+                .add(
+                        LockGrpc.getUnlockMethod(),
+                        UnlockRequest.getDefaultInstance(),
+                        SessionCall.unary(slot, Locks::unlock))
+                .build();
+    }
+
+    private static CompletableFuture<LockResponse> lock(Session session, LockRequest request) {
+        KeyQueue queue = new KeyQueue(session, request.getName());
+        return queue.join(request.getLease(), ByteString.EMPTY).thenCompose(joined -> {
+            var acquired = joined.first() ? completedFuture(joined.header()) : queue.awaitTurn(joined.ticket(), EXPIRED);
+            return acquired.thenApply(header -> LockResponse.newBuilder()
+                    .setHeader(header)
+                    .setKey(joined.ticket().key())
+                    .build());
+        });
+    }
+
+    private static CompletableFuture<UnlockResponse> unlock(Session session, UnlockRequest request) {
+        return session.delete(request.getKey())
+                .thenApply(deleted -> UnlockResponse.newBuilder()
+                        .setHeader(deleted.getHeader())
+                        .build());
+    }
+}

@@ -1,0 +1,181 @@
+package dev.quoin.v3.concurrency;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.api.mvcc.DuplicateWatchIdException;
+import dev.quoin.api.mvcc.EmptyWatchRangeException;
+import dev.quoin.api.mvcc.WatchEvents;
+import dev.quoin.api.mvcc.WatchListener;
+import dev.quoin.api.mvcc.WatchSpec;
+import dev.quoin.api.mvcc.WatchStream;
+import dev.quoin.api.server.Caller;
+import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.Member;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.api.server.Reply;
+import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
+import dev.quoin.rpc.etcdserverpb.DeleteRangeResponse;
+import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
+import dev.quoin.rpc.etcdserverpb.LeaseGrantResponse;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import dev.quoin.rpc.etcdserverpb.RangeResponse;
+import dev.quoin.rpc.etcdserverpb.ResponseHeader;
+import dev.quoin.rpc.etcdserverpb.TxnRequest;
+import dev.quoin.rpc.etcdserverpb.TxnResponse;
+import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
+import dev.quoin.rpc.mvccpb.Event;
+import dev.quoin.v3.call.EventLoop;
+import dev.quoin.v3.kv.KeyValueChecks;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests that one Lock or Election call makes, all with the identity of that call's client. Confined to the call's
+ * event loop, on which all futures complete.
+ */
+final class Session {
+
+    /** TTL of the lease that is granted to a request without one, as in etcd. */
+    private static final long DEFAULT_TTL_SECONDS = 60;
+
+    /** Operations in the largest transaction made here. */
+    private static final int TXN_OPS_MAX = 2;
+
+    private final Member member;
+    private final Caller caller;
+    private final EventLoop loop;
+    private @Nullable CompletableFuture<?> waiting;
+    private boolean cancelled;
+
+    Session(Member member, Caller caller, EventLoop loop) {
+        this.member = member;
+        this.caller = caller;
+        this.loop = loop;
+    }
+
+    /** The client is gone: fails the current wait and all later ones. Other requests still work, for cleaning up. */
+    void cancel() {
+        cancelled = true;
+        if (waiting != null) {
+            waiting.completeExceptionally(new MemberException("context canceled"));
+        }
+    }
+
+    ResponseHeader header(long revision) {
+        return member.header().toBuilder().setRevision(revision).build();
+    }
+
+    /** The given lease, or a new one if it is 0. */
+    CompletableFuture<Long> lease(long given) {
+        if (given != 0) {
+            return CompletableFuture.completedFuture(given);
+        }
+        LeaseGrantRequest request =
+                LeaseGrantRequest.newBuilder().setTTL(DEFAULT_TTL_SECONDS).build();
+        return this.<LeaseGrantResponse>ask(reply -> member.leases().grant(caller, request, reply))
+                .thenApply(LeaseGrantResponse::getID);
+    }
+
+    CompletableFuture<RangeResponse> range(RangeRequest request) {
+        return ask(reply -> {
+            KeyValueChecks.check(request, member.level());
+            member.keyValues().range(caller, request, reply);
+        });
+    }
+
+    CompletableFuture<TxnResponse> txn(TxnRequest request) {
+        return ask(reply -> {
+            KeyValueChecks.check(request, TXN_OPS_MAX, member.level());
+            member.keyValues().txn(caller, request, reply);
+        });
+    }
+
+    CompletableFuture<DeleteRangeResponse> delete(ByteString key) {
+        DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(key).build();
+        return ask(reply -> {
+            KeyValueChecks.check(request);
+            member.keyValues().deleteRange(caller, request, reply);
+        });
+    }
+
+    /** The first batch of events of a watch; empty if its start revision has been compacted. */
+    CompletableFuture<List<Event>> nextEvents(WatchSpec spec) {
+        CompletableFuture<List<Event>> events = new CompletableFuture<>();
+        waiting = events;
+        if (cancelled) {
+            cancel();
+            return events;
+        }
+        WatchCreateRequest.Builder request = WatchCreateRequest.newBuilder().setKey(spec.key());
+        ByteString end = spec.end();
+        if (end != null) {
+            request.setRangeEnd(end);
+        }
+        try {
+            if (!member.watches().mayWatch(caller, request.build())) {
+                throw new MemberException(EtcdError.PERMISSION_DENIED);
+            }
+            Runnable stopped = () -> events.completeExceptionally(new MemberException(EtcdError.STOPPED));
+            WatchStream stream = member.watches().open(new FirstBatch(events), () -> loop.later(stopped));
+            var unused = events.whenComplete((batch, failure) -> stream.close());
+            stream.create(spec);
+        } catch (MemberException | DuplicateWatchIdException | EmptyWatchRangeException e) {
+            events.completeExceptionally(e);
+        } catch (IllegalStateException e) {
+            // The member closed the stream because it is stopping.
+            events.completeExceptionally(new MemberException(EtcdError.STOPPED));
+        }
+        return events;
+    }
+
+    private <R> CompletableFuture<R> ask(Request<R> request) {
+        CompletableFuture<R> outcome = new CompletableFuture<>();
+        try {
+            request.send(new Reply<>() {
+                @Override
+                public void done(R response) {
+                    loop.later(() -> outcome.complete(response));
+                }
+
+                @Override
+                public void failed(MemberException failure) {
+                    loop.later(() -> outcome.completeExceptionally(failure));
+                }
+            });
+        } catch (MemberException e) {
+            outcome.completeExceptionally(e);
+        }
+        return outcome;
+    }
+
+    private interface Request<R> {
+        void send(Reply<R> reply) throws MemberException;
+    }
+
+    private final class FirstBatch implements WatchListener {
+        private final CompletableFuture<List<Event>> events;
+        private volatile boolean taken;
+
+        FirstBatch(CompletableFuture<List<Event>> events) {
+            this.events = events;
+        }
+
+        @Override
+        public boolean offer(long watchId, WatchEvents batch) {
+            if (taken) {
+                return false;
+            }
+            List<Event> offered = batch.events();
+            if (!offered.isEmpty()) {
+                taken = true;
+                loop.later(() -> events.complete(offered));
+            }
+            return true;
+        }
+
+        @Override
+        public void compacted(long watchId, long compactRevision) {
+            loop.later(() -> events.complete(List.of()));
+        }
+    }
+}
