@@ -39,6 +39,7 @@
     <module>bundles/endpoint</module>
     <module>bundles/peer</module>
     <module>bundles/v3</module>
+    <module>bundles/v3.gateway</module>
     <module>bundles/client</module>
     <module>bundles/operations</module>
     <module>bundles/shell</module>

@@ -90,6 +90,12 @@
     <bundle start-level="30">mvn:dev.quoin/v3/${project.version}</bundle>
   </feature>
 
+  <!-- The v3 API as JSON over HTTP, in front of a member's or a proxy's gRPC channel. -->
+  <feature name="gateway" version="${project.version}">
+    <feature>runtime</feature>
+    <bundle start-level="30">mvn:dev.quoin/v3.gateway/${project.version}</bundle>
+  </feature>
+
   <!-- Commands for the container's own shell, and health checks: used where it has either. Karaf has a feature "shell". -->
   <feature name="commands" version="${project.version}">
     <feature>server</feature>
@@ -104,6 +110,7 @@
     <feature>cluster</feature>
     <feature>auth</feature>
     <feature>api-v3</feature>
+    <feature>gateway</feature>
     <feature>commands</feature>
   </feature>
 </features>

@@ -34,7 +34,7 @@ final class Normal {
     private static final Pattern MEMBER = Pattern.compile("\\b[0-9a-f]{13,16}\\b");
     private static final Pattern NUMBERED = Pattern.compile(
             "(\"?(?:cluster_?id|member_?id|raft_?term|raft_?index|raft_?applied_?index|db_?size|db_?size_?in_?use|leader"
-                    + "|ID|hash)\"?\\s*:\\s*)[0-9]+",
+                    + "|ID|hash)\"?\\s*:\\s*\"?)[0-9]+",
             Pattern.CASE_INSENSITIVE);
     // "2, 21, 21" in the table of endpoints: term, index, applied index.
     private static final Pattern INDEXES = Pattern.compile("\\b[0-9]+, [0-9]+, [0-9]+, ");

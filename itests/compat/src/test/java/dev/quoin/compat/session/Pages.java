@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 /** HTTP/1.1 requests and what is to be compared of their answers. */
 final class Pages {
 
-    private static final Set<String> LEFT_OUT = Set.of("date", "content-length", "transfer-encoding", "connection");
+    private static final Set<String> LEFT_OUT = Set.of("date", "content-length", "transfer-encoding", "connection", "trailer");
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

@@ -1,0 +1,89 @@
+package dev.quoin.v3.gateway;
+
+import dev.quoin.api.endpoint.HttpHandler;
+import dev.quoin.api.endpoint.HttpRequest;
+import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.endpoint.HttpUpload;
+import dev.quoin.api.endpoint.StreamingHttpHandler;
+import dev.quoin.api.server.Member;
+import io.grpc.Channel;
+import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+
+/** Puts the gateway on the client listeners, in front of a member's or a proxy's channel. */
+@Component(
+        service = HttpHandler.class,
+        configurationPid = GatewayConfig.PID,
+        property = {
+            HttpHandler.PATHS + "=/v3/",
+            HttpHandler.PATHS + "=/v3beta/",
+            HttpHandler.PATHS + "=/v3alpha/",
+            HttpHandler.LISTENERS + "=client"
+        })
+public final class GatewayComponent implements StreamingHttpHandler {
+
+    /** What etcd's gRPC server accepts beyond {@code --max-request-bytes}. */
+    private static final int GRPC_OVERHEAD_BYTES = 512 * 1024;
+
+    private final Gateway gateway = new Gateway(Runtime.getRuntime().maxMemory() / 8);
+    private volatile GatewayConfig config;
+
+    @Reference(
+            target = "(|(quoin.role=member)(quoin.role=proxy))",
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policyOption = ReferencePolicyOption.GREEDY)
+    private volatile @Nullable Channel channel;
+
+    /** Only asked for its version. */
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+    private volatile @Nullable Member member;
+
+    @Activate
+    public GatewayComponent(GatewayConfig config) {
+        this.config = config;
+    }
+
+    @Modified
+    void modified(GatewayConfig changed) {
+        config = changed;
+        if (!changed.enable$_$grpc$_$gateway()) {
+            gateway.abortCalls();
+        }
+    }
+
+    @Deactivate
+    void deactivate() {
+        gateway.abortCalls();
+    }
+
+    @Override
+    public boolean streams(HttpRequest head) {
+        return Gateway.streams(head, target());
+    }
+
+    @Override
+    public HttpUpload begin(HttpRequest head, HttpResponder responder) {
+        return gateway.begin(head, responder, target());
+    }
+
+    @Override
+    public void handle(HttpRequest request, HttpResponder responder) {
+        gateway.handle(request, responder, target());
+    }
+
+    private Gateway.Target target() {
+        Member present = member;
+        GatewayConfig current = config;
+        return new Gateway.Target(
+                current.enable$_$grpc$_$gateway(),
+                channel,
+                Version.of(present == null ? current.compatibility$_$level() : present.announcedVersion()),
+                current.max$_$request$_$bytes() + GRPC_OVERHEAD_BYTES);
+    }
+}
