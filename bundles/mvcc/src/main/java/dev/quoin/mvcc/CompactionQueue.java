@@ -30,12 +30,16 @@ final class CompactionQueue implements AutoCloseable {
     private final Compactor compactor;
     private final @Nullable Hashing hashing;
     private final CompactionHashes hashes;
+    private final Pins pins;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition stop = lock.newCondition();
     private @Nullable Compaction waiting;
     private final Worker worker;
     private volatile boolean stopping;
     private boolean running;
+
+    /** The compaction that is next and waits for readers; used by the worker, and by {@link #close} after its end. */
+    private @Nullable Compaction held;
 
     /** Records read for hashes; the worker's own. */
     private long read;
@@ -61,11 +65,17 @@ final class CompactionQueue implements AutoCloseable {
      * @param hashing makes the hash before anything is deleted; null for no hashes
      * @param hashes gets it afterwards
      */
-    CompactionQueue(Compactor compactor, @Nullable Hashing hashing, CompactionHashes hashes, Workers workers) {
+    CompactionQueue(
+            Compactor compactor, @Nullable Hashing hashing, CompactionHashes hashes, Pins pins, Workers workers) {
+        this.pins = pins;
         this.compactor = compactor;
         this.hashing = hashing;
         this.hashes = hashes;
         this.worker = workers.worker("quoin-compaction", this::step);
+    }
+
+    Pins pins() {
+        return pins;
     }
 
     /** Goes on with a compaction that an earlier process began. */
@@ -99,10 +109,15 @@ final class CompactionQueue implements AutoCloseable {
     }
 
     private boolean step() {
-        Compaction next = take();
+        Compaction next = held == null ? take() : held;
         if (next == null) {
             return false;
         }
+        if (!pins.admits(next.revision, worker::wake)) {
+            held = next;
+            return false;
+        }
+        held = null;
         try {
             Hashing maker = next.hashed ? hashing : null;
             int hash = maker == null ? 0 : maker.hash(next.revision, next.before, this::hasRead);
@@ -183,6 +198,9 @@ final class CompactionQueue implements AutoCloseable {
             lock.unlock();
         }
         worker.close();
+        if (held != null) {
+            held.done.cancel(false);
+        }
         Compaction left = take();
         if (left != null) {
             left.done.cancel(false);

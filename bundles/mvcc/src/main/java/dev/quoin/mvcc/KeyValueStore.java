@@ -11,6 +11,7 @@ import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.mvcc.CompactedException;
 import dev.quoin.api.mvcc.FutureRevisionException;
 import dev.quoin.api.mvcc.IndexImage;
+import dev.quoin.api.mvcc.KeyRange;
 import dev.quoin.api.mvcc.KvHash;
 import dev.quoin.api.mvcc.Lessor;
 import dev.quoin.api.mvcc.MvccOptions;
@@ -46,6 +47,7 @@ final class KeyValueStore implements MvccStore {
     private @Nullable WriteTxn open;
 
     final KeyIndex index;
+    final Pins pins;
     final RevisionValues values;
     final RangeReader ranges;
     final LeaseTable leases;
@@ -71,6 +73,7 @@ final class KeyValueStore implements MvccStore {
         this.history = history;
         this.hash = hash;
         this.compactions = compactions;
+        this.pins = compactions.pins();
         this.compactionHashes = compactionHashes;
         this.store = store;
         this.hub = hub;
@@ -116,6 +119,7 @@ final class KeyValueStore implements MvccStore {
                 new Compactor(store, index, options, meters, clock),
                 options.hashCompactions() ? hash::hashCompaction : null,
                 hashes,
+                new Pins(revisions, clock),
                 workers);
         if (unfinished > 0) {
             compactions.resume(unfinished);
@@ -152,6 +156,32 @@ final class KeyValueStore implements MvccStore {
                 }
             }
         }
+    }
+
+    @Override
+    public KeyRange openRange(ByteString key, @Nullable ByteString end, long atRevision)
+            throws CompactedException, FutureRevisionException {
+        meters.ranged();
+        while (true) {
+            try {
+                return new PinnedRange(this, key, end, atRevision, revisions.current, KeyIndex.ALL_CHANGES);
+            } catch (CompactedException e) {
+                if (atRevision > 0) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    @Override
+    public long heapBytes() {
+        return index.heapBytes() + leases.heapBytes();
+    }
+
+    @Override
+    public long deletionHeapBytes(ByteString key, @Nullable ByteString end) {
+        byte[] from = key.toByteArray();
+        return index.deletionBytes(from, PinnedRange.exclusiveEnd(from, end));
     }
 
     @Override

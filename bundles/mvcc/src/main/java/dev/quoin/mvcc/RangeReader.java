@@ -91,21 +91,34 @@ final class RangeReader {
 
     private KeyValue keyValue(KeyRevision found, RangeContent content, Source source, long revision)
             throws CompactedException, BackendException {
-        if (content == RangeContent.KEYS && found.complete() && !found.leased()) {
-            return KeyValue.newBuilder()
-                    .setKey(UnsafeByteOperations.unsafeWrap(found.key()))
-                    .setCreateRevision(found.created())
-                    .setModRevision(found.main())
-                    .setVersion(found.version())
-                    .build();
+        KeyValue known = content == RangeContent.KEYS ? fromIndex(found) : null;
+        if (known != null) {
+            return known;
         }
         KeyValue keyValue = source.read(found.main(), found.sub());
         if (keyValue == null) {
             refuseCompacted(revision);
-            throw new BackendException("revision " + found.main() + "." + found.sub()
-                    + " is in the index and not in the" + " store; the store has to be rebuilt");
+            throw missing(found.main(), found.sub());
         }
         return content == RangeContent.KEYS ? keyValue.toBuilder().clearValue().build() : keyValue;
+    }
+
+    /** A key-value without its value, or null where the index does not know all its other fields. */
+    static @Nullable KeyValue fromIndex(KeyRevision found) {
+        if (!found.complete() || found.leased()) {
+            return null;
+        }
+        return KeyValue.newBuilder()
+                .setKey(UnsafeByteOperations.unsafeWrap(found.key()))
+                .setCreateRevision(found.created())
+                .setModRevision(found.main())
+                .setVersion(found.version())
+                .build();
+    }
+
+    static BackendException missing(long main, int sub) {
+        return new BackendException(
+                "revision " + main + "." + sub + " is in the index and not in the store; the store has to be rebuilt");
     }
 
     /** Checked before and after reading: a compaction may overtake a reader, whose answer may then lack keys. */

@@ -109,7 +109,9 @@ final class Recovery {
 
     private long scan(BackendSnapshot records) throws BackendException {
         IndexReplay replay = new IndexReplay();
-        Map<ByteString, Long> leased = new HashMap<>();
+        // Keys whose lease is gone. Normally a later record deletes each of them.
+        Map<ByteString, Long> orphans = new HashMap<>();
+        boolean anyLease = false;
         long newest = 1;
         try (BackendSnapshot.Cursor cursor = records.scan(Bucket.KEY, new byte[0], null)) {
             while (cursor.next()) {
@@ -127,15 +129,20 @@ final class Recovery {
                             head.created(),
                             head.version());
                 }
-                if (head.lease() != 0) {
-                    leased.put(UnsafeByteOperations.unsafeWrap(head.key()), head.lease());
-                } else if (!leased.isEmpty()) {
-                    leased.remove(UnsafeByteOperations.unsafeWrap(head.key()));
+                ByteString key = UnsafeByteOperations.unsafeWrap(head.key());
+                anyLease |= head.lease() != 0;
+                if (anyLease && head.lease() == 0) {
+                    leases.detach(key);
+                }
+                if (head.lease() != 0 && !leases.attach(head.lease(), key)) {
+                    orphans.put(key, head.lease());
+                } else if (!orphans.isEmpty()) {
+                    orphans.remove(key);
                 }
             }
         }
         index = replay.index();
-        leased.forEach(this::attach);
+        orphans.forEach(this::attach);
         return newest;
     }
 

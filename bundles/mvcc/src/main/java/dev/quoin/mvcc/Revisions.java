@@ -8,4 +8,7 @@ final class Revisions {
 
     /** Main revision of the last compaction, or -1. */
     volatile long compacted = -1;
+
+    /** Revision of the last compaction that has begun to delete, or -1. Pinned ranges hold it below {@link #compacted}. */
+    volatile long reclaimed = -1;
 }

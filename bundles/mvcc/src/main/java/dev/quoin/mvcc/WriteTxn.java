@@ -7,13 +7,14 @@ import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.mvcc.CompactedException;
 import dev.quoin.api.mvcc.FutureRevisionException;
+import dev.quoin.api.mvcc.KeyRange;
 import dev.quoin.api.mvcc.MvccTxn;
 import dev.quoin.api.mvcc.RangeContent;
 import dev.quoin.api.mvcc.RangeResult;
+import dev.quoin.mvcc.index.KeyIndex;
 import dev.quoin.mvcc.index.KeyRevision;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,7 @@ final class WriteTxn implements MvccTxn {
     private final KeyValueStore store;
     private final StoreTxn storeTxn;
     private final long main;
-    private final List<KeyValue> changes = new ArrayList<>(2);
+    private final Changes changes;
     private boolean ended;
 
     int ranges;
@@ -35,6 +36,7 @@ final class WriteTxn implements MvccTxn {
         this.store = store;
         this.storeTxn = storeTxn;
         this.main = begunAt + 1;
+        this.changes = new Changes(main);
     }
 
     @Override
@@ -53,7 +55,7 @@ final class WriteTxn implements MvccTxn {
                 .setLease(lease)
                 .build();
         record(sub, false, keyValue.toByteArray());
-        changes.add(keyValue);
+        changes.put(keyValue);
         if (lease == 0) {
             store.leases.detach(key);
         } else if (store.leases.leaseOf(key) != lease) {
@@ -66,27 +68,33 @@ final class WriteTxn implements MvccTxn {
     @Override
     public long deleteRange(ByteString key, @Nullable ByteString end) {
         deletes++;
-        List<KeyRevision> found = new ArrayList<>();
+        byte[] from = key.toByteArray();
         if (end == null) {
-            KeyRevision one = store.index.get(key.toByteArray(), main);
-            if (one != null) {
-                found.add(one);
+            if (store.index.get(from, main) == null) {
+                return 0;
             }
-        } else {
-            store.index.range(key.toByteArray(), end.isEmpty() ? null : end.toByteArray(), main, 0, found);
+            delete(from);
+            return 1;
         }
-        for (KeyRevision one : found) {
-            delete(one.key());
+        int before = changes.size();
+        byte[] to = PinnedRange.exclusiveEnd(from, end);
+        List<KeyRevision> page = new ArrayList<>();
+        for (byte[] next = from; next != null; page.clear()) {
+            next = store.index.page(next, to, main, KeyIndex.ALL_CHANGES, page);
+            for (KeyRevision found : page) {
+                delete(found.key());
+            }
         }
-        return found.size();
+        return (long) changes.size() - before;
     }
 
     private void delete(byte[] keyBytes) {
         int sub = changes.size();
         ByteString key = UnsafeByteOperations.unsafeWrap(keyBytes);
-        record(sub, true, KeyValue.newBuilder().setKey(key).build().toByteArray());
+        byte[] record = KeyValue.newBuilder().setKey(key).build().toByteArray();
+        record(sub, true, record);
         store.index.tombstone(keyBytes, main, sub);
-        changes.add(KeyValue.newBuilder().setKey(key).setModRevision(main).build());
+        changes.deleted(record);
         store.leases.detach(key);
     }
 
@@ -102,6 +110,14 @@ final class WriteTxn implements MvccTxn {
             throws CompactedException, FutureRevisionException, BackendException {
         ranges++;
         return store.ranges.read(key, end, atRevision, revision(), limit, content, this::read);
+    }
+
+    @Override
+    public KeyRange openRange(ByteString key, @Nullable ByteString end, long atRevision)
+            throws CompactedException, FutureRevisionException {
+        ranges++;
+        int seen = changes.isEmpty() ? KeyIndex.ALL_CHANGES : changes.size();
+        return new PinnedRange(store, key, end, atRevision, revision(), seen);
     }
 
     @Override
@@ -121,7 +137,7 @@ final class WriteTxn implements MvccTxn {
 
     @Override
     public List<KeyValue> changes() {
-        return Collections.unmodifiableList(changes);
+        return changes;
     }
 
     @Override

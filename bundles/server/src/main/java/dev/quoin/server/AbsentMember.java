@@ -9,6 +9,7 @@ import dev.quoin.api.server.KeyValueRequests;
 import dev.quoin.api.server.LeaseRequests;
 import dev.quoin.api.server.MaintenanceRequests;
 import dev.quoin.api.server.MemberException;
+import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.PinnedImage;
 import dev.quoin.api.server.Reply;
 import dev.quoin.api.server.WatchRequests;
@@ -50,6 +51,7 @@ import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
+import dev.quoin.rpc.etcdserverpb.RangeStreamResponse;
 import dev.quoin.rpc.etcdserverpb.StatusRequest;
 import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
@@ -81,6 +83,11 @@ final class AbsentMember
 
     @Override
     public void range(Caller caller, RangeRequest request, Reply<RangeResponse> reply) {
+        refuse(reply);
+    }
+
+    @Override
+    public void rangeStream(Caller caller, RangeRequest request, Reply<Pieces<RangeStreamResponse>> reply) {
         refuse(reply);
     }
 

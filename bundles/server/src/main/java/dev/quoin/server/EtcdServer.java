@@ -8,6 +8,7 @@ import dev.quoin.server.RequestPath.PeerAccess;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.apply.EntryApplier;
 import dev.quoin.server.apply.Headers;
+import dev.quoin.server.apply.IndexLimit;
 import dev.quoin.server.apply.Quota;
 import dev.quoin.server.apply.RequestApplier;
 import dev.quoin.server.apply.SlowRequests;
@@ -83,13 +84,17 @@ final class EtcdServer implements AutoCloseable {
         this.consensus = Consensus.open(settings, parts, booted, state, checkpoints, peers, observer::fatal);
         peers.connect(consensus);
         this.headers = new Headers(booted.clusterId(), booted.memberId(), consensus.loop()::term);
+        IndexLimit indexLimit = new IndexLimit(state.keyValues(), Runtime.getRuntime().maxMemory());
+        indexLimit.observe(parts.meters());
         this.quota = new Quota(
                 options.storage().quotaBytes(),
                 () -> state.membership().appliesFrom(CompatibilityLevel.V3_5),
-                state.store()::sizeOnDisk);
+                state.store()::sizeOnDisk,
+                indexLimit::hasRoom);
         SlowRequests slow =
                 new SlowRequests(parts.clock(), parts.meters(), options.limits().warningApplyMillis());
-        TxnApplier txns = new TxnApplier(state.keyValues(), headers);
+        TxnApplier txns = new TxnApplier(
+                state.keyValues(), headers, () -> state.membership().appliesFrom(CompatibilityLevel.V3_7));
         PeerAccess access = peers.access();
         this.requests =
                 new RequestPath(options, level, parts, state, consensus.loop(), headers, txns, quota, slow, access);

@@ -106,7 +106,7 @@ class AppliedEntriesTest {
                             alarms,
                             new Quota(-1, () -> membership.appliesFrom(CompatibilityLevel.V3_5), () -> 0),
                             headers,
-                            new TxnApplier(state.keyValues, headers)),
+                            new TxnApplier(state.keyValues, headers, () -> false)),
                     new Waiting(),
                     new NoEvents(),
                     new SlowRequests(clock, new CountedMeters(), 100));

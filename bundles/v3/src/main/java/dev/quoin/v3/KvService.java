@@ -47,6 +47,13 @@ public final class KvService implements BindableService {
                     KeyValueChecks.check(request, member.level());
                     member.keyValues().range(caller, request, reply);
                 })
+                .stream(
+                        KVGrpc.getRangeStreamMethod(),
+                        RangeRequest.getDefaultInstance(),
+                        (member, caller, request, reply) -> {
+                            KeyValueChecks.checkStream(request, member.level());
+                            member.keyValues().rangeStream(caller, request, reply);
+                        })
                 .unary(KVGrpc.getPutMethod(), PutRequest.getDefaultInstance(), (member, caller, request, reply) -> {
                     KeyValueChecks.check(request);
                     member.keyValues().put(caller, request, reply);

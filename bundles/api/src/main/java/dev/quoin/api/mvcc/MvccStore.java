@@ -38,6 +38,28 @@ public interface MvccStore extends AutoCloseable {
     RangeResult range(ByteString key, @Nullable ByteString end, long atRevision, long limit, RangeContent content)
             throws CompactedException, FutureRevisionException, BackendException;
 
+    /**
+     * Opens a range to be read lazily; the arguments are those of {@link #range}. The default reads all of it at once.
+     */
+    default KeyRange openRange(ByteString key, @Nullable ByteString end, long atRevision)
+            throws CompactedException, FutureRevisionException, BackendException {
+        return KeyRange.of(range(key, end, atRevision, 0, RangeContent.KEYS_AND_VALUES));
+    }
+
+    /** An estimate of the heap that the key index and the leases take, in bytes. */
+    default long heapBytes() {
+        return 0;
+    }
+
+    /**
+     * An estimate of the heap that one transaction needs, beyond {@link #heapBytes}, to delete the keys of a range.
+     *
+     * @param end as for {@link #range}; the answer for all keys takes constant time
+     */
+    default long deletionHeapBytes(ByteString key, @Nullable ByteString end) {
+        return 0;
+    }
+
     /** Begins a writing transaction inside the store's; one at a time. */
     MvccTxn begin(StoreTxn txn);
 

@@ -29,6 +29,15 @@ public interface MvccTxn {
     RangeResult range(ByteString key, @Nullable ByteString end, long atRevision, long limit, RangeContent content)
             throws CompactedException, FutureRevisionException, BackendException;
 
+    /**
+     * Opens a range with the writes that this transaction has made so far, and none of its later ones. It may be read on any
+     * thread once the transaction has ended. The default reads all of it at once.
+     */
+    default KeyRange openRange(ByteString key, @Nullable ByteString end, long atRevision)
+            throws CompactedException, FutureRevisionException, BackendException {
+        return KeyRange.of(range(key, end, atRevision, 0, RangeContent.KEYS_AND_VALUES));
+    }
+
     /** The newest live version of a key with this transaction's own writes, or null. */
     @Nullable
     KeyValue get(ByteString key) throws BackendException;

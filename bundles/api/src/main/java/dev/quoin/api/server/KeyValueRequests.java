@@ -8,6 +8,7 @@ import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
+import dev.quoin.rpc.etcdserverpb.RangeStreamResponse;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.etcdserverpb.TxnResponse;
 import org.osgi.annotation.versioning.ProviderType;
@@ -18,6 +19,11 @@ public interface KeyValueRequests {
 
     /** Reads; linearizable unless the request says serializable. A cheap read may be answered on the caller's thread. */
     void range(Caller caller, RangeRequest request, Reply<RangeResponse> reply);
+
+    /** Reads in key order at one revision, in chunks. Only the last chunk has a header, a count and {@code more}. */
+    default void rangeStream(Caller caller, RangeRequest request, Reply<Pieces<RangeStreamResponse>> reply) {
+        reply.failed(new MemberException(EtcdError.NOT_CAPABLE));
+    }
 
     /** Writes one key. */
     void put(Caller caller, PutRequest request, Reply<PutResponse> reply);

@@ -30,6 +30,11 @@ public final class MemberException extends Exception {
         this.code = code;
     }
 
+    /** A refusal for lack of memory or of another resource: RESOURCE_EXHAUSTED, with a text that says what to do. */
+    public static MemberException exhausted(String text) {
+        return new MemberException(EtcdError.Code.RESOURCE_EXHAUSTED, "etcdserver: " + text);
+    }
+
     /** The gRPC code. */
     public EtcdError.Code code() {
         return code;

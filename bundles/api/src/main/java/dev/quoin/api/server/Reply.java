@@ -1,5 +1,6 @@
 package dev.quoin.api.server;
 
+import com.google.protobuf.ByteString;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /** Takes the outcome of one request: exactly one call, on any thread of the member's; must not block. */
@@ -15,5 +16,26 @@ public interface Reply<T> {
     /** Nanoseconds from now for which somebody waits for the outcome; {@link Long#MAX_VALUE} where no limit was set. Any thread. */
     default long nanosLeft() {
         return Long.MAX_VALUE;
+    }
+
+    /**
+     * Asks for memory in which to build the response. Each call replaces the amount of the call before; 0 gives it back. A
+     * response that gets none is passed to {@link #doneInPieces}. Any thread, one at a time, before the outcome.
+     *
+     * @return whether the response may take this many bytes in total
+     */
+    default boolean reserve(long bytes) {
+        return bytes <= Runtime.getRuntime().maxMemory() / 16;
+    }
+
+    /**
+     * The answer, instead of {@link #done}, as the pieces of its protobuf encoding. The default refuses it as too large.
+     *
+     * @param bytes length of all pieces together
+     */
+    default void doneInPieces(int bytes, Pieces<ByteString> pieces) {
+        pieces.close();
+        failed(MemberException.exhausted("a response of " + bytes + " bytes does not fit into the member's memory for"
+                + " responses; ask for fewer keys with a limit, or use gRPC"));
     }
 }

@@ -249,6 +249,19 @@ final class KeyEntry {
         return new KeyRevision(key, array[2 * i + 1], sub(foundTag), 0, 0, leased(foundTag));
     }
 
+    /** The key as it was after the first {@code changes} changes of a revision, or null where it was not alive. */
+    @Nullable
+    KeyRevision within(long revision, int changes, byte[] key) {
+        int i = main <= revision ? olderCount() : lastUpTo(older, revision);
+        while (i >= 0 && mainAt(i) == revision && sub(tagAt(i)) >= changes) {
+            i--;
+        }
+        if (i < 0 || tombstone(tagAt(i))) {
+            return null;
+        }
+        return i == olderCount() ? newest(key) : new KeyRevision(key, mainAt(i), sub(tagAt(i)), 0, 0, leased(tagAt(i)));
+    }
+
     /** Whether the key was alive as of a revision. */
     boolean liveAt(long revision) {
         if (main <= revision) {

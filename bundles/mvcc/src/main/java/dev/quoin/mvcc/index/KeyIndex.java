@@ -3,6 +3,7 @@ package dev.quoin.mvcc.index;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.mvcc.sum.Mix128;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.locks.StampedLock;
@@ -20,9 +21,18 @@ public final class KeyIndex {
     /** Most keys looked at under one hold of the lock: some 20 µs. */
     static final int CHUNK_KEYS_MAX = 256;
 
+    /** For {@link #page} and {@link #count}: all changes of the revision count. */
+    public static final int ALL_CHANGES = Integer.MAX_VALUE;
+
+    /** Bytes of keys at which a page ends. */
+    private static final int PAGE_BYTES = 32 << 10;
+
+    private static final byte[] NO_KEY = {};
+
     private final StampedLock lock = new StampedLock();
     private final KeyTree tree;
     private final LiveKeys live;
+    private final IndexFootprint footprint;
 
     /** An empty one. */
     public KeyIndex() {
@@ -32,6 +42,25 @@ public final class KeyIndex {
     KeyIndex(KeyTree tree, LiveKeys live) {
         this.tree = tree;
         this.live = live;
+        this.footprint = IndexFootprint.of(tree);
+    }
+
+    /** An estimate of the heap that the index takes. */
+    public long heapBytes() {
+        return footprint.index();
+    }
+
+    /** An estimate of the heap that it takes to delete the living keys of a range in one transaction. */
+    public long deletionBytes(byte[] from, byte @Nullable [] end) {
+        if (from.length == 0 && end == null) {
+            return footprint.deletion();
+        }
+        long[] bytes = new long[1];
+        walk(from, end, (leaf, i) -> {
+            bytes[0] += leaf.liveAt(i, Long.MAX_VALUE) ? IndexFootprint.deletionBytes(leaf.keyLength(i)) : 0;
+            return false;
+        });
+        return bytes[0];
     }
 
     /** Number of living keys, at the newest revision. */
@@ -128,6 +157,49 @@ public final class KeyIndex {
         return walk(from, end, (leaf, i) -> leaf.liveAt(i, revision));
     }
 
+    /** Number of keys that were alive after the first {@code changes} changes of a revision. */
+    public long count(byte[] from, byte @Nullable [] end, long revision, int changes) {
+        return changes == ALL_CHANGES
+                ? count(from, end, revision)
+                : walk(from, end, (leaf, i) -> leaf.entry(i).within(revision, changes, NO_KEY) != null);
+    }
+
+    /**
+     * Adds the keys of at most one leaf that were alive after the first {@code changes} changes of a revision.
+     *
+     * @param end exclusive, null for none
+     * @return key to go on with, null at the end
+     */
+    public byte @Nullable [] page(
+            byte[] from, byte @Nullable [] end, long revision, int changes, Collection<KeyRevision> into) {
+        long stamp = lock.readLock();
+        try {
+            KeyTree.Stop stop = tree.leafFor(from);
+            Leaf leaf = stop.leaf();
+            int bytes = 0;
+            int i = leaf.search(from);
+            for (i = i < 0 ? -i - 1 : i; i < leaf.count(); i++) {
+                if (end != null && leaf.compare(i, end) >= 0) {
+                    return null;
+                }
+                byte[] key = leaf.key(i);
+                if (bytes >= PAGE_BYTES) {
+                    return key;
+                }
+                KeyRevision found = changes == ALL_CHANGES
+                        ? leaf.at(i, revision, key)
+                        : leaf.entry(i).within(revision, changes, key);
+                if (found != null) {
+                    into.add(found);
+                    bytes += key.length;
+                }
+            }
+            return stop.next();
+        } finally {
+            lock.unlockRead(stamp);
+        }
+    }
+
     /** Whether any key was alive at a revision. */
     public boolean anyLiveAt(long revision) {
         boolean[] found = new boolean[1];
@@ -198,8 +270,11 @@ public final class KeyIndex {
         try {
             KeyTree.Place place = tree.find(key);
             KeyEntry entry = place.entry();
+            long before = place.found() ? IndexFootprint.indexBytes(key.length, entry) : 0;
+            long deletion = entry.live() ? 0 : IndexFootprint.deletionBytes(key.length);
             live.remove(key, entry);
             entry.put(main, sub, leased);
+            footprint.add(IndexFootprint.indexBytes(key.length, entry) - before, deletion);
             live.add(key, entry);
             tree.set(place, key, entry);
             return entry.newest(key);
@@ -233,8 +308,11 @@ public final class KeyIndex {
         try {
             KeyTree.Place place = tree.find(key);
             KeyEntry entry = place.entry();
+            long before = place.found() ? IndexFootprint.indexBytes(key.length, entry) : 0;
+            long deletion = entry.live() ? IndexFootprint.deletionBytes(key.length) : 0;
             live.remove(key, entry);
             entry.tombstone(main, sub);
+            footprint.add(IndexFootprint.indexBytes(key.length, entry) - before, -deletion);
             tree.set(place, key, entry);
         } finally {
             lock.unlockWrite(stamp);
@@ -268,14 +346,18 @@ public final class KeyIndex {
         try {
             KeyTree.Stop current = tree.leafFor(from);
             Leaf leaf = current.leaf();
+            long freed = 0;
             for (int i = 0; i < leaf.count(); i++) {
                 KeyEntry entry = leaf.entry(i);
+                freed += IndexFootprint.indexBytes(leaf.keyLength(i), entry);
                 if (entry.compact(revision, keepTombstone, sink)) {
                     gone.add(leaf.key(i));
                 } else {
                     leaf.set(i, entry);
+                    freed -= IndexFootprint.indexBytes(leaf.keyLength(i), entry);
                 }
             }
+            footprint.add(-freed, 0);
             for (byte[] key : gone) {
                 tree.remove(key);
             }

@@ -54,6 +54,10 @@ final class Leaf extends Node {
         return Arrays.compareUnsigned(bytes, start(i), ends[i], key, 0, key.length);
     }
 
+    int keyLength(int i) {
+        return ends[i] - start(i);
+    }
+
     private int start(int i) {
         return i == 0 ? 0 : ends[i - 1];
     }
@@ -181,6 +185,9 @@ final class Leaf extends Node {
             entries[count] = null;
         }
         keyRemoved(position);
+        if (bytes.length > FIRST_BYTES && start(count) < bytes.length / 2) {
+            bytes = Arrays.copyOf(bytes, withRoom(start(count)));
+        }
     }
 
     /** Whether each key's newest revision is a word, of that revision or before. */

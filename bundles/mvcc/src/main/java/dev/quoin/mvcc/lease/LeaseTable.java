@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,13 @@ public final class LeaseTable implements Lessor {
     private static final long RETRY_MICROS = 3 * MICROS_PER_SECOND;
     private static final long CHECKPOINT_SECONDS = 300;
 
+    /** Heap of a lease: the object, its set of keys, and its entries in the table and in both schedules. */
+    private static final int LEASE_BYTES = 400;
+
+    /** Heap of an attached key beside its bytes: the copy, and its entries in two hash tables. */
+    private static final int ATTACHMENT_BYTES = 136;
+
+    private final AtomicLong heapBytes = new AtomicLong();
     private final Clock clock;
     private final LeaseMeters meters;
     private final long minTtlSeconds;
@@ -81,6 +89,7 @@ public final class LeaseTable implements Lessor {
                 dev.quoin.rpc.leasepb.Lease stored = dev.quoin.rpc.leasepb.Lease.parseFrom(cursor.value());
                 long ttl = Math.max(stored.getTTL(), minTtlSeconds);
                 leases.put(stored.getID(), new HeldLease(stored.getID(), ttl, stored.getRemainingTTL()));
+                heapBytes.addAndGet(LEASE_BYTES);
             }
         } catch (InvalidProtocolBufferException e) {
             throw new CorruptRecordException(Bucket.LEASE, "not a lease: " + e.getMessage());
@@ -101,6 +110,7 @@ public final class LeaseTable implements Lessor {
         }
         HeldLease lease = new HeldLease(id, Math.max(ttlSeconds, minTtlSeconds), 0);
         leases.put(id, lease);
+        heapBytes.addAndGet(LEASE_BYTES);
         lease.store(txn);
         long now = nowMicros();
         if (primary) {
@@ -127,7 +137,8 @@ public final class LeaseTable implements Lessor {
         synchronized (this) {
             HeldLease lease = leases.remove(id);
             if (lease != null) {
-                lease.keys().forEach(holders::remove);
+                lease.keys().forEach(this::detach);
+                heapBytes.addAndGet(-LEASE_BYTES);
             }
             expiries.remove(id);
             checkpoints.remove(id);
@@ -170,6 +181,7 @@ public final class LeaseTable implements Lessor {
         }
         lease.attach(key);
         holders.put(key, lease);
+        heapBytes.addAndGet((long) ATTACHMENT_BYTES + key.size());
         return true;
     }
 
@@ -182,8 +194,14 @@ public final class LeaseTable implements Lessor {
             HeldLease lease = holders.remove(key);
             if (lease != null) {
                 lease.detach(key);
+                heapBytes.addAndGet((long) -ATTACHMENT_BYTES - key.size());
             }
         }
+    }
+
+    /** An estimate of the heap that the leases and their keys take. */
+    public long heapBytes() {
+        return heapBytes.get();
     }
 
     /** The lease that a key hangs on, or 0. */

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.mvcc.CompactedException;
 import dev.quoin.api.mvcc.FutureRevisionException;
+import dev.quoin.api.mvcc.KeyRange;
+import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.mvcc.RangeContent;
 import dev.quoin.rpc.etcdserverpb.Compare;
 import dev.quoin.rpc.etcdserverpb.Compare.CompareTarget;
@@ -15,35 +17,43 @@ final class Comparisons {
 
     private Comparisons() {}
 
-    /** Whether all hold. */
-    static boolean hold(RangeSource source, List<Compare> compares) throws BackendException {
-        for (Compare compare : compares) {
-            if (!holds(source, compare)) {
-                return false;
+    /**
+     * Whether all hold at a revision.
+     *
+     * @param revision 0 for the newest
+     */
+    static boolean hold(MvccStore store, long revision, List<Compare> compares)
+            throws BackendException, CompactedException {
+        try {
+            for (Compare compare : compares) {
+                if (!holds(store, revision, compare)) {
+                    return false;
+                }
             }
+        } catch (FutureRevisionException e) {
+            throw new IllegalStateException("the store's revision went back", e);
         }
         return true;
     }
 
-    private static boolean holds(RangeSource source, Compare compare) throws BackendException {
-        List<KeyValue> keyValues;
-        try {
-            RangeContent content =
-                    compare.getTarget() == CompareTarget.VALUE ? RangeContent.KEYS_AND_VALUES : RangeContent.KEYS;
-            keyValues = source.range(compare.getKey(), KeyRanges.end(compare.getRangeEnd()), 0, 0, content)
-                    .keyValues();
-        } catch (CompactedException | FutureRevisionException e) {
-            return false;
-        }
-        if (keyValues.isEmpty()) {
-            return compare.getTarget() != CompareTarget.VALUE && holds(compare, KeyValue.getDefaultInstance());
-        }
-        for (KeyValue keyValue : keyValues) {
-            if (!holds(compare, keyValue)) {
-                return false;
+    private static boolean holds(MvccStore store, long revision, Compare compare)
+            throws BackendException, CompactedException, FutureRevisionException {
+        boolean byValue = compare.getTarget() == CompareTarget.VALUE;
+        RangeContent content = byValue ? RangeContent.KEYS_AND_VALUES : RangeContent.KEYS;
+        ByteString end = KeyRanges.end(compare.getRangeEnd());
+        try (KeyRange range = end == null
+                ? KeyRange.of(store.range(compare.getKey(), null, revision, 0, content))
+                : store.openRange(compare.getKey(), end, revision)) {
+            KeyRange.Cursor cursor = range.cursor(content);
+            KeyValue keyValue = cursor.next();
+            if (keyValue == null) {
+                return !byValue && holds(compare, KeyValue.getDefaultInstance());
             }
+            while (keyValue != null && holds(compare, keyValue)) {
+                keyValue = cursor.next();
+            }
+            return keyValue == null;
         }
-        return true;
     }
 
     private static boolean holds(Compare compare, KeyValue keyValue) {

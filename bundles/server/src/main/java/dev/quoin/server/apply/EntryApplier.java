@@ -236,7 +236,7 @@ public final class EntryApplier implements Applier {
         if (stored || (!awaited && request.hasRange())) {
             return;
         }
-        Outcome outcome = requests.apply(txn, request);
+        Outcome outcome = requests.apply(txn, request, awaited);
         slow.applied(request, outcome);
         if (awaited) {
             answers.add(() -> answer(id, outcome));

@@ -3,6 +3,7 @@ package dev.quoin.server.apply;
 import com.google.protobuf.MessageLite;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
+import dev.quoin.server.read.Answer;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -13,18 +14,20 @@ import org.jspecify.annotations.Nullable;
  * @param failure why there is none, or null
  * @param physical completes when a compaction is physically done, null for everything else
  * @param overQuota whether it failed because the quota is exhausted although no alarm says so yet
+ * @param unread instead of the response: what is left to read for it; whoever takes the outcome delivers or closes it
  */
 public record Outcome(
         @Nullable MessageLite response,
         @Nullable MemberException failure,
         @Nullable CompletionStage<Void> physical,
-        boolean overQuota) {
+        boolean overQuota,
+        @Nullable Answer unread) {
 
     public Outcome(
             @Nullable MessageLite response,
             @Nullable MemberException failure,
             @Nullable CompletionStage<Void> physical) {
-        this(response, failure, physical, false);
+        this(response, failure, physical, false, null);
     }
 
     /** The outcome of a request whose response nobody reads. */
@@ -32,6 +35,11 @@ public record Outcome(
 
     static Outcome of(MessageLite response) {
         return new Outcome(response, null, null);
+    }
+
+    static Outcome of(Answer answer) {
+        MessageLite response = answer.complete();
+        return response != null ? of(response) : new Outcome(null, null, null, false, answer);
     }
 
     static Outcome failed(EtcdError error) {
@@ -44,6 +52,6 @@ public record Outcome(
 
     /** The quota is exhausted, which is to become an alarm. */
     static Outcome beyondQuota() {
-        return new Outcome(null, new MemberException(EtcdError.NO_SPACE), null, true);
+        return new Outcome(null, new MemberException(EtcdError.NO_SPACE), null, true, null);
     }
 }

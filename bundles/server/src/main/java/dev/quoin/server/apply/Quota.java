@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/** Whether the database has room for a write, by etcd's estimates. Any thread. */
+/** Whether there is room for a write: in the database, by etcd's estimates, and on the heap for the key index. Any thread. */
 public final class Quota {
 
     /** What etcd takes when the quota is given as 0: 2 GiB. */
@@ -19,6 +19,7 @@ public final class Quota {
     private volatile long maxBytes;
     private final BooleanSupplier countsNested;
     private final LongSupplier sizeBytes;
+    private final BooleanSupplier indexHasRoom;
 
     /**
      * @param configuredBytes 0 for the default, negative for no quota
@@ -26,6 +27,13 @@ public final class Quota {
      * @param sizeBytes size of the database now
      */
     public Quota(long configuredBytes, BooleanSupplier countsNested, LongSupplier sizeBytes) {
+        this(configuredBytes, countsNested, sizeBytes, () -> true);
+    }
+
+    /** @param indexHasRoom whether the key index may grow; this counts also where there is no quota */
+    public Quota(
+            long configuredBytes, BooleanSupplier countsNested, LongSupplier sizeBytes, BooleanSupplier indexHasRoom) {
+        this.indexHasRoom = indexHasRoom;
         this.countsNested = countsNested;
         this.sizeBytes = sizeBytes;
         this.maxBytes = inForce(configuredBytes);
@@ -64,7 +72,8 @@ public final class Quota {
 
     private boolean admits(long costBytes) {
         long most = maxBytes;
-        return costBytes == 0 || most < 0 || sizeBytes.getAsLong() + costBytes < most;
+        return costBytes == 0
+                || ((most < 0 || sizeBytes.getAsLong() + costBytes < most) && indexHasRoom.getAsBoolean());
     }
 
     private static long cost(PutRequest request) {

@@ -26,7 +26,6 @@ import dev.quoin.rpc.etcdserverpb.LeaseGrantResponse;
 import dev.quoin.rpc.etcdserverpb.LeaseRevokeRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseRevokeResponse;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
-import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +52,9 @@ public final class RequestApplier {
     private final Headers headers;
     private final TxnApplier txns;
 
+    /** Whether a client of this member waits for the entry that is being applied. */
+    private boolean awaited;
+
     public RequestApplier(MvccStore store, Alarms alarms, Quota quota, Headers headers, TxnApplier txns) {
         this.store = store;
         this.alarms = alarms;
@@ -62,7 +64,8 @@ public final class RequestApplier {
         register(InternalRaftRequest::hasPut, (txn, r) -> put(txn, r.getPut()));
         register(InternalRaftRequest::hasTxn, (txn, r) -> txn(txn, r.getTxn()));
         register(InternalRaftRequest::hasDeleteRange, (txn, r) -> deleteRange(txn, r.getDeleteRange()));
-        register(InternalRaftRequest::hasRange, (txn, r) -> range(r.getRange()));
+        // Old versions of etcd logged reads. This member proposes none, so nobody waits for one.
+        register(InternalRaftRequest::hasRange, (txn, r) -> Outcome.NOTHING);
         register(InternalRaftRequest::hasCompaction, (txn, r) -> compact(txn, r.getCompaction()));
         register(InternalRaftRequest::hasLeaseGrant, (txn, r) -> grant(txn, r.getLeaseGrant()));
         register(InternalRaftRequest::hasLeaseRevoke, (txn, r) -> revoke(txn, r.getLeaseRevoke()));
@@ -76,7 +79,9 @@ public final class RequestApplier {
     }
 
     /** Applies a request; one of a kind that has no row stops the member. */
-    Outcome apply(StoreTxn txn, InternalRaftRequest request) throws BackendException, UnknownEntryException {
+    Outcome apply(StoreTxn txn, InternalRaftRequest request, boolean awaited)
+            throws BackendException, UnknownEntryException {
+        this.awaited = awaited;
         try {
             for (Row row : rows) {
                 if (row.kind().test(request)) {
@@ -91,12 +96,6 @@ public final class RequestApplier {
             return Outcome.failed(EtcdError.FUTURE_REVISION);
         }
         throw new UnknownEntryException(request);
-    }
-
-    private Outcome range(RangeRequest request)
-            throws MemberException, BackendException, CompactedException, FutureRevisionException {
-        refuseWhenCorrupt();
-        return Outcome.of(RangeReader.read(store::range, request, headers::at));
     }
 
     private Outcome alarm(StoreTxn txn, AlarmRequest request) throws MemberException, BackendException {
@@ -115,7 +114,7 @@ public final class RequestApplier {
         MvccTxn txn = store.begin(storeTxn);
         Outcome outcome;
         try {
-            outcome = Outcome.of(Puts.put(txn, request, headers::at));
+            outcome = Outcome.of(new Operations(txn, awaited && admitted).put(request, headers::at));
         } finally {
             txn.end();
         }
@@ -128,7 +127,7 @@ public final class RequestApplier {
             refuseWhenFull();
         }
         boolean admitted = quota.admits(request);
-        Outcome outcome = Outcome.of(txns.apply(storeTxn, request));
+        Outcome outcome = Outcome.of(txns.apply(storeTxn, request, awaited && admitted));
         return admitted ? outcome : Outcome.beyondQuota();
     }
 
@@ -137,7 +136,7 @@ public final class RequestApplier {
         refuseWhenCorrupt();
         MvccTxn txn = store.begin(storeTxn);
         try {
-            return Outcome.of(Puts.deleteRange(txn, request, headers::at));
+            return Outcome.of(new Operations(txn, awaited).deleteRange(request, headers::at));
         } finally {
             txn.end();
         }

@@ -6,12 +6,9 @@ import dev.quoin.api.env.Clock;
 import dev.quoin.api.metrics.Counter;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
-import dev.quoin.rpc.etcdserverpb.RangeRequest;
-import dev.quoin.rpc.etcdserverpb.RangeResponse;
-import dev.quoin.rpc.etcdserverpb.ResponseOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
-import dev.quoin.rpc.etcdserverpb.TxnResponse;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -80,32 +77,23 @@ public final class SlowRequests {
         return response == null ? "" : "size:" + response.getSerializedSize();
     }
 
-    /** A range was answered; the response is null where it failed. */
-    public void read(long began, RangeRequest request, @Nullable RangeResponse response, @Nullable Throwable failure) {
+    /**
+     * A range, or a transaction that does not write, was read or failed.
+     *
+     * @param keys number of key-values in each of its ranges
+     */
+    public void read(long began, Message request, long[] keys, long bytes, @Nullable Throwable failure) {
         long took = clock.nanos() - began;
         if (took > expectedNanos) {
-            Supplier<String> summary = () -> response == null
-                    ? ""
-                    : "range_response_count:" + response.getKvsCount() + " size:" + response.getSerializedSize();
-            warn(took, READ_ONLY, request, summary, failure);
+            warn(took, READ_ONLY, request, () -> failure == null ? summary(request, keys, bytes) : "", failure);
         }
     }
 
-    /** A transaction that does not write was answered; the response is null where it failed. */
-    public void read(long began, TxnRequest request, @Nullable TxnResponse response, @Nullable Throwable failure) {
-        long took = clock.nanos() - began;
-        if (took > expectedNanos) {
-            warn(took, READ_ONLY, request, () -> response == null ? "" : summary(response), failure);
-        }
-    }
-
-    private static String summary(TxnResponse response) {
-        String counts = response.getResponsesList().stream()
-                .filter(ResponseOp::hasResponseRange)
-                .map(answer ->
-                        "range_response_count:" + answer.getResponseRange().getKvsCount())
+    private static String summary(Message request, long[] keys, long bytes) {
+        String counts = Arrays.stream(keys)
+                .mapToObj(count -> "range_response_count:" + count)
                 .collect(Collectors.joining(" "));
-        return "responses:<" + counts + "> size:" + response.getSerializedSize();
+        return (request instanceof TxnRequest ? "responses:<" + counts + ">" : counts) + " size:" + bytes;
     }
 
     private void warn(

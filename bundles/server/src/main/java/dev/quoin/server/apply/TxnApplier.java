@@ -4,80 +4,128 @@ import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.mvcc.CompactedException;
 import dev.quoin.api.mvcc.FutureRevisionException;
+import dev.quoin.api.mvcc.KeyRange;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.mvcc.MvccTxn;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
-import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
-import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.rpc.etcdserverpb.ResponseOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
-import dev.quoin.rpc.etcdserverpb.TxnResponse;
+import dev.quoin.server.read.Answer;
+import dev.quoin.server.read.Listing;
+import dev.quoin.server.read.Query;
+import dev.quoin.server.read.TxnAnswer;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Transactions: first decide all branches, then check them, then write.
  *
- * <p>Whether a range in a writing transaction can be read decides nothing about the writes. In etcd the members that did not
- * propose the entry drop its ranges before they check it, so the proposer alone refuses to write and diverges. Here such a
- * request is refused before it is proposed ({@link #preflight}); where it slips through because the state moved on, all
- * members write and the proposer's client is told about the range. Ranges of transactions within it are dropped by nobody:
- * where one of those cannot be read, no member writes.
+ * <p>From cluster version 3.7 on, every member checks every range before it writes, and writes nothing where one cannot be read.
+ *
+ * <p>Up to 3.6 the members that did not propose the entry drop its top-level ranges before they check it, so that in etcd the
+ * proposer alone refuses to write, and diverges. Here such a request is refused before it is proposed ({@link #preflight});
+ * where it slips through because the state moved on, all members write and the proposer's client is told about the range.
+ * Ranges of nested transactions are checked by every member.
  */
 public final class TxnApplier {
-
     private final MvccStore store;
     private final Headers headers;
+    private final BooleanSupplier from37;
 
-    public TxnApplier(MvccStore store, Headers headers) {
+    /** @param from37 whether the cluster version is 3.7 or later */
+    public TxnApplier(MvccStore store, Headers headers, BooleanSupplier from37) {
         this.store = store;
         this.headers = headers;
+        this.from37 = from37;
     }
 
-    /** Answers a transaction that does not write. Any thread. */
-    public TxnResponse read(TxnRequest request) throws MemberException, BackendException {
-        RangeSource source = store::range;
-        TxnPath path = TxnPath.decide(source, request);
-        long revision = store.revision();
-        refuse(path.firstRefusal(op -> TxnPath.rangeRefusal(op, revision, store.compactRevision())));
-        try {
-            return respond(path, source, null, headers.at(revision)).build();
-        } catch (UnreadableRange e) {
-            throw new MemberException(e.error);
+    /** What a range request selects at this cluster version. Any thread. */
+    public Query query(RangeRequest request) {
+        return new Query(request, request.getKeysOnly() && from37.getAsBoolean());
+    }
+
+    /** Decides a transaction that does not write, and pins its ranges, all at one revision. Any thread. */
+    public Answer read(TxnRequest request) throws MemberException, BackendException {
+        while (true) {
+            long revision = store.revision();
+            try {
+                return read(TxnPath.decide(store, revision, request), revision);
+            } catch (CompactedException e) {
+                // A compaction came in between. The next round sees it, and refuses the ranges that asked for a revision below it.
+            } catch (FutureRevisionException e) {
+                throw new MemberException(EtcdError.FUTURE_REVISION);
+            }
         }
+    }
+
+    private Answer read(TxnPath path, long revision)
+            throws MemberException, BackendException, CompactedException, FutureRevisionException {
+        refuse(path.firstRefusal(op -> TxnPath.rangeRefusal(op, revision, store.compactRevision())));
+        TxnAnswer answer = new TxnAnswer(path.succeeded());
+        answer.header(headers.at(revision));
+        try {
+            for (RequestOp op : path.branch()) {
+                RangeRequest request = op.getRequestRange();
+                KeyRange range = store.openRange(
+                        request.getKey(),
+                        KeyRanges.end(request.getRangeEnd()),
+                        request.getRevision() > 0 ? request.getRevision() : revision);
+                answer.add(op.getRequestCase(), Listing.of(range, query(request), Headers.inner(revision)));
+            }
+        } catch (CompactedException | FutureRevisionException | BackendException | RuntimeException e) {
+            answer.close();
+            throw e;
+        }
+        return answer;
     }
 
     /** Why a writing transaction should not even be proposed, judged by the state now, or null. Any thread. */
     public @Nullable EtcdError preflight(TxnRequest request) throws BackendException {
-        if (!readsAtRevision(request)) {
+        if (!readsAtRevision(request) || from37.getAsBoolean()) {
             return null;
         }
-        TxnPath path = TxnPath.decide(store::range, request);
+        TxnPath path = TxnPath.decide(store, request);
         return path.firstRefusal(op -> TxnPath.rangeRefusal(op, store.revision(), store.compactRevision()));
     }
 
-    /** Applies a writing transaction. */
-    TxnResponse apply(StoreTxn storeTxn, TxnRequest request) throws MemberException, BackendException {
-        TxnPath path = TxnPath.decide(store::range, request);
-        refuse(path.firstRefusal(
-                op -> TxnPath.putRefusal(op, store::range, id -> store.lessor().lookup(id) != null)));
-        long before = store.revision();
-        refuse(path.firstNestedRefusal(op -> TxnPath.rangeRefusal(op, before, store.compactRevision())));
+    /**
+     * Applies a writing transaction.
+     *
+     * @param awaited whether a client of this member waits for the response; if not, its ranges stay empty
+     */
+    Answer apply(StoreTxn storeTxn, TxnRequest request, boolean awaited) throws MemberException, BackendException {
+        TxnPath path = TxnPath.decide(store, request);
+        check(path);
         MvccTxn txn = store.begin(storeTxn);
-        TxnResponse.Builder response;
+        TxnAnswer answer;
         long revision;
         try {
-            response = respond(path, txn::range, txn, ResponseHeader.getDefaultInstance());
-        } catch (UnreadableRange e) {
-            throw new IllegalStateException("ranges are excused while writing", e);
+            answer = execute(path, new Operations(txn, awaited));
         } finally {
             revision = txn.revision();
             txn.end();
         }
-        refuse(path.firstRefusal(op -> TxnPath.rangeRefusal(op, revision, store.compactRevision())));
-        return response.setHeader(headers.at(revision)).build();
+        EtcdError unreadable = path.firstRefusal(op -> TxnPath.rangeRefusal(op, revision, store.compactRevision()));
+        if (unreadable != null) {
+            answer.close();
+            throw new MemberException(unreadable);
+        }
+        answer.header(headers.at(revision));
+        return answer;
+    }
+
+    private void check(TxnPath path) throws MemberException, BackendException {
+        long revision = store.revision();
+        TxnPath.Check ranges = op -> TxnPath.rangeRefusal(op, revision, store.compactRevision());
+        if (from37.getAsBoolean()) {
+            refuse(path.firstRefusal(op -> op.hasRequestPut() ? TxnPath.putRefusal(op, store) : ranges.refusal(op)));
+        } else {
+            refuse(path.firstRefusal(op -> TxnPath.putRefusal(op, store)));
+            refuse(path.firstNestedRefusal(ranges));
+        }
     }
 
     private static void refuse(@Nullable EtcdError error) throws MemberException {
@@ -102,59 +150,26 @@ public final class TxnApplier {
         return false;
     }
 
-    private TxnResponse.Builder respond(TxnPath path, RangeSource source, @Nullable MvccTxn txn, ResponseHeader header)
-            throws MemberException, BackendException, UnreadableRange {
-        TxnResponse.Builder response =
-                TxnResponse.newBuilder().setHeader(header).setSucceeded(path.succeeded());
+    private TxnAnswer execute(TxnPath path, Operations operations) throws MemberException, BackendException {
+        TxnAnswer answer = new TxnAnswer(path.succeeded());
         int nested = 0;
-        for (RequestOp op : path.branch()) {
-            ResponseOp.Builder answer = ResponseOp.newBuilder();
-            switch (op.getRequestCase()) {
-                case REQUEST_RANGE -> answer.setResponseRange(range(source, op.getRequestRange(), txn != null));
-                case REQUEST_PUT -> answer.setResponsePut(Puts.put(writing(txn), op.getRequestPut(), Headers::inner));
-                case REQUEST_DELETE_RANGE ->
-                    answer.setResponseDeleteRange(
-                            Puts.deleteRange(writing(txn), op.getRequestDeleteRange(), Headers::inner));
-                case REQUEST_TXN ->
-                    answer.setResponseTxn(
-                            respond(path.nested().get(nested++), source, txn, ResponseHeader.getDefaultInstance()));
-                case REQUEST_NOT_SET -> {}
-            }
-            response.addResponses(answer);
-        }
-        return response;
-    }
-
-    private static MvccTxn writing(@Nullable MvccTxn txn) {
-        if (txn == null) {
-            throw new IllegalStateException("a write in a transaction that was taken for read-only");
-        }
-        return txn;
-    }
-
-    private static RangeResponse range(RangeSource source, RangeRequest request, boolean excused)
-            throws BackendException, UnreadableRange {
-        EtcdError error;
         try {
-            return RangeReader.read(source, request, Headers::inner);
-        } catch (CompactedException e) {
-            error = EtcdError.COMPACTED;
-        } catch (FutureRevisionException e) {
-            error = EtcdError.FUTURE_REVISION;
+            for (RequestOp op : path.branch()) {
+                Answer next =
+                        switch (op.getRequestCase()) {
+                            case REQUEST_RANGE -> operations.range(query(op.getRequestRange()));
+                            case REQUEST_PUT -> operations.put(op.getRequestPut(), Headers::inner);
+                            case REQUEST_DELETE_RANGE ->
+                                operations.deleteRange(op.getRequestDeleteRange(), Headers::inner);
+                            case REQUEST_TXN -> execute(path.nested().get(nested++), operations);
+                            case REQUEST_NOT_SET -> Answer.of(ResponseOp.getDefaultInstance());
+                        };
+                answer.add(op.getRequestCase(), next);
+            }
+        } catch (MemberException | BackendException | RuntimeException e) {
+            answer.close();
+            throw e;
         }
-        if (!excused) {
-            throw new UnreadableRange(error);
-        }
-        return RangeResponse.getDefaultInstance();
-    }
-
-    private static final class UnreadableRange extends Exception {
-        private static final long serialVersionUID = 1L;
-        private final EtcdError error;
-
-        UnreadableRange(EtcdError error) {
-            super(error.text(), null, false, false);
-            this.error = error;
-        }
+        return answer;
     }
 }

@@ -1,6 +1,11 @@
 package dev.quoin.server.apply;
 
+import com.google.protobuf.ByteString;
 import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.mvcc.CompactedException;
+import dev.quoin.api.mvcc.FutureRevisionException;
+import dev.quoin.api.mvcc.MvccStore;
+import dev.quoin.api.mvcc.RangeContent;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
@@ -26,12 +31,25 @@ record TxnPath(TxnRequest request, boolean succeeded, List<TxnPath> nested) {
         EtcdError refusal(RequestOp op) throws BackendException;
     }
 
-    static TxnPath decide(RangeSource source, TxnRequest request) throws BackendException {
-        boolean succeeded = Comparisons.hold(source, request.getCompareList());
+    /** Decides on the newest state. */
+    static TxnPath decide(MvccStore store, TxnRequest request) throws BackendException {
+        while (true) {
+            try {
+                return decide(store, 0, request);
+            } catch (CompactedException e) {
+                // Off the apply thread a compaction can overtake a long comparison; the newest state is still there.
+            }
+        }
+    }
+
+    /** Decides on the state at a revision. */
+    static TxnPath decide(MvccStore store, long revision, TxnRequest request)
+            throws BackendException, CompactedException {
+        boolean succeeded = Comparisons.hold(store, revision, request.getCompareList());
         List<TxnPath> nested = new ArrayList<>(0);
         for (RequestOp op : succeeded ? request.getSuccessList() : request.getFailureList()) {
             if (op.hasRequestTxn()) {
-                nested.add(decide(source, op.getRequestTxn()));
+                nested.add(decide(store, revision, op.getRequestTxn()));
             }
         }
         return new TxnPath(request, succeeded, nested);
@@ -68,16 +86,15 @@ record TxnPath(TxnRequest request, boolean succeeded, List<TxnPath> nested) {
     }
 
     /** Whether a put can be done: what it refers to exists. */
-    static @Nullable EtcdError putRefusal(RequestOp op, RangeSource source, LeaseLookup leases)
-            throws BackendException {
+    static @Nullable EtcdError putRefusal(RequestOp op, MvccStore store) throws BackendException {
         if (!op.hasRequestPut()) {
             return null;
         }
         PutRequest put = op.getRequestPut();
-        if ((put.getIgnoreValue() || put.getIgnoreLease()) && !Puts.exists(source, put.getKey())) {
+        if ((put.getIgnoreValue() || put.getIgnoreLease()) && !exists(store, put.getKey())) {
             return EtcdError.KEY_NOT_FOUND;
         }
-        return put.getLease() != 0 && !leases.exists(put.getLease()) ? EtcdError.LEASE_NOT_FOUND : null;
+        return put.getLease() != 0 && store.lessor().lookup(put.getLease()) == null ? EtcdError.LEASE_NOT_FOUND : null;
     }
 
     /** Whether a range's revision can be read; a negative one, which alone stands for the newest, is not spared here. */
@@ -95,9 +112,11 @@ record TxnPath(TxnRequest request, boolean succeeded, List<TxnPath> nested) {
         return range.getRevision() < compactRevision ? EtcdError.COMPACTED : null;
     }
 
-    /** Knows which leases exist. */
-    @FunctionalInterface
-    interface LeaseLookup {
-        boolean exists(long id);
+    private static boolean exists(MvccStore store, ByteString key) throws BackendException {
+        try {
+            return store.range(key, null, 0, 1, RangeContent.COUNT).count() > 0;
+        } catch (CompactedException | FutureRevisionException e) {
+            throw new IllegalStateException("the newest revision can always be read", e);
+        }
     }
 }

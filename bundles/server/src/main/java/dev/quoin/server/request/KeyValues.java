@@ -1,13 +1,14 @@
 package dev.quoin.server.request;
 
+import com.google.protobuf.Message;
+import com.google.protobuf.MessageLite;
 import dev.quoin.api.backend.BackendException;
-import dev.quoin.api.mvcc.CompactedException;
-import dev.quoin.api.mvcc.FutureRevisionException;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.KeyValueRequests;
 import dev.quoin.api.server.MemberException;
+import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.Reply;
 import dev.quoin.rpc.etcdserverpb.CompactionRequest;
 import dev.quoin.rpc.etcdserverpb.CompactionResponse;
@@ -18,30 +19,29 @@ import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
+import dev.quoin.rpc.etcdserverpb.RangeStreamResponse;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.etcdserverpb.TxnResponse;
 import dev.quoin.server.apply.Headers;
+import dev.quoin.server.apply.IndexLimit;
 import dev.quoin.server.apply.Outcome;
-import dev.quoin.server.apply.RangeReader;
 import dev.quoin.server.apply.SlowRequests;
 import dev.quoin.server.apply.TxnApplier;
 import dev.quoin.server.request.Guard.Action;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The KV requests. */
 public final class KeyValues implements KeyValueRequests {
 
-    /** Most keys that a read may ask for and still be answered on the caller's thread. */
-    private static final long INLINE_KEYS_MAX = 16;
-
-    private final MvccStore store;
     private final Proposals proposals;
     private final ReadIndexes reads;
     private final Guard guard;
-    private final Headers headers;
+    private final KeyReads responses;
+    private final IndexLimit indexLimit;
     private final TxnApplier txns;
     private final QuotaCheck quota;
     private final Workers workers;
@@ -57,11 +57,11 @@ public final class KeyValues implements KeyValueRequests {
             QuotaCheck quota,
             Workers workers,
             SlowRequests slow) {
-        this.store = store;
         this.proposals = proposals;
         this.reads = reads;
         this.guard = guard;
-        this.headers = headers;
+        this.responses = new KeyReads(store, headers, txns, workers, slow);
+        this.indexLimit = new IndexLimit(store, Runtime.getRuntime().maxMemory());
         this.txns = txns;
         this.quota = quota;
         this.workers = workers;
@@ -74,18 +74,15 @@ public final class KeyValues implements KeyValueRequests {
             return;
         }
         long began = slow.readBegins();
-        if (request.getSerializable()) {
-            readWhereCheap(request, reply, began);
+        read(request, request.getSerializable(), reply, began, () -> responses.range(request, reply, began));
+    }
+
+    @Override
+    public void rangeStream(Caller caller, RangeRequest request, Reply<Pieces<RangeStreamResponse>> reply) {
+        if (refused(caller, request.getSerializable() ? Action.SERIALIZABLE_READ : Action.READ, reply)) {
             return;
         }
-        reads.whenLinearizable(failure -> {
-            if (failure == null) {
-                readWhereCheap(request, reply, began);
-            } else {
-                slow.read(began, request, null, failure);
-                reply.failed(failure);
-            }
-        });
+        read(request, request.getSerializable(), reply, slow.readBegins(), () -> responses.rangeStream(request, reply));
     }
 
     @Override
@@ -96,14 +93,13 @@ public final class KeyValues implements KeyValueRequests {
         if (quota.refused(request, reply)) {
             return;
         }
-        proposals.propose(InternalRaftRequest.newBuilder().setPut(request), PutResponse.class, reply);
+        write(InternalRaftRequest.newBuilder().setPut(request), PutResponse.class, reply);
     }
 
     @Override
     public void deleteRange(Caller caller, DeleteRangeRequest request, Reply<DeleteRangeResponse> reply) {
         if (!refused(caller, Action.WRITE, reply)) {
-            proposals.propose(
-                    InternalRaftRequest.newBuilder().setDeleteRange(request), DeleteRangeResponse.class, reply);
+            write(InternalRaftRequest.newBuilder().setDeleteRange(request), DeleteRangeResponse.class, reply);
         }
     }
 
@@ -111,7 +107,8 @@ public final class KeyValues implements KeyValueRequests {
     public void txn(Caller caller, TxnRequest request, Reply<TxnResponse> reply) {
         if (isReadOnly(request)) {
             if (!refused(caller, Action.READ, reply)) {
-                readOnlyTxn(request, reply);
+                long began = slow.readBegins();
+                read(request, isSerializable(request), reply, began, () -> responses.txn(request, reply, began));
             }
             return;
         }
@@ -131,7 +128,7 @@ public final class KeyValues implements KeyValueRequests {
             reply.failed(Workers.failure(e));
             return;
         }
-        proposals.propose(InternalRaftRequest.newBuilder().setTxn(request), TxnResponse.class, reply);
+        write(InternalRaftRequest.newBuilder().setTxn(request), TxnResponse.class, reply);
     }
 
     @Override
@@ -157,77 +154,45 @@ public final class KeyValues implements KeyValueRequests {
         }
     }
 
-    private void readOnlyTxn(TxnRequest request, Reply<TxnResponse> reply) {
-        long began = slow.readBegins();
-        if (isSerializable(request)) {
-            workers.read(reply, () -> read(request, began));
+    /** Every read passes here: it runs at once, or when this member has caught up with the cluster. */
+    private void read(Message request, boolean serializable, Reply<?> reply, long began, Runnable read) {
+        if (serializable) {
+            read.run();
             return;
         }
         reads.whenLinearizable(failure -> {
             if (failure == null) {
-                workers.read(reply, () -> read(request, began));
+                read.run();
             } else {
-                slow.read(began, request, null, failure);
-                reply.failed(failure);
+                responses.failed(request, reply, began, failure);
             }
         });
     }
 
-    private TxnResponse read(TxnRequest request, long began) throws MemberException, BackendException {
-        TxnResponse response;
-        try {
-            response = txns.read(request);
-        } catch (MemberException | BackendException e) {
-            slow.read(began, request, null, e);
-            throw e;
-        }
-        slow.read(began, request, response, null);
-        return response;
-    }
-
-    private void readWhereCheap(RangeRequest request, Reply<RangeResponse> reply, long began) {
-        if (!isCheap(request)) {
-            workers.read(reply, () -> read(request, began));
+    /** Every put, delete and writing transaction passes here. */
+    private <T extends MessageLite> void write(InternalRaftRequest.Builder request, Class<T> type, Reply<T> reply) {
+        Proposals.Completion completion = outcome -> responses.written(outcome, type, reply);
+        if (request.hasPut() || indexLimit.coversEveryDeletion()) {
+            proposals.propose(request, completion);
             return;
         }
-        RangeResponse response;
-        try {
-            response = read(request, began);
-        } catch (MemberException e) {
-            reply.failed(e);
-            return;
-        } catch (BackendException e) {
-            reply.failed(Workers.failure(e));
-            return;
-        }
-        reply.done(response);
+        workers.read(reply, () -> {
+            try {
+                indexLimit.checkDeletions(
+                        request.hasTxn() ? deletions(request.getTxn()).toList() : List.of(request.getDeleteRange()));
+            } catch (MemberException e) {
+                reply.failed(e);
+                return;
+            }
+            proposals.propose(request, completion);
+        });
     }
 
-    private RangeResponse read(RangeRequest request, long began) throws MemberException, BackendException {
-        RangeResponse response;
-        try {
-            response = read(request);
-        } catch (MemberException | BackendException e) {
-            slow.read(began, request, null, e);
-            throw e;
-        }
-        slow.read(began, request, response, null);
-        return response;
-    }
-
-    private RangeResponse read(RangeRequest request) throws MemberException, BackendException {
-        try {
-            return RangeReader.read(store::range, request, headers::at);
-        } catch (CompactedException e) {
-            throw new MemberException(EtcdError.COMPACTED);
-        } catch (FutureRevisionException e) {
-            throw new MemberException(EtcdError.FUTURE_REVISION);
-        }
-    }
-
-    private static boolean isCheap(RangeRequest request) {
-        boolean few = request.getLimit() > 0 && request.getLimit() <= INLINE_KEYS_MAX;
-        return request.getRangeEnd().isEmpty() || (few && request.getSortOrderValue() == 0);
+    private static Stream<DeleteRangeRequest> deletions(TxnRequest request) {
+        return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
+                .flatMap(op -> op.hasRequestDeleteRange()
+                        ? Stream.of(op.getRequestDeleteRange())
+                        : op.hasRequestTxn() ? deletions(op.getRequestTxn()) : Stream.empty());
     }
 
     private static boolean isReadOnly(TxnRequest request) {

@@ -188,6 +188,8 @@ public final class Proposals implements Proposed {
         Pending waiting = pending.remove(id);
         if (waiting != null) {
             waiting.completion.complete(outcome);
+        } else if (outcome.unread() != null) {
+            outcome.unread().close();
         }
     }
 

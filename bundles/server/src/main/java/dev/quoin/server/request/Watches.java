@@ -32,7 +32,7 @@ public final class Watches implements WatchRequests {
 
     @Override
     public WatchStream open(WatchListener listener, Runnable whenStopped) throws MemberException {
-        EtcdError refusal = guard.refusal(Caller.ANONYMOUS, Action.ADMINISTER);
+        EtcdError refusal = guard.refusal(Caller.ANONYMOUS, Action.READ);
         if (refusal != null) {
             throw new MemberException(refusal);
         }

@@ -7,6 +7,7 @@ import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.mvcc.CompactedException;
 import dev.quoin.api.mvcc.FutureRevisionException;
 import dev.quoin.api.mvcc.IndexImage;
+import dev.quoin.api.mvcc.KeyRange;
 import dev.quoin.api.mvcc.KvHash;
 import dev.quoin.api.mvcc.Lessor;
 import dev.quoin.api.mvcc.MvccStore;
@@ -68,6 +69,22 @@ public final class SwappedKeyValues implements MvccStore {
             ByteString key, @Nullable ByteString end, long atRevision, long limit, RangeContent content)
             throws CompactedException, FutureRevisionException, BackendException {
         return current.range(key, end, atRevision, limit, content);
+    }
+
+    @Override
+    public KeyRange openRange(ByteString key, @Nullable ByteString end, long atRevision)
+            throws CompactedException, FutureRevisionException, BackendException {
+        return current.openRange(key, end, atRevision);
+    }
+
+    @Override
+    public long heapBytes() {
+        return current.heapBytes();
+    }
+
+    @Override
+    public long deletionHeapBytes(ByteString key, @Nullable ByteString end) {
+        return current.deletionHeapBytes(key, end);
     }
 
     @Override

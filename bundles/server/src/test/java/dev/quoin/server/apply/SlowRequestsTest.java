@@ -49,8 +49,8 @@ class SlowRequestsTest {
     void countsSlowReadsThatFailedToo() {
         long began = slow.readBegins();
         clock.pass(Duration.ofMillis(101));
-        slow.read(began, RangeRequest.getDefaultInstance(), null, new IllegalStateException("why"));
-        slow.read(began, TxnRequest.getDefaultInstance(), null, null);
+        slow.read(began, RangeRequest.getDefaultInstance(), new long[0], 0, new IllegalStateException("why"));
+        slow.read(began, TxnRequest.getDefaultInstance(), new long[0], 0, null);
         assertThat(meters.count("etcd_server_slow_apply_total")).isEqualTo(2);
     }
 

@@ -9,14 +9,20 @@ import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.etcdserverpb.Compare;
 import dev.quoin.rpc.etcdserverpb.Compare.CompareTarget;
+import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.etcdserverpb.TxnResponse;
+import dev.quoin.rpc.mvccpb.KeyValue;
 import dev.quoin.server.fixture.KeyValueState;
 import dev.quoin.server.fixture.ManualClock;
+import dev.quoin.server.read.Answer;
+import dev.quoin.server.read.Responses;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,7 +32,8 @@ class TxnApplierTest {
     private static final long UNKNOWN_LEASE = 99;
 
     private final KeyValueState state = state();
-    private final TxnApplier txns = new TxnApplier(state.keyValues, new Headers(3, 1, () -> 2));
+    private boolean from37;
+    private final TxnApplier txns = new TxnApplier(state.keyValues, new Headers(3, 1, () -> 2), () -> from37);
 
     @BeforeEach
     void fill() {
@@ -133,10 +140,55 @@ class TxnApplierTest {
     }
 
     @Test
+    void writesNothingFromClusterVersion37WhereARangeCannotBeRead() throws Exception {
+        from37 = true;
+        state.compact(3);
+        assertThatThrownBy(() -> apply(txn(put("x", "v"), range("a", 2)))).hasMessage(EtcdError.COMPACTED.text());
+        assertThatThrownBy(() -> apply(txn(put("x", "v"), range("a", 5)))).hasMessage(EtcdError.FUTURE_REVISION.text());
+        assertThat(state.get("x")).isEmpty();
+        assertThat(state.keyValues.revision()).isEqualTo(4);
+    }
+
+    @Test
+    void readsEachRangeAsItWasAtItsPlaceInTheTransactionAfterLaterWritesAndACompaction() throws Exception {
+        RequestOp.Builder all = RequestOp.newBuilder()
+                .setRequestRange(RangeRequest.newBuilder().setKey(key("a")).setRangeEnd(key("z")));
+        RequestOp.Builder deletion = RequestOp.newBuilder()
+                .setRequestDeleteRange(DeleteRangeRequest.newBuilder()
+                        .setKey(key("a"))
+                        .setRangeEnd(key("c"))
+                        .setPrevKv(true));
+        StoreTxn txn = state.store.begin();
+        Answer answer = txns.apply(txn, txn(all, put("x", "v"), all, deletion, all, put("y", "w")), true);
+        txn.end();
+        state.put("x", "later");
+        txn = state.store.begin();
+        var compacted = state.keyValues.compact(txn, state.keyValues.revision()).toCompletableFuture();
+        txn.end();
+
+        TxnResponse response = Responses.inPieces(answer, TxnResponse.class, TxnResponse.parser());
+
+        assertThat(pairs(response.getResponses(0).getResponseRange().getKvsList())).containsExactly("a=2", "b=3");
+        assertThat(pairs(response.getResponses(2).getResponseRange().getKvsList()))
+                .containsExactly("a=2", "b=3", "x=v");
+        assertThat(pairs(response.getResponses(3).getResponseDeleteRange().getPrevKvsList()))
+                .containsExactly("a=2", "b=3");
+        assertThat(pairs(response.getResponses(4).getResponseRange().getKvsList())).containsExactly("x=v");
+        assertThat(response.getResponses(4).getResponseRange().getHeader().getRevision()).isEqualTo(5);
+        assertThat(compacted).succeedsWithin(Duration.ofMinutes(1));
+    }
+
+    private static List<String> pairs(List<KeyValue> keyValues) {
+        return keyValues.stream()
+                .map(pair -> pair.getKey().toStringUtf8() + "=" + pair.getValue().toStringUtf8())
+                .toList();
+    }
+
+    @Test
     void failsAReadingTransactionAsAWhole() throws Exception {
         assertThatThrownBy(() -> txns.read(txn(range("a", 0), range("a", 999))))
                 .hasMessage(EtcdError.FUTURE_REVISION.text());
-        TxnResponse response = txns.read(txn(range("a", 2), range("b", 0)));
+        TxnResponse response = Responses.whole(txns.read(txn(range("a", 2), range("b", 0))), TxnResponse.class);
         assertThat(response.getResponses(0)
                         .getResponseRange()
                         .getKvs(0)
@@ -149,7 +201,7 @@ class TxnApplierTest {
     private TxnResponse apply(TxnRequest request) throws Exception {
         StoreTxn txn = state.store.begin();
         try {
-            return txns.apply(txn, request);
+            return Responses.whole(txns.apply(txn, request, true), TxnResponse.class);
         } finally {
             txn.end();
         }

@@ -72,7 +72,7 @@ class KeyValuesTest {
                 new ReadIndexes(scripted.loop, applied, ids, clock, 7_000, meters),
                 guard,
                 headers,
-                new TxnApplier(state.keyValues, headers),
+                new TxnApplier(state.keyValues, headers, () -> false),
                 new QuotaCheck(
                         new Quota(QUOTA_BYTES, () -> false, state.store::sizeOnDisk),
                         new NoSpaceAlarm(ScriptedLoop.ID, new Alarms(() -> false), proposals)),

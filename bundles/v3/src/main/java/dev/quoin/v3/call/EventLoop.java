@@ -1,6 +1,7 @@
 package dev.quoin.v3.call;
 
 import io.netty.util.concurrent.EventExecutor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /** The event loop of a call. */
@@ -34,11 +35,21 @@ public final class EventLoop {
         return () -> scheduled.cancel(false);
     }
 
+    /** Has a task run on the loop after a time; never where the loop ends first, or has no timers. Any thread. */
+    public Timer after(long millis, Runnable task) {
+        try {
+            var scheduled = executor.schedule(task, millis, TimeUnit.MILLISECONDS);
+            return () -> scheduled.cancel(false);
+        } catch (RejectedExecutionException | UnsupportedOperationException e) {
+            return () -> {};
+        }
+    }
+
     boolean ended() {
         return executor.isShuttingDown();
     }
 
-    /** A repeated task. */
+    /** A scheduled task. */
     public interface Timer {
         void cancel();
     }

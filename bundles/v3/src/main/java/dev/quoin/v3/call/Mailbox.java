@@ -4,6 +4,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tasks for one event loop, in order. However many arrive while the loop is busy, it is woken once.
@@ -11,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Bounded by its users: each call and each stream has at most one task in it.
  */
 public final class Mailbox {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Mailbox.class);
 
     private record Node(Runnable task, @Nullable Node next) {}
 
@@ -46,7 +50,12 @@ public final class Mailbox {
             newest = newest.next();
         }
         for (Node node = oldest; node != null; node = node.next()) {
-            node.task().run();
+            try {
+                node.task().run();
+            } catch (RuntimeException | Error e) {
+                // The tasks behind it belong to other calls, which would wait for ever.
+                LOG.atError().setCause(e).log("a task of a gRPC call failed");
+            }
         }
     }
 }

@@ -1,6 +1,8 @@
 package dev.quoin.v3.call;
 
 import com.google.protobuf.Message;
+import com.google.protobuf.MessageLite;
+import dev.quoin.api.server.Pieces;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerServiceDefinition;
@@ -21,6 +23,12 @@ public final class Service {
     /** Adds a method of one request and one response. */
     public <Q extends Message, R> Service unary(MethodDescriptor<Q, R> method, Q prototype, UnaryMethod<Q, R> unary) {
         return add(method, prototype, new UnaryHandler<>(slot, loops, unary));
+    }
+
+    /** Adds a method of one request and a stream of responses. */
+    public <Q extends Message, R extends MessageLite> Service stream(
+            MethodDescriptor<Q, R> method, Q prototype, UnaryMethod<Q, Pieces<R>> opening) {
+        return add(method, prototype, new StreamHandler<>(slot, loops, opening));
     }
 
     /** Adds any method. */

@@ -1,20 +1,22 @@
 package dev.quoin.v3.call;
 
-import dev.quoin.api.server.Caller;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
+import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.Reply;
-import io.grpc.Context;
-import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
-import java.util.concurrent.TimeUnit;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Answers calls of one request and one response. */
 final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
+    /** A response up to this size is not counted: its call takes more memory than it does. */
+    private static final int UNCOUNTED_BYTES_MAX = 1024;
 
     private final MemberSlot slot;
     private final EventLoops<EventLoop> loops;
@@ -30,103 +32,138 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
     public ServerCall.Listener<Q> startCall(ServerCall<Q, R> call, Metadata headers) {
         // A second request is asked for, so that a client that sends two is noticed.
         call.request(2);
-        return new Call(call, CallHeaders.caller(call, headers), CallHeaders.requiresLeader(headers));
+        return new Call(call, headers);
     }
 
-    /** One call. Its outcome arrives on any thread; the answer leaves on the connection's event loop. */
-    private final class Call extends ServerCall.Listener<Q> implements Reply<R>, Runnable {
-
-        private final ServerCall<Q, R> call;
-        private final EventLoop loop = loops.current();
-        private final Caller caller;
-        private final boolean requiresLeader;
-        private final @Nullable Deadline deadline = Context.current().getDeadline();
+    private final class Call extends ResponseCall<Q, R> implements Reply<R> {
         private @Nullable Q request;
         private @Nullable Member member;
         private long began;
-        private boolean ended;
 
-        // Written before the loop is told, read by the loop.
-        private @Nullable R response;
-        private @Nullable MemberException failure;
-
-        Call(ServerCall<Q, R> call, Caller caller, boolean requiresLeader) {
-            this.call = call;
-            this.caller = caller;
-            this.requiresLeader = requiresLeader;
+        Call(ServerCall<Q, R> call, Metadata headers) {
+            super(call, headers, slot, loops.current(), ResponseBudget.SHARED);
         }
 
         @Override
-        public void onMessage(Q message) {
-            if (request != null) {
-                end(Status.INTERNAL.withDescription("Too many requests"));
+        void begin(Member present, Q whole) throws MemberException {
+            began = System.nanoTime();
+            member = present;
+            request = whole;
+            method.call(present, caller, whole, this);
+        }
+
+        @Override
+        public boolean reserve(long bytes) {
+            boolean goesInPieces = bytes > budget.wholeBytesMax() && MessageWriter.supported(call);
+            return !goesInPieces && account().reserve(bytes);
+        }
+
+        @Override
+        public void done(R response) {
+            loop.run(() -> guarded(() -> send(response)));
+        }
+
+        @Override
+        public void doneInPieces(int bytes, Pieces<ByteString> pieces) {
+            if (!MessageWriter.supported(call)) {
+                Reply.super.doneInPieces(bytes, pieces);
                 return;
             }
-            request = message;
-        }
-
-        @Override
-        public void onHalfClose() {
-            Q whole = request;
-            if (ended) {
-                return;
-            }
-            if (whole == null) {
-                end(Status.INTERNAL.withDescription("Half-closed without a request"));
-                return;
-            }
-            try {
-                began = System.nanoTime();
-                Member present = slot.require(requiresLeader);
-                member = present;
-                method.call(present, caller, whole, this);
-            } catch (MemberException e) {
-                end(Statuses.of(e));
-            }
-        }
-
-        @Override
-        public void onCancel() {
-            ended = true;
-        }
-
-        @Override
-        public void done(R result) {
-            response = result;
-            loop.run(this);
+            loop.run(() -> guarded(() -> {
+                logged(null);
+                send(bytes, pieces);
+            }));
         }
 
         @Override
         public void failed(MemberException reason) {
-            failure = reason;
-            loop.run(this);
+            loop.run(() -> {
+                logged(null);
+                end(Statuses.of(reason));
+            });
         }
 
-        @Override
-        public long nanosLeft() {
-            return deadline == null ? Long.MAX_VALUE : deadline.timeRemaining(TimeUnit.NANOSECONDS);
+        private void send(R response) {
+            logged(response);
+            if (ended()) {
+                return;
+            }
+            if (response instanceof MessageLite message && message.getSerializedSize() > UNCOUNTED_BYTES_MAX) {
+                int bytes = message.getSerializedSize();
+                if (bytes > budget.wholeBytesMax() && MessageWriter.supported(call)) {
+                    sendLarge(message);
+                    return;
+                }
+                account().hold(bytes);
+                account().awaitsClient(true);
+            }
+            call.sendHeaders(new Metadata());
+            call.sendMessage(response);
+            end(Status.OK);
         }
 
-        @Override
-        public void run() {
+        /** A list of leases or of a lease's keys, say, which the member has built without asking for memory. */
+        private void sendLarge(MessageLite message) {
+            if (account().hasRoom()) {
+                send(message.getSerializedSize(), new OnePiece(message));
+            } else {
+                end(NO_MEMORY);
+            }
+        }
+
+        private void send(int bytes, Pieces<ByteString> pieces) {
+            if (ended()) {
+                pieces.close();
+                return;
+            }
+            flow(pieces, new PieceFlow.Sink<>() {
+                /** Null before the first piece: a call that gets no turn is refused before its message has begun. */
+                private @Nullable MessageWriter writer;
+
+                @Override
+                public int add(ByteString piece) {
+                    if (writer == null) {
+                        call.sendHeaders(new Metadata());
+                        writer = new MessageWriter(call, bytes);
+                    }
+                    writer.add(piece);
+                    return piece.size();
+                }
+
+                @Override
+                public boolean write() {
+                    return writer == null || writer.write();
+                }
+            });
+        }
+
+        private void logged(@Nullable R response) {
             if (member != null && request != null) {
                 RequestStats.ended(member, call, request, response, began);
             }
-            if (ended) {
-                return;
-            }
-            if (failure != null) {
-                end(Statuses.of(failure));
-            } else if (response != null) {
-                call.sendHeaders(new Metadata());
-                call.sendMessage(response);
-                end(Status.OK);
-            }
+        }
+    }
+
+    private static final class OnePiece implements Pieces<ByteString> {
+        private @Nullable MessageLite message;
+
+        OnePiece(MessageLite message) {
+            this.message = message;
         }
 
-        private void end(Status status) {
-            ended = true;
-            call.close(status, new Metadata());
+        @Override
+        public void next(Reply<ByteString> piece) {
+            ByteString bytes = Objects.requireNonNull(message).toByteString();
+            message = null;
+            piece.done(bytes);
         }
+
+        @Override
+        public boolean finished() {
+            return message == null;
+        }
+
+        @Override
+        public void close() {}
     }
 }

@@ -7,6 +7,8 @@ import dev.quoin.rpc.etcdserverpb.Compare;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import dev.quoin.rpc.etcdserverpb.RangeRequest.SortOrder;
+import dev.quoin.rpc.etcdserverpb.RangeRequest.SortTarget;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import java.util.List;
@@ -25,6 +27,24 @@ public final class KeyValueChecks {
         boolean unknownSort = request.getSortOrder() == RangeRequest.SortOrder.UNRECOGNIZED
                 || request.getSortTarget() == RangeRequest.SortTarget.UNRECOGNIZED;
         refuse(unknownSort && level.atLeast(CompatibilityLevel.V3_6), EtcdError.INVALID_SORT_OPTION);
+    }
+
+    /** Checks the request of a {@code RangeStream}, a method that etcd has from 3.7 on. */
+    public static void checkStream(RangeRequest request, CompatibilityLevel level) throws MemberException {
+        if (!level.atLeast(CompatibilityLevel.V3_7)) {
+            throw unimplemented("unknown method RangeStream for service etcdserverpb.KV");
+        }
+        check(request, level);
+        if (request.getSortOrder() != SortOrder.NONE
+                && (request.getSortOrder() != SortOrder.ASCEND || request.getSortTarget() != SortTarget.KEY)) {
+            throw unimplemented("RangeStream does not support custom sort orders");
+        }
+        if (request.getMinModRevision() != 0
+                || request.getMaxModRevision() != 0
+                || request.getMinCreateRevision() != 0
+                || request.getMaxCreateRevision() != 0) {
+            throw unimplemented("RangeStream does not support revision filters");
+        }
     }
 
     /** Checks a put. */
@@ -83,5 +103,9 @@ public final class KeyValueChecks {
         if (wrong) {
             throw new MemberException(error);
         }
+    }
+
+    private static MemberException unimplemented(String text) {
+        return new MemberException(EtcdError.Code.UNIMPLEMENTED, text);
     }
 }

@@ -1,0 +1,90 @@
+package dev.quoin.mvcc;
+
+import dev.quoin.api.env.Clock;
+import dev.quoin.api.mvcc.CompactedException;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The revisions that open ranges read. A compaction refuses new readers at once, but deletes nothing while an open range is
+ * below it, for {@link #WAIT_NANOS_MAX} at most. Any thread.
+ */
+final class Pins {
+    /** Longest that a compaction waits for readers. Those that are left then fail as compacted. */
+    static final long WAIT_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+
+    private final Revisions revisions;
+    private final Clock clock;
+
+    /** Number of open ranges by revision. */
+    private final TreeMap<Long, Integer> pinned = new TreeMap<>();
+
+    /** Wakes the compaction that waits; null where none does. */
+    private @Nullable Runnable waiting;
+
+    private long waitingSince;
+
+    Pins(Revisions revisions, Clock clock) {
+        this.revisions = revisions;
+        this.clock = clock;
+    }
+
+    synchronized void pin(long revision) throws CompactedException {
+        if (revision < revisions.compacted) {
+            throw new CompactedException();
+        }
+        pinned.merge(revision, 1, Integer::sum);
+    }
+
+    void release(long revision) {
+        synchronized (this) {
+            pinned.computeIfPresent(revision, (at, count) -> count == 1 ? null : count - 1);
+        }
+        if (revision < revisions.compacted) {
+            wake();
+        }
+    }
+
+    /** Called after reading at a pinned revision: throws where what was read may be incomplete. */
+    void verify(long revision) throws CompactedException {
+        if (revision < revisions.reclaimed) {
+            throw new CompactedException();
+        }
+        if (revision < revisions.compacted) {
+            // The compaction has no timer of its own.
+            wake();
+        }
+    }
+
+    /**
+     * Whether a compaction may begin to delete now.
+     *
+     * @param wake where it may not, run when it is worth asking again
+     */
+    synchronized boolean admits(long compaction, Runnable wake) {
+        if (!pinned.isEmpty() && pinned.firstKey() < compaction) {
+            if (waiting == null) {
+                waitingSince = clock.nanos();
+            }
+            if (clock.nanos() - waitingSince < WAIT_NANOS_MAX) {
+                waiting = wake;
+                return false;
+            }
+            pinned.headMap(compaction).clear();
+        }
+        waiting = null;
+        revisions.reclaimed = compaction;
+        return true;
+    }
+
+    private void wake() {
+        Runnable wake;
+        synchronized (this) {
+            wake = waiting;
+        }
+        if (wake != null) {
+            wake.run();
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package dev.quoin.server.read;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
+import dev.quoin.api.mvcc.CompactedException;
+import dev.quoin.api.server.Pieces;
+import dev.quoin.api.server.Reply;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The second pass over a measured answer: its protobuf encoding, a piece at a time. */
+final class EncodedPieces implements Pieces<ByteString> {
+    /** A piece ends with the key-value that takes it beyond this. */
+    private static final int PIECE_BYTES = 256 << 10;
+
+    private final Answer answer;
+    private final Readers readers;
+    private final ArrayDeque<Answer.Segment> segments;
+    private Listing.@Nullable Pass pass;
+    private int field;
+
+    /** Key-values of the current listing that are still to be encoded. */
+    private long left;
+
+    private volatile long bytesLeft;
+
+    EncodedPieces(Answer answer, Readers readers) {
+        this.answer = answer;
+        this.readers = readers;
+        List<Answer.Segment> all = new ArrayList<>();
+        answer.segments(all);
+        this.segments = new ArrayDeque<>(all);
+        this.bytesLeft = answer.size();
+    }
+
+    @Override
+    public void next(Reply<ByteString> piece) {
+        readers.read(piece, () -> {
+            ByteString bytes;
+            try {
+                bytes = encode();
+            } catch (CompactedException | IOException | RuntimeException e) {
+                piece.failed(ReadFailures.of(e));
+                return;
+            }
+            piece.done(bytes);
+        });
+    }
+
+    private ByteString encode() throws CompactedException, IOException {
+        ByteString.Output bytes = ByteString.newOutput((int) Math.min(PIECE_BYTES, bytesLeft));
+        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+        while (out.getTotalBytesWritten() < PIECE_BYTES && (left > 0 || !segments.isEmpty())) {
+            if (left > 0) {
+                out.writeMessage(field, Objects.requireNonNull(pass).next());
+                left--;
+                continue;
+            }
+            Answer.Segment segment = segments.remove();
+            out.writeRawBytes(segment.bytes());
+            Listing listing = segment.listing();
+            if (listing != null) {
+                pass = listing.again();
+                field = listing.field();
+                left = listing.listed();
+            }
+        }
+        out.flush();
+        long remaining = bytesLeft - bytes.size();
+        if (remaining < 0 || (remaining > 0 && left == 0 && segments.isEmpty())) {
+            throw new IllegalStateException("a response differs from its measured length by " + remaining + " bytes");
+        }
+        bytesLeft = remaining;
+        return bytes.toByteString();
+    }
+
+    @Override
+    public boolean finished() {
+        return bytesLeft == 0;
+    }
+
+    @Override
+    public void close() {
+        answer.close();
+    }
+}

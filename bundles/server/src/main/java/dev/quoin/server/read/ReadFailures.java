@@ -1,0 +1,29 @@
+package dev.quoin.server.read;
+
+import dev.quoin.api.mvcc.CompactedException;
+import dev.quoin.api.mvcc.FutureRevisionException;
+import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.MemberException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What a client is told where a read fails. */
+final class ReadFailures {
+    private static final Logger LOG = LoggerFactory.getLogger(ReadFailures.class);
+
+    private ReadFailures() {}
+
+    static MemberException of(Exception e) {
+        if (e instanceof MemberException refusal) {
+            return refusal;
+        }
+        if (e instanceof CompactedException) {
+            return new MemberException(EtcdError.COMPACTED);
+        }
+        if (e instanceof FutureRevisionException) {
+            return new MemberException(EtcdError.FUTURE_REVISION);
+        }
+        LOG.atError().setCause(e).log("request failed in the store");
+        return new MemberException("etcdserver: " + e.getMessage());
+    }
+}

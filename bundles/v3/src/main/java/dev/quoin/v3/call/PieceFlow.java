@@ -1,0 +1,93 @@
+package dev.quoin.v3.call;
+
+import dev.quoin.api.server.MemberException;
+import dev.quoin.api.server.Pieces;
+import dev.quoin.api.server.Reply;
+import io.grpc.Status;
+
+/**
+ * Moves pieces from the member to the connection: waits for a turn in the budget, asks for one piece, writes it, and waits until
+ * the connection has taken it. On the call's event loop, but for the methods of {@link Reply}.
+ */
+final class PieceFlow<T> implements Reply<T> {
+    /** Bytes that may wait in the transport when the next piece is asked for. */
+    static final int READY_BYTES = 128 << 10;
+
+    /** What a piece is taken to need until it has come: most have a quarter of this, and a large value comes whole. */
+    private static final int PIECE_BYTES = 1 << 20;
+
+    /** Where the pieces go. */
+    interface Sink<T> {
+        /** Takes a piece, and returns its size. */
+        int add(T piece);
+
+        /** Writes while the call is ready; true where nothing is left of the pieces so far. */
+        boolean write();
+    }
+
+    private final Pieces<T> pieces;
+    private final Sink<T> sink;
+    private final ResponseCall<?, ?> call;
+    private boolean writing;
+    private boolean closed;
+
+    PieceFlow(Pieces<T> pieces, Sink<T> sink, ResponseCall<?, ?> call) {
+        this.pieces = pieces;
+        this.sink = sink;
+        this.call = call;
+    }
+
+    /** Asks for the next piece when it is this call's turn. */
+    void next() {
+        ResponseBudget.Account account = call.account();
+        account.awaitsClient(false);
+        account.hold(0);
+        if (!account.awaitTurn(PIECE_BYTES, () -> call.loop.later(() -> call.guarded(this::ask)))) {
+            call.end(ResponseCall.NO_MEMORY);
+        }
+    }
+
+    private void ask() {
+        if (!closed) {
+            pieces.next(this);
+        }
+    }
+
+    @Override
+    public void done(T piece) {
+        call.loop.later(() -> call.guarded(() -> {
+            if (!closed) {
+                call.account().hold(sink.add(piece));
+                writing = true;
+                ready();
+            }
+        }));
+    }
+
+    @Override
+    public void failed(MemberException failure) {
+        call.loop.later(() -> call.end(Statuses.of(failure)));
+    }
+
+    /** The connection takes more. */
+    void ready() {
+        if (!writing || closed) {
+            return;
+        }
+        call.account().awaitsClient(true);
+        if (!sink.write()) {
+            return;
+        }
+        if (pieces.finished()) {
+            call.end(Status.OK);
+        } else if (call.isReady()) {
+            writing = false;
+            next();
+        }
+    }
+
+    void close() {
+        closed = true;
+        pieces.close();
+    }
+}
