@@ -231,7 +231,7 @@ final class EtcdServer implements AutoCloseable {
     /** One that another member's database was put beside takes it over at its next opening. */
     private void lookForDatabase() {
         if (fetched.waits()) {
-            observer.startAnew();
+            observer.restartRequired();
         }
     }
 

@@ -15,7 +15,7 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.metatype.annotations.Designate;
 
-/** The member of this framework: there as long as its parts are, and serving once {@link MemberThread} has opened it. */
+/** The member of this framework: there as long as its parts are, and serving once {@link MemberSupervisor} has opened it. */
 @Component(
         service = {Member.class, MemberComponent.class},
         immediate = true,
@@ -24,36 +24,42 @@ import org.osgi.service.metatype.annotations.Designate;
 @Designate(ocd = MemberConfig.class)
 public final class MemberComponent implements ServingMember {
 
-    private final MemberThread thread;
+    /** A deactivation waits no longer than this for a start that is under way. */
+    private static final long START_MILLIS_MAX = 5_000;
+
+    private final MemberSupervisor supervisor;
+    private final BundleContext context;
     private volatile long warningUnaryMillis;
 
     @Activate
     public MemberComponent(@Reference AssembledParts parts, BundleContext context, MemberConfig config) {
         warningUnaryMillis = config.warning$_$unary$_$request$_$duration();
-        thread = new MemberThread(this, MemberOptions.of(config), parts.all(), context);
-        thread.start();
+        this.context = context;
+        supervisor = new MemberSupervisor(this, MemberOptions.of(config), parts.all(), new FrameworkNotifier(context));
+        supervisor.start();
     }
 
-    /** Keeps on running unless a setting changed that counts from the start only; then its thread starts anew. */
+    /** Restarts the member if a setting changed that is read only at its start. */
     @Modified
     void modified(MemberConfig config) {
         warningUnaryMillis = config.warning$_$unary$_$request$_$duration();
-        thread.configure(MemberOptions.of(config));
+        supervisor.configure(MemberOptions.of(config));
     }
 
     @Deactivate
     void stop() {
-        thread.close();
+        supervisor.close(NextMember.of(context), START_MILLIS_MAX);
     }
 
     @Override
     public <T> T serving(Function<EtcdServer, T> question, T otherwise) {
-        return thread.serving(question, otherwise);
+        EtcdServer server = supervisor.running();
+        return server == null ? otherwise : question.apply(server);
     }
 
     @Override
     public CompatibilityLevel level() {
-        return thread.serving(member -> member.level, thread.expectedLevel());
+        return serving(member -> member.level, supervisor.expectedLevel());
     }
 
     @Override
@@ -68,12 +74,12 @@ public final class MemberComponent implements ServingMember {
 
     @Override
     public void handOver() {
-        thread.handOver();
+        supervisor.transferLeadership();
     }
 
     /** The member while it serves, or null; for the pages of this bundle. */
     @Nullable
     EtcdServer running() {
-        return thread.running();
+        return supervisor.running();
     }
 }

@@ -60,8 +60,8 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
         /** The member cannot go on. Any of its threads. */
         void fatal(Throwable cause);
 
-        /** The member is to be closed and opened anew: there is something that it takes over when it is opened. Often. */
-        default void startAnew() {}
+        /** The data directory holds a database that is imported at the next start. Called repeatedly. */
+        default void restartRequired() {}
     }
 
     MemberEvents(

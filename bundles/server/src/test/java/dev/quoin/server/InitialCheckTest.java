@@ -72,12 +72,12 @@ final class InitialCheckTest {
     @Test
     void aMemberWithOtherDataThanTheOthersIsClosedBeforeItServes() throws Exception {
         othersAnswer(hash + 1);
-        MemberRun run = run();
+        MemberSupervisor run = run();
         run.start();
         assertThat(told.poll(PATIENCE_SECONDS, TimeUnit.SECONDS))
                 .isEqualTo("checkInitialHashKV failed: " + MemberIds.hex(id) + " found data inconsistency with peers");
         assertThat(run.running()).isNull();
-        run.close();
+        run.close(NextMember.NONE, TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));
 
         othersAnswer(hash);
         assertRuns();
@@ -96,7 +96,7 @@ final class InitialCheckTest {
 
     /** Also that the run before has let go of the directory. */
     private void assertRuns() throws Exception {
-        MemberRun run = run();
+        MemberSupervisor run = run();
         run.start();
         try {
             while (run.running() == null && told.isEmpty()) {
@@ -104,7 +104,7 @@ final class InitialCheckTest {
             }
             assertThat(told).isEmpty();
         } finally {
-            run.close();
+            run.close(NextMember.NONE, TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));
         }
     }
 
@@ -116,7 +116,7 @@ final class InitialCheckTest {
                 : new PeerResponse(404, Map.of(), new byte[0]);
     }
 
-    private MemberRun run() {
+    private MemberSupervisor run() {
         Map<String, Object> settings = WiredMember.settings("a", CLUSTER);
         settings.put("experimental$_$initial$_$corrupt$_$check", true);
         BundleContext context = proxy(BundleContext.class, (proxy, method, arguments) -> switch (method.getName()) {
@@ -124,12 +124,11 @@ final class InitialCheckTest {
             case "getService" -> (Consumer<String>) told::add;
             default -> null;
         });
-        return new MemberRun(
+        return new MemberSupervisor(
                 proxy(Member.class, (proxy, method, arguments) -> null),
                 Flags.options(settings),
                 WiredMember.parts(disk, network, backend, Meters.NONE),
-                new Announcements(context),
-                TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));
+                new FrameworkNotifier(context));
     }
 
     private static <T> T proxy(Class<T> type, InvocationHandler answers) {

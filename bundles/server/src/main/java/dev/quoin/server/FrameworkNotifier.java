@@ -15,16 +15,16 @@ import org.slf4j.LoggerFactory;
  * What the framework hears of a member's runs: that one serves, and why one ended or could not begin. A launcher then ends the
  * process, while a container goes on. Any thread.
  */
-final class Announcements {
+final class FrameworkNotifier {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Announcements.class);
+    private static final Logger LOG = LoggerFactory.getLogger(FrameworkNotifier.class);
 
     private final BundleContext context;
 
     /** Why the last run could not begin. In a container there is one every few seconds, and the log tells each cause once. */
     private String refusal = "";
 
-    Announcements(BundleContext context) {
+    FrameworkNotifier(BundleContext context) {
         this.context = context;
     }
 

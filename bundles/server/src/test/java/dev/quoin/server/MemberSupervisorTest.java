@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.osgi.framework.BundleContext;
 
 @Timeout(60)
-final class MemberRunTest {
+final class MemberSupervisorTest {
     private static final MemberOptions OPTIONS = Flags.options(Map.of("data$_$dir", "nowhere"));
 
     /** Every opening arrives at the disk first, and fails there once it is let go. */
@@ -39,12 +39,12 @@ final class MemberRunTest {
 
     @Test
     void aCloseDoesNotWaitForAnOpeningLongerThanItMayAndTheNextRunWaitsForItsEnd() throws Exception {
-        MemberRun first = run();
+        MemberSupervisor first = run();
         first.start();
         assertThat(arrived.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
-        first.close();
+        first.close(NextMember.NONE, 200);
 
-        MemberRun second = run();
+        MemberSupervisor second = run();
         second.start();
         assertThat(arrived.tryAcquire(300, TimeUnit.MILLISECONDS))
                 .as("two runs at one directory")
@@ -53,26 +53,26 @@ final class MemberRunTest {
         assertThat(arrived.tryAcquire(30, TimeUnit.SECONDS))
                 .as("the second run")
                 .isTrue();
-        second.close();
+        second.close(NextMember.NONE, 200);
     }
 
     @Test
     void aRunThatIsClosedBeforeItsTurnOpensNothing() throws Exception {
-        MemberRun first = run();
-        MemberRun second = run();
+        MemberSupervisor first = run();
+        MemberSupervisor second = run();
         first.start();
         assertThat(arrived.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
         second.start();
-        second.close();
+        second.close(NextMember.NONE, 200);
         letGo.countDown();
-        first.close();
+        first.close(NextMember.NONE, 200);
         assertThat(arrived.tryAcquire(300, TimeUnit.MILLISECONDS)).isFalse();
     }
 
-    private MemberRun run() {
+    private MemberSupervisor run() {
         Member member = proxy(Member.class, method -> null);
         BundleContext context = proxy(BundleContext.class, method -> List.of());
-        return new MemberRun(member, OPTIONS, parts, new Announcements(context), 200);
+        return new MemberSupervisor(member, OPTIONS, parts, new FrameworkNotifier(context));
     }
 
     /** What a proxy answers to every call. */

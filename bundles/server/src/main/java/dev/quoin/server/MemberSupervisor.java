@@ -1,0 +1,347 @@
+package dev.quoin.server;
+
+import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.api.server.Member;
+import dev.quoin.server.bootstrap.BootException;
+import dev.quoin.server.bootstrap.KeptIndex;
+import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.config.MemberParts;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The life cycle of the {@link EtcdServer}: starts it off the framework's threads, restarts it when a setting requires that,
+ * and stops it after a fatal error. Starts and stops run in order on one executor; only {@link #close} stops the server on
+ * its caller's thread, while the services that it needs are still there.
+ *
+ * <p>The monitor guards the state and is held only for moments, because the server's own threads take it.
+ */
+final class MemberSupervisor {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MemberSupervisor.class);
+    private static final long POLL_MILLIS = 50;
+
+    /** In a container a failed start is retried: another setting or bundle may have removed its cause. */
+    private static final long RETRY_MILLIS = 10_000;
+
+    /** Held from opening the data directory until it is closed: a slow start may outlast its supervisor. */
+    private static final Semaphore DIRECTORY = new Semaphore(1);
+
+    private enum State {
+        /** A start is queued, and will read the newest options. */
+        QUEUED,
+        STARTING,
+        RUNNING,
+        FAILED,
+        CLOSED
+    }
+
+    private final Member member;
+    private final MemberParts parts;
+    private final FrameworkNotifier notifier;
+    private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, task -> {
+        Thread thread = new Thread(task, "quoin-member");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    /** One thread stops the server, and others wait until it has. Taken before the monitor. */
+    private final Object stopLock = new Object();
+
+    private State state = State.QUEUED;
+    private @Nullable Run current;
+    private volatile MemberOptions options;
+    private volatile @Nullable EtcdServer server;
+
+    MemberSupervisor(Member member, MemberOptions options, MemberParts parts, FrameworkNotifier notifier) {
+        this.member = member;
+        this.options = options;
+        this.parts = parts;
+        this.notifier = notifier;
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    }
+
+    void start() {
+        submit(this::open, 0);
+    }
+
+    /** The server while it runs, else null. */
+    @Nullable
+    EtcdServer running() {
+        return server;
+    }
+
+    /** The level that a member without a data directory would have. */
+    CompatibilityLevel expectedLevel() {
+        return options.requestedLevel().orElse(CompatibilityLevel.V3_5);
+    }
+
+    /** Applies new options to the running server where that is possible, and restarts it otherwise. */
+    synchronized void configure(MemberOptions changed) {
+        if (changed.equals(options)) {
+            return;
+        }
+        boolean live = changed.equals(options.adjustedTo(changed));
+        LOG.info(live ? "applied the changed configuration" : "the configuration changed; restarting the member");
+        options = changed;
+        if (!live) {
+            restart();
+        } else if (server != null) {
+            server.adjust(changed);
+        }
+    }
+
+    /** Transfers leadership, and continues as a follower. */
+    void transferLeadership() {
+        EtcdServer running = server;
+        if (running != null) {
+            transferLeadership(running);
+        }
+    }
+
+    /**
+     * Stops the server for good.
+     *
+     * @param startMillisMax how long to wait for a start that is under way; a slower one closes what it has opened itself
+     */
+    void close(NextMember next, long startMillisMax) {
+        synchronized (this) {
+            state = State.CLOSED;
+            executor.shutdown();
+        }
+        try {
+            if (!executor.awaitTermination(startMillisMax, TimeUnit.MILLISECONDS)) {
+                LOG.warn("the member is still starting or stopping; it will close its files when that is over");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        stop(next);
+    }
+
+    private synchronized void restart() {
+        if (state != State.CLOSED && state != State.QUEUED) {
+            state = State.QUEUED;
+            submit(
+                    () -> {
+                        stop(NextMember.AT_ONCE);
+                        open();
+                    },
+                    0);
+        }
+    }
+
+    private synchronized void submit(Runnable task, long delayMillis) {
+        if (state == State.CLOSED) {
+            return;
+        }
+        Runnable reported = () -> {
+            try {
+                task.run();
+            } catch (RuntimeException | Error e) {
+                LOG.error("failed to start or stop the member", e);
+                notifier.failed(e.toString());
+            }
+        };
+        Future<?> unused = executor.schedule(reported, delayMillis, TimeUnit.MILLISECONDS);
+    }
+
+    private void open() {
+        Run run;
+        synchronized (this) {
+            if (state == State.CLOSED) {
+                return;
+            }
+            state = State.STARTING;
+            run = new Run(options);
+            current = run;
+        }
+        if (!awaitDirectory(run)) {
+            return;
+        }
+        EtcdServer opened;
+        try {
+            opened = run.open();
+        } catch (BootException | IOException | RuntimeException | LinkageError e) {
+            // A LinkageError: a bundle that was updated in the running process does not fit the others.
+            DIRECTORY.release();
+            notifier.notOpened(e, !run.is(State.STARTING));
+            run.retryLater();
+            return;
+        }
+        notifier.opened();
+        if (!run.serve(opened)) {
+            stop(opened, null, false);
+        }
+    }
+
+    private static boolean awaitDirectory(Run run) {
+        try {
+            while (run.is(State.STARTING)) {
+                if (DIRECTORY.tryAcquire(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+                    return true;
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return false;
+    }
+
+    private void stop(NextMember next) {
+        synchronized (stopLock) {
+            EtcdServer stopped;
+            Run run;
+            synchronized (this) {
+                stopped = server;
+                run = current;
+                server = null;
+            }
+            if (stopped != null && run != null) {
+                run.withdraw.run();
+                stop(stopped, next == NextMember.NONE ? null : run.index, next == NextMember.AT_ONCE);
+            }
+        }
+    }
+
+    private static void stop(EtcdServer stopped, @Nullable KeptIndex index, boolean leaveOpen) {
+        try {
+            transferLeadership(stopped);
+            stopped.close(index, index != null && leaveOpen);
+            LOG.info("closed etcd server");
+        } finally {
+            DIRECTORY.release();
+        }
+    }
+
+    private static void transferLeadership(EtcdServer leader) {
+        CountDownLatch done = new CountDownLatch(1);
+        leader.handOver(done::countDown);
+        try {
+            if (!done.await(leader.handOverMillisMax(), TimeUnit.MILLISECONDS)) {
+                LOG.warn("leadership transfer failed: no other member has taken over");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** One start of the server. What a server reports after its run is over is ignored. */
+    private final class Run implements MemberEvents.Observer {
+        private final MemberOptions startOptions;
+        private volatile @Nullable KeptIndex index;
+        private volatile Runnable withdraw = () -> {};
+        private boolean announced;
+
+        Run(MemberOptions startOptions) {
+            this.startOptions = startOptions;
+        }
+
+        boolean is(State expected) {
+            synchronized (MemberSupervisor.this) {
+                return current == this && state == expected;
+            }
+        }
+
+        EtcdServer open() throws IOException, BootException {
+            KeptIndex kept = new KeptIndex(parts.keyValues(), startOptions.directory(), parts.disk());
+            index = kept;
+            EtcdServer opened = new MemberOpening(startOptions, parts.with(kept), this).open(() -> !is(State.STARTING));
+            try {
+                opened.checkData();
+                return opened;
+            } catch (IOException | BootException | RuntimeException e) {
+                opened.close();
+                throw e;
+            }
+        }
+
+        /** False where the server is no longer wanted. */
+        boolean serve(EtcdServer opened) {
+            synchronized (MemberSupervisor.this) {
+                if (!is(State.STARTING)) {
+                    return false;
+                }
+                state = State.RUNNING;
+                server = opened;
+                opened.start();
+                if (!Objects.equals(startOptions, options)) {
+                    opened.adjust(options);
+                }
+                return true;
+            }
+        }
+
+        void retryLater() {
+            if (fail()) {
+                submit(() -> restartIf(State.FAILED), RETRY_MILLIS);
+            }
+        }
+
+        @Override
+        public void ready() {
+            synchronized (MemberSupervisor.this) {
+                if (is(State.RUNNING) && !announced) {
+                    announced = true;
+                    withdraw = notifier.serves(member);
+                }
+            }
+        }
+
+        @Override
+        public void fatal(Throwable cause) {
+            // An entry may be half applied: the index in memory is not what the store holds.
+            index = null;
+            synchronized (MemberSupervisor.this) {
+                if (!fail()) {
+                    return;
+                }
+                submit(() -> stop(NextMember.NONE), 0);
+            }
+            String reason = String.valueOf(cause.getMessage());
+            if (cause instanceof MemberEvents.RemovedException) {
+                LOG.warn("the member stops: {}", reason);
+                notifier.retired(reason);
+            } else {
+                LOG.atError().setCause(cause).log("the member stops: " + reason);
+                notifier.failed(reason);
+            }
+        }
+
+        @Override
+        public void restartRequired() {
+            if (restartIf(State.RUNNING)) {
+                LOG.info("found a database to import; restarting the member");
+            }
+        }
+
+        private boolean restartIf(State expected) {
+            synchronized (MemberSupervisor.this) {
+                boolean due = is(expected);
+                if (due) {
+                    restart();
+                }
+                return due;
+            }
+        }
+
+        /** False where this run was over already. */
+        private boolean fail() {
+            synchronized (MemberSupervisor.this) {
+                boolean active = is(State.STARTING) || is(State.RUNNING);
+                if (active) {
+                    state = State.FAILED;
+                }
+                return active;
+            }
+        }
+    }
+}
