@@ -10,6 +10,7 @@ import dev.quoin.launcher.framework.FrameworkFacts;
 import dev.quoin.launcher.process.JulLines;
 import dev.quoin.launcher.process.ServerProcess;
 import dev.quoin.launcher.process.ServiceManager;
+import dev.quoin.launcher.process.WritableDirectories;
 import dev.quoin.lib.log.EtcdLog;
 import dev.quoin.lib.log.LogLevel;
 import java.io.IOException;
@@ -58,6 +59,7 @@ public final class Main {
                     plan.settings().text("name"),
                     "data-dir",
                     plan.settings().text("data-dir"));
+            WritableDirectories.check(plan.settings().text("data-dir"), plan.settings().text("wal-dir"));
             process = ServerProcess.create(home, log, FrameworkFacts.of(plan.settings(), known, features));
             process.whenServing(Optional.ofNullable(System.getenv(ServiceManager.SOCKET))
                     .filter(socket -> !socket.isEmpty())

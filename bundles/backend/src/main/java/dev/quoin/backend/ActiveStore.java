@@ -9,6 +9,14 @@ import dev.quoin.api.backend.MoveRefusedException;
 import dev.quoin.api.backend.MoveRefusedException.Reason;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.env.Disk;
+import dev.quoin.backend.buffer.Batching;
+import dev.quoin.backend.buffer.StoreMeters;
+import dev.quoin.backend.directory.Marker;
+import dev.quoin.backend.directory.OpenEngine;
+import dev.quoin.backend.directory.StoreDirectory;
+import dev.quoin.backend.migration.LoggedProgress;
+import dev.quoin.backend.migration.Migration;
+import dev.quoin.backend.migration.RateLimiter;
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -22,25 +30,36 @@ final class ActiveStore implements ActiveBackend {
     private static final Logger log = LoggerFactory.getLogger(ActiveStore.class);
 
     private final Disk disk;
-    private final EngineOffer offer;
+    private final EngineRegistry offer;
     private final StoreMeters meters;
+    private final RateLimiter limiter = new RateLimiter();
     private Batching batching;
     private String configured;
     private volatile @Nullable BufferedStore store;
     private @Nullable BufferedStore next;
-    private final LeftStore left = new LeftStore();
+    private final RetainedStore left = new RetainedStore();
     private @Nullable StoreDirectory home;
     private @Nullable String needed;
 
     /** Whether the configuration is followed when the move under way has ended. */
     private boolean followsLater;
 
-    ActiveStore(Disk disk, EngineOffer offer, StoreMeters meters, Batching batching, String configured) {
+    ActiveStore(Disk disk, EngineRegistry offer, StoreMeters meters, Batching batching, String configured) {
         this.disk = disk;
         this.offer = offer;
         this.meters = meters;
         this.batching = batching;
         this.configured = configured;
+    }
+
+    /** Limits copies of the store to this many bytes per second; 0 for no limit. */
+    void copyRate(long bytesPerSecond) {
+        limiter.rate(bytesPerSecond);
+    }
+
+    /** Whether an engine is configured that is not installed. */
+    synchronized boolean configuredEngineMissing() {
+        return !configured.isEmpty() && !offer.has(configured);
     }
 
     /** Takes over changed settings; to another engine the store goes over at once, while it serves. */
@@ -66,7 +85,7 @@ final class ActiveStore implements ActiveBackend {
 
     private synchronized StateStore open(Path snapDirectory, @Nullable BufferedStore before) throws BackendException {
         if (store != null) {
-            throw new BackendException("the store is open already");
+            throw new BackendException("the store is already open");
         }
         StoreDirectory directory = new StoreDirectory(disk, snapDirectory);
         BufferedStore opened = before;
@@ -102,7 +121,7 @@ final class ActiveStore implements ActiveBackend {
     }
 
     private BufferedStore start(OpenEngine engine, StoreDirectory directory) throws BackendException {
-        return BufferedStore.start(engine, directory, batching, meters, this::closed);
+        return BufferedStore.start(engine, directory, batching, meters, limiter, this::closed);
     }
 
     /** The files of a store that was replaced, or that was not to replace another, go with it. On its writer thread. */
@@ -152,7 +171,8 @@ final class ActiveStore implements ActiveBackend {
             throws BackendException {
         BufferedStore before = store;
         if (before == null || next != null) {
-            throw new BackendException("no store is open that another one could follow now");
+            throw new BackendException("cannot open a replacement store: none is open, or it is already being"
+                    + " replaced");
         }
         // Before the marker is read: a move that cannot be canceled any more changes it.
         before.replacing(true);
@@ -170,7 +190,7 @@ final class ActiveStore implements ActiveBackend {
             throws BackendException {
         Marker marker = directory.marker();
         if (marker == null) {
-            throw new BackendException("the backend's marker is gone");
+            throw new BackendException("the backend marker is missing");
         }
         BackendFactory factory = choice.of(marker);
         String name = marker.afterNext(factory.name());
@@ -247,7 +267,7 @@ final class ActiveStore implements ActiveBackend {
      *
      * @param following the configured engine that this follows, or null where somebody chose it by hand
      */
-    synchronized Relocation switchTo(String name, @Nullable String following, Consumer<MoveProgress> listener)
+    synchronized Migration switchTo(String name, @Nullable String following, Consumer<MoveProgress> listener)
             throws MoveRefusedException {
         BufferedStore open = store;
         if (open == null) {
@@ -258,22 +278,22 @@ final class ActiveStore implements ActiveBackend {
                 .findFirst()
                 .orElseThrow(() -> new MoveRefusedException(
                         Reason.NOT_INSTALLED,
-                        "no storage engine " + name + " is installed; installed are "
+                        "no storage engine " + name + " is installed; installed engines: "
                                 + offer.all().stream().map(BackendFactory::name).toList()));
         if (open.engine().equals(name)) {
-            throw new MoveRefusedException(Reason.ACTIVE_ALREADY, "the store is on " + name + " already");
+            throw new MoveRefusedException(Reason.ACTIVE_ALREADY, "the active backend is already " + name);
         }
         return open.move(target, following, listener);
     }
 
     static MoveRefusedException notServing() {
-        return new MoveRefusedException(Reason.NOT_SERVING, "no store is open; the member does not serve");
+        return new MoveRefusedException(Reason.NOT_SERVING, "no store is open; the member is not serving");
     }
 
     /** Goes over to the configured engine, if it is another one than the marker was written under. */
     private synchronized void followConfiguration() {
         BufferedStore open = store;
-        Relocation underWay = open == null ? null : open.move();
+        Migration underWay = open == null ? null : open.move();
         if (underWay != null) {
             // Its end decides what the configuration is compared with.
             followAfter(underWay);
@@ -287,7 +307,7 @@ final class ActiveStore implements ActiveBackend {
             if (configured.equals(open.engine())) {
                 open.rename(configured);
             } else {
-                Relocation move = switchTo(configured, configured, new LoggedProgress());
+                Migration move = switchTo(configured, configured, new LoggedProgress());
                 move.afterwards(() -> tellFailure(move));
             }
         } catch (BackendException e) {
@@ -296,11 +316,11 @@ final class ActiveStore implements ActiveBackend {
                 followConfiguration();
                 return;
             }
-            log.warn("storage-backend is {} now, but the store stays on its engine: {}", configured, e.getMessage());
+            log.warn("cannot switch to the configured storage-backend {}: {}", configured, e.getMessage());
         }
     }
 
-    private void followAfter(Relocation underWay) {
+    private void followAfter(Migration underWay) {
         if (!followsLater) {
             followsLater = true;
             underWay.afterwards(this::followNow);
@@ -313,11 +333,11 @@ final class ActiveStore implements ActiveBackend {
     }
 
     /** Nobody waits for a move that follows the configuration: the log is where its failure is found. */
-    private static void tellFailure(Relocation move) {
+    private static void tellFailure(Migration move) {
         BackendException failure = move.failure();
         if (failure != null) {
             log.warn(
-                    "storage-backend is {} now, but the store stays on {} until the next start: {}",
+                    "cannot switch to the configured storage-backend {}; staying on {} until the next start: {}",
                     move.to(),
                     move.from(),
                     failure.getMessage(),
@@ -350,7 +370,7 @@ final class ActiveStore implements ActiveBackend {
             return offer.has(used);
         }
         return !offer.isEmpty()
-                && (offer.has(configured.isEmpty() ? EngineOffer.PREFERRED : configured) || noneAwaited.getAsBoolean());
+                && (offer.has(configured.isEmpty() ? EngineRegistry.PREFERRED : configured) || noneAwaited.getAsBoolean());
     }
 
     /** Closes the store if somebody has not done so, or left it to the next one. */

@@ -1,5 +1,7 @@
 package dev.quoin.backend;
 
+import dev.quoin.backend.buffer.Batching;
+import dev.quoin.backend.migration.RateLimiter;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
@@ -15,7 +17,10 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
     @AttributeDefinition(description = "Operations in a batch of writes at which it is committed; 0 means 10000")
     int backend$_$batch$_$limit() default Batching.DEFAULT_OPERATIONS;
 
-    @AttributeDefinition(description = "Where the member's files are; empty means <name>.etcd")
+    @AttributeDefinition(description = "Rate limit of backend switches, defragmentation and checkpoints, in bytes/s")
+    long backend$_$copy$_$rate() default RateLimiter.DEFAULT_BYTES_PER_SECOND;
+
+    @AttributeDefinition(description = "The member's data directory; empty means <name>.etcd")
     String data$_$dir() default "";
 
     @AttributeDefinition(description = "The member's name")

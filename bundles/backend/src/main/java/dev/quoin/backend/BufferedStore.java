@@ -10,6 +10,23 @@ import dev.quoin.api.backend.MoveRefusedException;
 import dev.quoin.api.backend.MoveRefusedException.Reason;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
+import dev.quoin.backend.buffer.BatchQueue;
+import dev.quoin.backend.buffer.Batching;
+import dev.quoin.backend.buffer.BufferedTxn;
+import dev.quoin.backend.buffer.EngineWriter;
+import dev.quoin.backend.buffer.StoreMeters;
+import dev.quoin.backend.buffer.View;
+import dev.quoin.backend.buffer.WriteBuffer;
+import dev.quoin.backend.buffer.WriterWork;
+import dev.quoin.backend.checksum.CheckedSnapshot;
+import dev.quoin.backend.checksum.ChecksummedFiles;
+import dev.quoin.backend.checksum.RecordChecksum;
+import dev.quoin.backend.directory.Marker;
+import dev.quoin.backend.directory.OpenEngine;
+import dev.quoin.backend.directory.StoreDirectory;
+import dev.quoin.backend.migration.FreeSpaceCheck;
+import dev.quoin.backend.migration.Migration;
+import dev.quoin.backend.migration.RateLimiter;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
@@ -34,15 +51,18 @@ final class BufferedStore implements StateStore {
     private final EngineWriter writer;
     private final StoreDirectory directory;
     private final StoreMeters meters;
+    private final RateLimiter limiter;
     private final ReentrantLock markerLock = new ReentrantLock();
     private boolean superseded;
     private volatile boolean replacing;
     private final AtomicBoolean closed = new AtomicBoolean();
-    private final AtomicReference<@Nullable Relocation> moving = new AtomicReference<>();
+    private final AtomicReference<@Nullable Migration> moving = new AtomicReference<>();
     private volatile @Nullable Checkpoint checkpoint;
     private volatile Runnable whenServing = () -> {};
 
-    private BufferedStore(BatchQueue queue, EngineWriter writer, StoreDirectory directory, StoreMeters meters) {
+    private BufferedStore(
+            BatchQueue queue, EngineWriter writer, StoreDirectory directory, StoreMeters meters, RateLimiter limiter) {
+        this.limiter = limiter;
         this.queue = queue;
         this.writer = writer;
         this.directory = directory;
@@ -56,11 +76,16 @@ final class BufferedStore implements StateStore {
 
     /** Takes over an open engine and starts the writer thread. */
     static BufferedStore start(
-            OpenEngine engine, StoreDirectory directory, Batching batching, StoreMeters meters, Closing whenClosed)
+            OpenEngine engine,
+            StoreDirectory directory,
+            Batching batching,
+            StoreMeters meters,
+            RateLimiter limiter,
+            Closing whenClosed)
             throws BackendException {
         BatchQueue queue = new BatchQueue(batching, engine.snapshot());
         EngineWriter writer = new EngineWriter(queue, engine, meters);
-        BufferedStore store = new BufferedStore(queue, writer, directory, meters);
+        BufferedStore store = new BufferedStore(queue, writer, directory, meters, limiter);
         writer.start(() -> whenClosed.closed(store, store::remove));
         return store;
     }
@@ -70,7 +95,7 @@ final class BufferedStore implements StateStore {
         try {
             directory.remove(name);
         } catch (BackendException e) {
-            log.warn("{}; it is tried again at the next start", e.getMessage());
+            log.warn("{}; will retry at the next start", e.getMessage());
         }
     }
 
@@ -78,28 +103,28 @@ final class BufferedStore implements StateStore {
     void replacing(boolean replaced) {
         replacing = replaced;
         if (replaced) {
-            cancelMove("a snapshot from the leader has come");
+            cancelMove("a snapshot arrived from the leader");
         }
     }
 
     /** Ends a move that goes on, one way or the other. */
     private void cancelMove(String reason) {
-        Relocation current = moving.get();
+        Migration current = moving.get();
         if (current != null) {
             current.cancel(reason);
             try {
                 current.await();
             } catch (BackendException e) {
-                log.info("the move to {} was given up: {}", current.to(), e.getMessage());
+                log.info("the migration to {} ended early: {}", current.to(), e.getMessage());
             }
         }
     }
 
     /** Cancels a move to an engine that goes away. */
     void leaves(BackendFactory factory) {
-        Relocation current = moving.get();
+        Migration current = moving.get();
         if (current != null && current.target() == factory) {
-            cancelMove("that engine's bundle stops");
+            cancelMove("the engine's bundle is stopping");
         }
     }
 
@@ -124,7 +149,7 @@ final class BufferedStore implements StateStore {
 
     /** Ends what its owner began; returns whether another one could go on with it, since nobody writes and nothing failed. */
     boolean rests() {
-        cancelMove("the member stops");
+        cancelMove("the member is stopping");
         checkpoint = null;
         return queue.rests();
     }
@@ -164,7 +189,7 @@ final class BufferedStore implements StateStore {
             if (view.engine().acquire()) {
                 try {
                     byte[] stored = view.engine().stored().get(bucket, key);
-                    return stored == null ? null : RecordSum.strip(bucket, key, stored);
+                    return stored == null ? null : RecordChecksum.strip(bucket, key, stored);
                 } finally {
                     view.engine().release();
                 }
@@ -178,17 +203,12 @@ final class BufferedStore implements StateStore {
 
     @Override
     public BackendSnapshot pin() throws BackendException {
-        return new CheckedSnapshot(queue.pin());
+        return new CheckedSnapshot(queue.pin(), bytes -> limiter.acquire(bytes, closed::get));
     }
 
     @Override
     public void commit(Durability durability) throws BackendException {
         queue.flush(durability == Durability.SYNCED);
-    }
-
-    @Override
-    public int valueBytesMax() {
-        return writer.valueBytesMax();
     }
 
     @Override
@@ -216,17 +236,18 @@ final class BufferedStore implements StateStore {
 
     @Override
     public void defragment(long nanosLeft, LongConsumer progress) throws BackendException {
-        rewriteInTurn(Schedule.within(nanosLeft), copied -> progress.accept(copied.keys()))
+        rewriteInTurn(nanosLeft, copied -> progress.accept(copied.keys()))
                 .await();
     }
 
     /** The move under way cannot stand in for it: that one copies what was deleted since it began, too. */
-    private Relocation rewriteInTurn(Schedule asked, Consumer<MoveProgress> listener) throws BackendException {
+    private Migration rewriteInTurn(long nanosLeft, Consumer<MoveProgress> listener) throws BackendException {
+        long begun = System.nanoTime();
         while (true) {
-            Relocation other = moving.get();
-            boolean inTime = other == null || other.await(asked.nanosLeft());
+            Migration other = moving.get();
+            boolean inTime = other == null || other.await(nanosLeft - (System.nanoTime() - begun));
             try {
-                return rewrite(Schedule.within(asked.nanosLeft()), listener);
+                return rewrite(listener);
             } catch (MoveRefusedException e) {
                 // Another one that waited may have been first.
                 if (!inTime || e.reason() != Reason.BUSY) {
@@ -237,9 +258,9 @@ final class BufferedStore implements StateStore {
     }
 
     /** Begins to move to a new directory of the same engine. */
-    Relocation rewrite(Schedule schedule, Consumer<MoveProgress> listener) throws MoveRefusedException {
+    Migration rewrite(Consumer<MoveProgress> listener) throws MoveRefusedException {
         long begun = System.nanoTime();
-        Relocation move = prepare(writer.factory(), null, schedule, listener);
+        Migration move = prepare(writer.factory(), null, listener);
         meters.defragmentationBegins();
         move.start(() -> {
             moving.set(null);
@@ -253,16 +274,16 @@ final class BufferedStore implements StateStore {
      *
      * @param configured the configured engine that this follows, or null
      */
-    Relocation move(BackendFactory target, @Nullable String configured, Consumer<MoveProgress> listener)
+    Migration move(BackendFactory target, @Nullable String configured, Consumer<MoveProgress> listener)
             throws MoveRefusedException {
-        Relocation move = prepare(target, configured, Schedule.NONE, listener);
-        log.info("the store goes over from {} to {}", move.from(), move.to());
+        Migration move = prepare(target, configured, listener);
+        log.info("migrating the backend from {} to {}", move.from(), move.to());
         move.start(() -> moving.set(null));
         return move;
     }
 
-    private Relocation prepare(
-            BackendFactory target, @Nullable String configured, Schedule schedule, Consumer<MoveProgress> listener)
+    private Migration prepare(
+            BackendFactory target, @Nullable String configured, Consumer<MoveProgress> listener)
             throws MoveRefusedException {
         BackendException broken = failure();
         if (closed.get() || broken != null) {
@@ -274,24 +295,23 @@ final class BufferedStore implements StateStore {
             throw new MoveRefusedException(
                     Reason.NOT_SERVING, "the store is being replaced by a snapshot from the leader; try again later");
         }
-        Room room = new Room(directory.disk(), directory.path("."));
-        room.require(writer.factory(), target, sizeInUse());
-        Relocation move = new Relocation(
-                new Relocation.Parts(queue, writer, directory, room, checkpoint, this::underMarkerLock),
+        FreeSpaceCheck freeSpace = new FreeSpaceCheck(directory.disk(), directory.path("."));
+        freeSpace.require(writer.factory(), target, sizeInUse());
+        Migration move = new Migration(
+                new Migration.Parts(this, queue, writer, directory, freeSpace, limiter, checkpoint, this::underMarkerLock),
                 target,
                 configured,
-                schedule,
                 listener);
         if (!moving.compareAndSet(null, move)) {
             throw new MoveRefusedException(
-                    Reason.BUSY, "the store is being defragmented or moved already; wait for it, or cancel it");
+                    Reason.BUSY, "a defragmentation or backend switch is already running; wait for it, or cancel it");
         }
         return move;
     }
 
     /** The move that goes on, or null. */
     @Nullable
-    Relocation move() {
+    Migration move() {
         return moving.get();
     }
 
@@ -311,7 +331,7 @@ final class BufferedStore implements StateStore {
     @Override
     public @Nullable String fileFormat() {
         String format = writer.factory().fileFormat();
-        return format == null ? null : SummedFiles.format(format);
+        return format == null ? null : ChecksummedFiles.format(format);
     }
 
     @Override
@@ -357,7 +377,7 @@ final class BufferedStore implements StateStore {
         if (closed.getAndSet(true)) {
             return;
         }
-        cancelMove("the member stops");
+        cancelMove("the member is stopping");
         queue.close();
         writer.awaitEnd(CLOSE_MILLIS_MAX);
     }

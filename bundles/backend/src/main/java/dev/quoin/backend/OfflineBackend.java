@@ -4,6 +4,8 @@ import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.metrics.Meters;
+import dev.quoin.backend.buffer.Batching;
+import dev.quoin.backend.buffer.StoreMeters;
 import java.util.List;
 
 /** The active backend for a command that works on a stopped member's directory, outside the framework. */
@@ -23,7 +25,7 @@ public final class OfflineBackend {
      * @param batchOperations size at which it is; 0 means the default
      */
     public static ActiveBackend of(Disk disk, List<BackendFactory> engines, long batchMillis, int batchOperations) {
-        EngineOffer offer = new EngineOffer();
+        EngineRegistry offer = new EngineRegistry();
         engines.forEach(offer::add);
         return new ActiveStore(
                 disk, offer, new StoreMeters(Meters.NONE), Batching.of(batchMillis, batchOperations), "");

@@ -2,6 +2,9 @@ package dev.quoin.backend;
 
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendFactory;
+import dev.quoin.backend.directory.Marker;
+import dev.quoin.backend.directory.OpenEngine;
+import dev.quoin.backend.directory.StoreDirectory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class StoreOpener {
 
     private final StoreDirectory directory;
-    private final EngineOffer offer;
+    private final EngineRegistry offer;
     private final String configured;
 
-    StoreOpener(StoreDirectory directory, EngineOffer offer, String configured) {
+    StoreOpener(StoreDirectory directory, EngineRegistry offer, String configured) {
         this.directory = directory;
         this.offer = offer;
         this.configured = configured;
@@ -54,8 +57,8 @@ final class StoreOpener {
         }
         BackendFactory active = offer.named(marker.engine());
         if (active.durable() && !directory.holds(marker)) {
-            throw new BackendException("the backend's marker names " + marker.directory()
-                    + ", which is gone; discard the backend and rebuild it");
+            throw new BackendException("the backend marker names " + marker.directory() + ", which is missing;"
+                    + " discard the backend and rebuild it");
         }
         directory.removeLeftovers(marker);
         if (!active.durable() && target.durable()) {

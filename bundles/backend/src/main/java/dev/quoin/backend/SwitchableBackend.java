@@ -6,6 +6,9 @@ import dev.quoin.api.backend.Backends;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.metrics.RelayedMeters;
+import dev.quoin.backend.buffer.Batching;
+import dev.quoin.backend.buffer.StoreMeters;
+import dev.quoin.backend.directory.StoreDirectory;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -38,22 +41,24 @@ public final class SwitchableBackend {
     private final Disk disk;
     private final RelayedMeters relay = new RelayedMeters();
     private final ActiveStore active;
-    private final Publication publication;
+    private final ServiceRegistrar registrar;
 
     @Activate
     public SwitchableBackend(BundleContext context, @Reference Disk disk, BackendConfig config) {
         this.disk = disk;
-        EngineOffer offer = new EngineOffer();
+        EngineRegistry offer = new EngineRegistry();
         this.active =
                 new ActiveStore(disk, offer, new StoreMeters(relay), batching(config), config.storage$_$backend());
-        this.publication = new Publication(context, offer, active, directory(config));
-        publication.start();
+        active.copyRate(config.backend$_$copy$_$rate());
+        this.registrar = new ServiceRegistrar(context, offer, active, directory(config));
+        registrar.start();
     }
 
     @Modified
     void modified(BackendConfig config) {
+        active.copyRate(config.backend$_$copy$_$rate());
         active.configure(batching(config), config.storage$_$backend());
-        publication.directory(directory(config));
+        registrar.directory(directory(config));
     }
 
     private StoreDirectory directory(BackendConfig config) {
@@ -66,11 +71,11 @@ public final class SwitchableBackend {
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void bindFactory(BackendFactory factory) {
-        publication.add(factory);
+        registrar.add(factory);
     }
 
     void unbindFactory(BackendFactory factory) {
-        publication.remove(factory);
+        registrar.remove(factory);
     }
 
     /** Metrics come and go without disturbing the stores. */
@@ -88,6 +93,6 @@ public final class SwitchableBackend {
 
     @Deactivate
     void close() {
-        publication.close();
+        registrar.close();
     }
 }

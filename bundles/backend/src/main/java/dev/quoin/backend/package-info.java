@@ -2,7 +2,7 @@
  * The active backend: the member's state on whichever storage engine was chosen.
  *
  * <p>Layout below {@code member/snap/backend}: one directory {@code <engine>-<generation>} for the store in use, and
- * {@code active}, the marker that names it ({@link dev.quoin.backend.Marker} holds its format). Invariant: the marker is
+ * {@code active}, the marker that names it ({@link dev.quoin.backend.directory.Marker} holds its format). Invariant: the marker is
  * replaced by one rename, after everything in the directory that it names is durable; a directory which the marker does
  * not name is left over from an interrupted switch and is removed when the store is opened.
  *

@@ -12,6 +12,8 @@ import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.metrics.Meters;
+import dev.quoin.backend.buffer.Batching;
+import dev.quoin.backend.buffer.StoreMeters;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.env.fixture.Pairs;
 import java.nio.ByteBuffer;
@@ -54,7 +56,7 @@ class BufferedStoreTest {
     }
 
     private ActiveStore active(Batching batching) {
-        EngineOffer offer = new EngineOffer();
+        EngineRegistry offer = new EngineRegistry();
         offer.add(engine);
         return new ActiveStore(new LocalDisk(), offer, new StoreMeters(Meters.NONE), batching, "");
     }

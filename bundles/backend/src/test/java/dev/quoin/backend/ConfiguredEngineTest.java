@@ -9,6 +9,7 @@ import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.MoveProgress.Step;
 import dev.quoin.api.backend.StateStore;
+import dev.quoin.backend.buffer.Batching;
 import dev.quoin.env.LocalDisk;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,7 +33,7 @@ class ConfiguredEngineTest extends ThreeEngines {
         ActiveStore active = active(new LocalDisk(), "xodus");
         try (StateStore store = active.open(root)) {
             fill(store);
-            new StoreMoves(offer, active)
+            new BackendOperations(offer, active)
                     .defragment(progress -> {
                         if (progress.step() == Step.CHECK) {
                             active.configure(SAME, "other");

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * A deliberately dumb engine: copies everything for each batch. It outlives a "crash" of what is above it, because the
  * test keeps it, while its directory is there.
  */
-final class HeapEngine implements BackendFactory {
+public final class HeapEngine implements BackendFactory {
 
     /** Called before each batch; throws where the test wants it to fail. */
     interface Trouble {
@@ -37,11 +37,12 @@ final class HeapEngine implements BackendFactory {
     private final Map<Path, Pairs> states = new ConcurrentHashMap<>();
     volatile Trouble trouble = () -> {};
     volatile int batchBytesMin = 32 << 10;
+    volatile int valueBytesMax = Integer.MAX_VALUE;
     final AtomicInteger open = new AtomicInteger();
     final AtomicInteger batches = new AtomicInteger();
     final AtomicInteger syncs = new AtomicInteger();
 
-    HeapEngine(String name, boolean durable) {
+    public HeapEngine(String name, boolean durable) {
         this.name = name;
         this.durable = durable;
     }
@@ -86,6 +87,11 @@ final class HeapEngine implements BackendFactory {
         } catch (IOException e) {
             throw new BackendException("no store in " + directory, e);
         }
+    }
+
+    /** What the engine itself holds. */
+    Pairs stored(Path directory) {
+        return Objects.requireNonNull(states.get(directory));
     }
 
     /** Flips one bit of a stored value. */
@@ -152,6 +158,11 @@ final class HeapEngine implements BackendFactory {
         public BackendSnapshot snapshot() throws BackendException {
             check();
             return state();
+        }
+
+        @Override
+        public int valueBytesMax() {
+            return valueBytesMax;
         }
 
         @Override

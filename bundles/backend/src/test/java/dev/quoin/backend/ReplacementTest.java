@@ -12,6 +12,9 @@ import dev.quoin.api.backend.EngineMissingException;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreFiles;
 import dev.quoin.api.metrics.Meters;
+import dev.quoin.backend.buffer.Batching;
+import dev.quoin.backend.buffer.StoreMeters;
+import dev.quoin.backend.directory.StoreDirectory;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.env.fixture.PairsFiles;
 import java.nio.channels.Channels;
@@ -34,7 +37,7 @@ class ReplacementTest {
     private final HeapEngine engine = new HeapEngine("xodus", true);
 
     private ActiveStore active() {
-        EngineOffer offer = new EngineOffer();
+        EngineRegistry offer = new EngineRegistry();
         offer.add(engine);
         return new ActiveStore(new LocalDisk(), offer, new StoreMeters(Meters.NONE), Batching.of(3_600_000, 20), "");
     }
@@ -81,7 +84,7 @@ class ReplacementTest {
         put(before, "later");
         assertThatThrownBy(() -> active.openNext(root, new CopiedFiles(files, "other")))
                 .isInstanceOf(EngineMissingException.class)
-                .hasMessageContaining("no storage engine with files of format other");
+                .hasMessageContaining("no installed storage engine reads the format other");
         StateStore next = active.openNext(root, new CopiedFiles(files, before.fileFormat()));
         assertThat(get(next)).isEqualTo("old");
         put(next, "new");

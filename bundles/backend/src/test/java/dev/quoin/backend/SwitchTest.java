@@ -18,6 +18,8 @@ import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.EngineMissingException;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.metrics.Meters;
+import dev.quoin.backend.buffer.Batching;
+import dev.quoin.backend.buffer.StoreMeters;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.env.fixture.FaultyDisk;
 import java.nio.file.Files;
@@ -174,7 +176,7 @@ class SwitchTest extends ThreeEngines {
         }
         Files.write(marker, good);
         new LocalDisk().delete(root.resolve("backend/xodus-1"));
-        assertThatThrownBy(() -> active.open(root)).hasMessageContaining("which is gone");
+        assertThatThrownBy(() -> active.open(root)).hasMessageContaining("which is missing");
         assertThat(active.exists(root)).isFalse();
     }
 

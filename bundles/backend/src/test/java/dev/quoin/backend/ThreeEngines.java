@@ -2,6 +2,8 @@ package dev.quoin.backend;
 
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.metrics.Meters;
+import dev.quoin.backend.buffer.Batching;
+import dev.quoin.backend.buffer.StoreMeters;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -14,7 +16,7 @@ class ThreeEngines {
     final HeapEngine xodus = new HeapEngine("xodus", true);
     final HeapEngine other = new HeapEngine("other", true);
     final HeapEngine memory = new HeapEngine("memory", false);
-    final EngineOffer offer = new EngineOffer();
+    final EngineRegistry offer = new EngineRegistry();
 
     /** All three on offer; batches end at 20 operations, never by age. */
     ActiveStore active(Disk disk, String configured) {

@@ -13,7 +13,7 @@ final class Deletion extends SimpleFileVisitor<Path> {
 
     /**
      * Freed between two syncs. With the mount option {@code discard}, ext4 tells the disk of all that was freed since the last
-     * sync before the next one returns: 350 MB kept a log waiting for 0.1 to 0.3 s, so much at a time for 12 ms.
+     * sync before the next one returns, which would stall the WAL.
      */
     static final long PIECE_BYTES = 8L << 20;
 

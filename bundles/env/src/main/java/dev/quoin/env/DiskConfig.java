@@ -9,6 +9,6 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
     String PID = "dev.quoin.member";
 
-    @AttributeDefinition(description = "Never wait for the disk: a loss of power loses what was acknowledged")
+    @AttributeDefinition(description = "Disable fsync; a power loss can lose acknowledged writes")
     boolean unsafe$_$no$_$fsync() default false;
 }

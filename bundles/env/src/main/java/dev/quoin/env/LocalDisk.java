@@ -4,6 +4,7 @@ import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -52,31 +53,59 @@ public class LocalDisk implements Disk {
                     .toList();
         } catch (NoSuchFileException | NotDirectoryException e) {
             return List.of();
+        } catch (AccessDeniedException e) {
+            throw explained(e);
         }
     }
 
     @Override
     public void createDirectories(Path directory) throws IOException {
-        OwnerOnly.createDirectories(directory);
+        try {
+            OwnerOnly.createDirectories(directory);
+        } catch (AccessDeniedException e) {
+            throw explained(e);
+        } catch (FileAlreadyExistsException e) {
+            throw new FileAlreadyExistsException(e.getFile(), null, "not a directory");
+        }
     }
 
     @Override
     public DiskFile create(Path file) throws IOException {
-        return file(OwnerOnly.create(file));
+        return file(file, () -> OwnerOnly.create(file));
     }
 
     @Override
     public DiskFile open(Path file) throws IOException {
-        return file(FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE));
+        return file(file, () -> FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE));
     }
 
     @Override
     public DiskFile openReadOnly(Path file) throws IOException {
-        return file(FileChannel.open(file, StandardOpenOption.READ));
+        return file(file, () -> FileChannel.open(file, StandardOpenOption.READ));
     }
 
-    private DiskFile file(FileChannel channel) {
-        return new LocalFile(channel, () -> synced);
+    private interface Opening {
+        FileChannel open() throws IOException;
+    }
+
+    private DiskFile file(Path file, Opening opening) throws IOException {
+        FileChannel channel;
+        try {
+            channel = opening.open();
+        } catch (AccessDeniedException e) {
+            throw explained(e);
+        }
+        try {
+            return new LocalFile(channel, HeldLocks.claimOf(file), () -> synced);
+        } catch (IOException e) {
+            channel.close();
+            throw e;
+        }
+    }
+
+    /** The JDK's message is the bare path. */
+    private static AccessDeniedException explained(AccessDeniedException e) {
+        return new AccessDeniedException(e.getFile(), e.getOtherFile(), "permission denied");
     }
 
     @Override
@@ -91,7 +120,7 @@ public class LocalDisk implements Disk {
         } catch (FileAlreadyExistsException e) {
             throw e;
         } catch (UnsupportedOperationException | FileSystemException e) {
-            LOG.debug("{} gets no second name but a copy", file, e);
+            LOG.debug("cannot hard-link {}; copying it", file, e);
             copy(file, second);
         }
     }

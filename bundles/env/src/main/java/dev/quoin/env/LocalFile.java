@@ -13,11 +13,14 @@ import org.jspecify.annotations.Nullable;
 final class LocalFile implements DiskFile {
 
     private final FileChannel channel;
+    private final String claim;
     private final BooleanSupplier synced;
+    private boolean closed;
     private @Nullable FileLock lock;
 
     /** @param synced whether {@link #sync()} does anything */
-    LocalFile(FileChannel channel, BooleanSupplier synced) {
+    LocalFile(FileChannel channel, String claim, BooleanSupplier synced) {
+        this.claim = claim;
         this.channel = channel;
         this.synced = synced;
     }
@@ -73,11 +76,22 @@ final class LocalFile implements DiskFile {
         } catch (OverlappingFileLockException e) {
             return false; // another open file of this process holds it
         }
+        if (lock != null) {
+            HeldLocks.locked(claim);
+        }
         return lock != null;
     }
 
     @Override
     public void close() throws IOException {
-        channel.close();
+        if (closed) {
+            return;
+        }
+        closed = true;
+        if (lock == null) {
+            HeldLocks.close(claim, channel);
+        } else {
+            HeldLocks.closeHolder(claim, channel);
+        }
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.env.DiskFile;
+import dev.quoin.env.fixture.FileLocks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -187,5 +188,21 @@ class LocalDiskTest {
 
     private static ByteBuffer bytes(String text) {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void aLockSurvivesOtherOpenersInThisProcess(@TempDir Path in) throws Exception {
+        LocalDisk local = new LocalDisk();
+        Path path = in.resolve("segment");
+        try (DiskFile holder = local.create(in.resolve("prepared"))) {
+            assertThat(holder.tryLock()).isTrue();
+            local.rename(in.resolve("prepared"), path);
+            local.openReadOnly(path).close();
+            try (DiskFile second = local.open(path)) {
+                assertThat(second.tryLock()).isFalse();
+            }
+            assertThat(FileLocks.held(path)).isTrue();
+        }
+        assertThat(FileLocks.held(path)).isFalse();
     }
 }

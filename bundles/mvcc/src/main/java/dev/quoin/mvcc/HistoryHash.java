@@ -4,14 +4,12 @@ import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
-import dev.quoin.api.env.Clock;
 import dev.quoin.api.mvcc.CompactedException;
 import dev.quoin.api.mvcc.FutureRevisionException;
 import dev.quoin.api.mvcc.KvHash;
 import dev.quoin.mvcc.index.KeyIndex;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.zip.CRC32C;
 
 /**
@@ -20,8 +18,6 @@ import java.util.zip.CRC32C;
  * <p>{@code HashKV} covers the records up to a revision. Of those that lie at or below the compacted revision it takes the
  * ones that are the newest of their key at the hashed revision; where no key is alive there, etcd takes what its compaction
  * left. Members that delete at different speeds must agree, so what is about to be deleted never counts here.
- *
- * <p>Writes go on meanwhile, and first.
  */
 final class HistoryHash {
 
@@ -32,14 +28,12 @@ final class HistoryHash {
     private final KeyIndex index;
     private final StateStore store;
     private final boolean keepTombstone;
-    private final Clock clock;
 
-    HistoryHash(Revisions revisions, KeyIndex index, StateStore store, boolean keepTombstone, Clock clock) {
+    HistoryHash(Revisions revisions, KeyIndex index, StateStore store, boolean keepTombstone) {
         this.revisions = revisions;
         this.index = index;
         this.store = store;
         this.keepTombstone = keepTombstone;
-        this.clock = clock;
     }
 
     /** {@code HashKV}; revision 0 for the newest, a negative one for none at all, as in etcd. */
@@ -94,7 +88,6 @@ final class HistoryHash {
     private int hash(long revision, long compacted, boolean keepsAny, Runnable afterEach) throws BackendException {
         CRC32C crc = new CRC32C();
         crc.update(Bucket.KEY.nameBytes());
-        GivingWay givingWay = new GivingWay(revisions, clock, LockSupport::parkNanos);
         byte[] end = RevisionKey.encode(Math.max(0, revision + 1), 0, false);
         try (BackendSnapshot snapshot = store.pin();
                 BackendSnapshot.Cursor cursor = snapshot.scan(Bucket.KEY, new byte[0], end)) {
@@ -107,7 +100,6 @@ final class HistoryHash {
                     crc.update(value);
                 }
                 afterEach.run();
-                givingWay.step();
             }
         }
         return (int) crc.getValue();
@@ -125,7 +117,6 @@ final class HistoryHash {
     /** {@code Hash}: all buckets. */
     int hash() throws BackendException {
         CRC32C crc = new CRC32C();
-        GivingWay givingWay = new GivingWay(revisions, clock, LockSupport::parkNanos);
         try (BackendSnapshot snapshot = store.pin()) {
             for (Bucket bucket : Bucket.values()) {
                 if (!bucket.inImages()) {
@@ -134,7 +125,6 @@ final class HistoryHash {
                 crc.update(bucket.nameBytes());
                 try (BackendSnapshot.Cursor cursor = snapshot.scan(bucket, new byte[0], null)) {
                     while (cursor.next()) {
-                        givingWay.step();
                         byte[] key = cursor.key();
                         if (bucket == Bucket.META && IGNORED_META.contains(new String(key, StandardCharsets.UTF_8))) {
                             continue;

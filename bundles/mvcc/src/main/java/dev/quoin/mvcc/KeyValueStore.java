@@ -113,7 +113,7 @@ final class KeyValueStore implements MvccStore {
         MvccMeters meters = new MvccMeters(meterSource);
         meters.observe(meterSource, revisions, index, store);
         RevisionValues values = new RevisionValues(store, recent, reread);
-        HistoryHash hash = new HistoryHash(revisions, index, store, options.keepTombstoneAtCompaction(), clock);
+        HistoryHash hash = new HistoryHash(revisions, index, store, options.keepTombstoneAtCompaction());
         CompactionHashes hashes = new CompactionHashes();
         CompactionQueue compactions = new CompactionQueue(
                 new Compactor(store, index, options, meters, clock),

@@ -2,19 +2,19 @@ package dev.quoin.operations;
 
 import dev.quoin.api.server.Member;
 import dev.quoin.operations.admin.AdminSocket;
+import dev.quoin.operations.parts.BundleDependencies;
 import dev.quoin.operations.parts.BundleStates;
 import dev.quoin.operations.parts.Components;
 import dev.quoin.operations.parts.InstalledBundles;
-import dev.quoin.operations.parts.Lacks;
 import dev.quoin.operations.parts.MissingParts;
-import dev.quoin.operations.parts.Needs;
 import dev.quoin.operations.parts.SingleVersions;
+import dev.quoin.operations.parts.UnsatisfiedReferences;
+import dev.quoin.operations.work.BundleUpdate;
 import dev.quoin.operations.work.Launcher;
 import dev.quoin.operations.work.MemberHold;
 import dev.quoin.operations.work.OperationThread;
 import dev.quoin.operations.work.Overrides;
 import dev.quoin.operations.work.Readiness;
-import dev.quoin.operations.work.Replacement;
 import dev.quoin.operations.work.RunningOperation;
 import dev.quoin.operations.work.StartStop;
 import java.nio.file.Path;
@@ -40,9 +40,9 @@ final class Assembly implements AutoCloseable {
     private final BundleContext context;
     private final Launcher launcher;
     private final MissingParts missing;
-    private final AbsentPages pages;
+    private final UnavailableHandler pages;
     private final OperationThread thread = new OperationThread(System::nanoTime);
-    private final Questions questions = new Questions();
+    private final QueryExecutor questions = new QueryExecutor();
     private final StartStop startStop;
     private final PartsOperations operations;
     private final AdminSocket socket;
@@ -53,7 +53,7 @@ final class Assembly implements AutoCloseable {
     Assembly(
             BundleContext context,
             ServiceComponentRuntime runtime,
-            MemberSight sight,
+            MemberTracker tracker,
             Readiness readiness,
             OperationsConfig config) {
         this.context = context;
@@ -62,24 +62,24 @@ final class Assembly implements AutoCloseable {
         Overrides overrides = new Overrides(directory == null ? null : Path.of(directory));
         InstalledBundles bundles = new InstalledBundles(context);
         Components components = new Components(runtime);
-        Lacks lacks = new Lacks(bundles, components);
+        UnsatisfiedReferences lacks = new UnsatisfiedReferences(bundles, components);
         missing = new MissingParts(lacks::find, readiness::failure);
-        pages = new AbsentPages(context, missing);
+        pages = new UnavailableHandler(context, missing);
         MemberHold hold = new MemberHold(bundles, components);
         BundleStates states = new BundleStates(
                 bundles, components, bundle -> overrides.of(bundle).isPresent());
         startStop = new StartStop(states, missing, hold, readiness);
-        Replacement replacement = new Replacement(new Replacement.Tools(
+        BundleUpdate replacement = new BundleUpdate(new BundleUpdate.Tools(
                 context,
                 overrides,
-                new Needs(bundles, components),
+                new BundleDependencies(bundles, components),
                 components,
                 missing,
                 hold,
                 readiness,
                 launcher,
                 thread,
-                sight::engine));
+                tracker::engine));
         operations = new PartsOperations(
                 new PartsOperations.Tools(
                         context,
@@ -87,8 +87,8 @@ final class Assembly implements AutoCloseable {
                         states,
                         missing,
                         readiness,
-                        sight,
-                        new StoreMoves(sight, bundles::has),
+                        tracker,
+                        new BackendMigrations(tracker, bundles::has),
                         startStop,
                         replacement,
                         thread),
@@ -118,7 +118,7 @@ final class Assembly implements AutoCloseable {
         context.addBundleListener(bundleListener);
         launcher.latest().ifPresent(exchange -> {
             RunningOperation operation = new RunningOperation(exchange.operation(), System::nanoTime);
-            operation.now("everything that uses its classes was replaced with it; parts are started again");
+            operation.now("dependent bundles were refreshed; restarting them");
             // What is not there yet will be in a moment, and is not said to be missing.
             missing.replacing(!exchange.end().isDone());
             thread.follow(operation, exchange.end());

@@ -35,7 +35,7 @@ public final class OperationsComponent {
     static final String OPERATIONS = "objectClass:List<String>=\"dev.quoin.api.operations.Operations\"";
     static final String ABSENCE = "objectClass:List<String>=\"dev.quoin.api.operations.Absence\"";
 
-    private final MemberSight sight = new MemberSight();
+    private final MemberTracker tracker = new MemberTracker();
     private final Readiness readiness = new Readiness();
     private final Assembly assembly;
     private final List<ServiceRegistration<?>> offered;
@@ -43,7 +43,7 @@ public final class OperationsComponent {
     @Activate
     public OperationsComponent(
             BundleContext context, @Reference ServiceComponentRuntime runtime, OperationsConfig config) {
-        assembly = new Assembly(context, runtime, sight, readiness, config);
+        assembly = new Assembly(context, runtime, tracker, readiness, config);
         offered = List.of(
                 context.registerService(Operations.class, assembly.operations(), null),
                 context.registerService(Absence.class, assembly.missing(), null));
@@ -66,11 +66,11 @@ public final class OperationsComponent {
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
     void bindMember(Member member) {
-        sight.bind(member);
+        tracker.bind(member);
     }
 
     void unbindMember(Member member) {
-        sight.unbind(member);
+        tracker.unbind(member);
     }
 
     @Reference(
@@ -90,10 +90,10 @@ public final class OperationsComponent {
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
     void bindBackends(Backends backends) {
-        sight.bind(backends);
+        tracker.bind(backends);
     }
 
     void unbindBackends(Backends backends) {
-        sight.unbind(backends);
+        tracker.unbind(backends);
     }
 }

@@ -10,9 +10,9 @@ import dev.quoin.api.operations.Operations;
 import dev.quoin.operations.parts.BundleStates;
 import dev.quoin.operations.parts.InstalledBundles;
 import dev.quoin.operations.parts.MissingParts;
+import dev.quoin.operations.work.BundleUpdate;
 import dev.quoin.operations.work.OperationThread;
 import dev.quoin.operations.work.Readiness;
-import dev.quoin.operations.work.Replacement;
 import dev.quoin.operations.work.StartStop;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,10 +30,10 @@ final class PartsOperations implements Operations {
             BundleStates states,
             MissingParts missing,
             Readiness readiness,
-            MemberSight sight,
-            StoreMoves moves,
+            MemberTracker tracker,
+            BackendMigrations moves,
             StartStop startStop,
-            Replacement replacement,
+            BundleUpdate replacement,
             OperationThread thread) {}
 
     private final Tools tools;
@@ -54,12 +54,12 @@ final class PartsOperations implements Operations {
         String reason = ready ? "" : tools.missing.reason();
         return new MemberState(
                 config.name(),
-                tools.sight.version(),
+                tools.tracker.version(),
                 Assembly.directory(config),
                 ready,
-                ready || !reason.isEmpty() ? reason : "the member is being opened, or waits for a leader",
-                tools.sight.figures(),
-                tools.sight.engine(),
+                ready || !reason.isEmpty() ? reason : "the member is starting or has no leader",
+                tools.tracker.figures(),
+                tools.tracker.engine(),
                 tools.missing.missing());
     }
 
@@ -75,7 +75,7 @@ final class PartsOperations implements Operations {
 
     @Override
     public List<InstalledBackend> backends() {
-        return tools.sight.engines();
+        return tools.tracker.engines();
     }
 
     @Override
@@ -88,7 +88,7 @@ final class PartsOperations implements Operations {
     public Operation stop(String bundle) throws OperationException {
         Bundle target = tools.bundles.find(bundle);
         if (target.equals(tools.context.getBundle())) {
-            throw new OperationException("operations is what stops others", "Stop the member instead.");
+            throw new OperationException("the operations bundle cannot stop itself", "Stop the member instead.");
         }
         tools.replacement.check(target);
         return tools.thread.begin(named("stop", target), operation -> tools.startStop.stop(target));

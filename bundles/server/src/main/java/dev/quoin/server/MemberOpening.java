@@ -2,6 +2,7 @@ package dev.quoin.server;
 
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.EngineMissingException;
+import dev.quoin.api.backend.StoreInUseException;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.bootstrap.Bootstrap;
@@ -34,7 +35,7 @@ record MemberOpening(MemberOptions options, MemberParts parts, MemberEvents.Obse
         Bootstrap bootstrap = new Bootstrap(options, parts, checkpoints);
         try {
             return build(bootstrap.boot(), checkpoints);
-        } catch (EngineMissingException e) {
+        } catch (EngineMissingException | StoreInUseException e) {
             throw e;
         } catch (BackendException e) {
             if (closing.getAsBoolean()) {

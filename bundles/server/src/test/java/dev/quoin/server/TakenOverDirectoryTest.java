@@ -285,7 +285,7 @@ final class TakenOverDirectoryTest {
         write(older, file);
         assertThatThrownBy(() -> received.accept(file, snapshotIndex))
                 .isInstanceOf(DamagedImageException.class)
-                .hasMessageContaining("the entries between would be lost");
+                .hasMessageContaining("the entries in between would be lost");
         assertThat(disk.list(SNAP)).noneMatch(name -> name.startsWith("tmp") || name.endsWith(".snap.db"));
     }
 

@@ -34,13 +34,13 @@ final class HealthChecks implements AutoCloseable {
 
     private static Result live(MemberState member) {
         return member.missing().isEmpty()
-                ? new Result(Result.Status.OK, "all parts run")
+                ? new Result(Result.Status.OK, "all required bundles are running")
                 : new Result(Result.Status.CRITICAL, member.reason());
     }
 
     private static Result ready(MemberState member) {
         return member.ready()
-                ? new Result(Result.Status.OK, "serves")
+                ? new Result(Result.Status.OK, "serving")
                 : new Result(Result.Status.TEMPORARILY_UNAVAILABLE, member.reason());
     }
 

@@ -26,9 +26,9 @@ public final class QuoinCommands {
     private static final int SILENCE_SECONDS_MAX = 120;
 
     private final Operations operations;
-    private final MemberLook look;
+    private final MemberTracker look;
 
-    QuoinCommands(Operations operations, MemberLook look) {
+    QuoinCommands(Operations operations, MemberTracker look) {
         this.operations = operations;
         this.look = look;
     }
@@ -41,7 +41,7 @@ public final class QuoinCommands {
         look.unbind(member);
     }
 
-    @Descriptor("says whether the member serves, and if not, why")
+    @Descriptor("shows whether the member is serving, and if not, why")
     public void status() {
         say(Tables.status(operations.member()));
     }
@@ -51,24 +51,24 @@ public final class QuoinCommands {
         say(look.members());
     }
 
-    @Descriptor("lists the product's bundles, how they stand, and which were updated")
+    @Descriptor("lists Quoin's bundles with their versions and states")
     public void bundles() {
         say(Tables.bundles(operations.bundles(false)));
     }
 
-    @Descriptor("works on a bundle: stop NAME, start NAME, update NAME, revert NAME")
+    @Descriptor("manages a bundle: stop NAME, start NAME, update NAME, revert NAME")
     public void bundle(
             @Descriptor("stop, start, update or revert") String action,
-            @Descriptor("as quoin:bundles lists it, with or without dev.quoin.") String name)
+            @Descriptor("bundle name, with or without dev.quoin.") String name)
             throws OperationException {
         bundle(action, name, null);
     }
 
-    @Descriptor("puts another version in a bundle's place: update NAME FILE")
+    @Descriptor("updates a bundle from a jar: update NAME FILE")
     public void bundle(
             @Descriptor("update") String action,
-            @Descriptor("as quoin:bundles lists it, with or without dev.quoin.") String name,
-            @Descriptor("the other version's jar") @Nullable String file)
+            @Descriptor("bundle name, with or without dev.quoin.") String name,
+            @Descriptor("the new version's jar") @Nullable String file)
             throws OperationException {
         switch (action) {
             case "stop" -> show(operations.stop(name));
@@ -77,38 +77,38 @@ public final class QuoinCommands {
             case "revert" -> show(operations.revert(name));
             default ->
                 throw new OperationException(
-                        "what to do with " + name + "? stop, start, update or revert; not " + action, "");
+                        "unknown action " + action + " for " + name + "; use stop, start, update or revert", "");
         }
     }
 
-    @Descriptor("lists the storage engines that are installed")
+    @Descriptor("lists the installed storage engines")
     public void backends() {
         say(Tables.backends(operations.backends()));
     }
 
-    @Descriptor("moves the member's state to another storage engine while it serves: switch NAME")
-    public void backend(@Descriptor("switch") String action, @Descriptor("as quoin:backends lists it") String engine)
+    @Descriptor("migrates the data to another storage engine while serving: switch NAME")
+    public void backend(@Descriptor("switch") String action, @Descriptor("engine name, as listed by quoin:backends") String engine)
             throws OperationException {
         if (!action.equals("switch")) {
-            throw new OperationException("what to do with " + engine + "? switch; not " + action, "");
+            throw new OperationException("unknown action " + action + " for " + engine + "; use switch", "");
         }
         show(operations.switchBackend(engine));
     }
 
-    @Descriptor("rewrites the member's store while it serves, and gives space back")
+    @Descriptor("defragments the store while serving")
     public void defragment() throws OperationException {
         show(operations.defragment());
     }
 
-    @Descriptor("asks the operation under way to give up")
+    @Descriptor("cancels the running operation")
     public void cancel() {
         say(
                 operations.latest().map(Operation::cancel).orElse(false)
-                        ? "it gives up"
-                        : "there is nothing that could give up");
+                        ? "canceling"
+                        : "nothing to cancel");
     }
 
-    @Descriptor("saves the member's state as etcd's snapshot: snapshot FILE")
+    @Descriptor("saves a snapshot in etcd's format: snapshot FILE")
     public void snapshot(@Descriptor("the file to write") String file) throws OperationException, IOException {
         say(file.equals(HELP) ? Usage.of("snapshot") : look.snapshot(Path.of(file)));
     }
@@ -126,7 +126,7 @@ public final class QuoinCommands {
     public void _main(String[] words) throws OperationException {
         String usage = Usage.of(words[0]);
         if (!List.of(words).contains(HELP)) {
-            throw new OperationException("these arguments do not fit\n" + usage, "");
+            throw new OperationException("invalid arguments\n" + usage, "");
         }
         say(usage);
     }

@@ -40,7 +40,7 @@ public final class ShellComponent {
 
     @Activate
     public ShellComponent(BundleContext context, @Reference Operations operations) {
-        commands = new QuoinCommands(operations, new MemberLook());
+        commands = new QuoinCommands(operations, new MemberTracker());
         registration =
                 context.registerService(QuoinCommands.class.getName(), commands, FrameworkUtil.asDictionary(COMMANDS));
         completions = new Completions(context, new NextWords(operations));

@@ -17,7 +17,7 @@ final class Tables {
     static String status(MemberState member) {
         MemberState.Figures figures = member.figures();
         TextTable table = new TextTable("MEMBER", member.name())
-                .row("state", member.ready() ? "serves" : "does not serve: " + member.reason())
+                .row("state", member.ready() ? "serving" : "not serving: " + member.reason())
                 .row("data directory", member.dataDirectory());
         if (figures.memberId() == 0) {
             // The zeros of a member that is away would read as a store that has lost everything.
@@ -45,7 +45,7 @@ final class Tables {
     }
 
     static String backends(List<InstalledBackend> engines) {
-        TextTable table = new TextTable("NAME", "ACTIVE", "KEPT ON DISK", "BYTES", "IN USE");
+        TextTable table = new TextTable("NAME", "ACTIVE", "DURABLE", "BYTES", "IN USE");
         engines.forEach(engine -> table.row(
                 engine.name(),
                 engine.active() ? "yes" : "",

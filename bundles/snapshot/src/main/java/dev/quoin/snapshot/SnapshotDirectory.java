@@ -36,7 +36,7 @@ final class SnapshotDirectory {
     /** Writes the file of a snapshot and makes it durable under its name. */
     void save(Snapshot snapshot, Clock clock, SaveMeters meters) throws IOException {
         if (snapshot.index() == 0) {
-            throw new IllegalArgumentException("an empty snapshot is not kept");
+            throw new IllegalArgumentException("cannot save an empty snapshot");
         }
         String name = "%016x-%016x".formatted(snapshot.term(), snapshot.index());
         Path temporary = directory.resolve(name + TEMPORARY_SUFFIX);

@@ -22,13 +22,13 @@ final class DamagedLog {
     private static final Logger LOG = LoggerFactory.getLogger(DamagedLog.class);
     private static final String BUILDING = "repair.tmp";
 
-    private final Surroundings around;
+    private final WalContext context;
     private final Disk disk;
     private final Path directory;
 
-    DamagedLog(Surroundings around, Path directory) {
-        this.around = around;
-        this.disk = around.disk();
+    DamagedLog(WalContext context, Path directory) {
+        this.context = context;
+        this.disk = context.disk();
         this.directory = directory.toAbsolutePath().normalize();
     }
 
@@ -42,7 +42,7 @@ final class DamagedLog {
             damage.addSuppressed(refusal);
             throw damage;
         }
-        LOG.warn("{}; the marks are read around it", damage.getMessage());
+        LOG.warn("{}; skipping it to read the snapshot records", damage.getMessage());
         return marks.committed();
     }
 
@@ -82,9 +82,8 @@ final class DamagedLog {
             SalvagedLog log = found.log();
             long last = log.end().index();
             if ((!behind && snapshot.index() < log.wholeFrom() - 1) || snapshot.index() > last) {
-                throw new WalException(directory + ": entries up to " + (log.wholeFrom() - 1)
-                        + " are lost, of " + last + "; a snapshot at " + snapshot.index()
-                        + " does not make up for them");
+                throw new WalException(directory + ": entries up to " + (log.wholeFrom() - 1) + " of " + last
+                        + " are lost, and the snapshot at " + snapshot.index() + " does not cover them");
             }
             SegmentName tail = segments.get(segments.size() - 1).name();
             SegmentName name = new SegmentName(tail.sequence() + 1, snapshot.index());
@@ -92,7 +91,7 @@ final class DamagedLog {
             disk.rename(directory.resolve(BUILDING), name.in(directory));
             disk.syncDirectory(directory);
             setAside(name);
-            LOG.warn("began the log anew in {} behind a snapshot at {}", name, snapshot.index());
+            LOG.warn("restarted the WAL in {} after the snapshot at {}", name, snapshot.index());
         } finally {
             close(segments);
         }
@@ -115,8 +114,8 @@ final class DamagedLog {
         disk.delete(building);
         HardState state = log.hardState();
         try (DiskFile file = disk.create(building)) {
-            file.allocate(around.segmentBytes());
-            SegmentWriter writer = new SegmentWriter(file, 0, 0, around.segmentBytes(), crc);
+            file.allocate(context.segmentBytes());
+            SegmentWriter writer = new SegmentWriter(file, 0, 0, context.segmentBytes(), crc);
             writer.crc();
             writer.metadata(log.metadata());
             writer.mark(snapshot);
@@ -146,7 +145,7 @@ final class DamagedLog {
             segments.add(new OpenSegment(name, file));
             if (!file.tryLock()) {
                 throw new WalException(
-                        name.in(directory) + ": in use by another process; stopping that one would help");
+                        name.in(directory) + ": in use by another process; stop that process first");
             }
         }
     }

@@ -20,13 +20,15 @@ final class LogDirectory {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogDirectory.class);
 
-    private final Surroundings around;
+    private static final String FIRST_SEGMENT_UNFINISHED = "first.tmp";
+
+    private final WalContext context;
     private final Disk disk;
     private final Path directory;
 
-    LogDirectory(Surroundings around, Path directory) {
-        this.around = around;
-        this.disk = around.disk();
+    LogDirectory(WalContext context, Path directory) {
+        this.context = context;
+        this.disk = context.disk();
         this.directory = directory.toAbsolutePath().normalize();
     }
 
@@ -34,37 +36,49 @@ final class LogDirectory {
         return !SegmentName.list(disk, directory).isEmpty();
     }
 
-    /** The whole log is made under another name; the rename is what makes it exist. */
-    SegmentedLog create(byte[] metadata) throws IOException {
-        around.left().close();
-        for (String name : disk.list(directory)) {
-            if (!name.endsWith(".tmp")) {
-                throw new WalException(
-                        directory + ": holds " + name + "; a new log needs an empty directory, or none, here");
+    /** An owner always holds the lock of the newest segment. */
+    void checkUnused() throws IOException {
+        List<SegmentName> names = SegmentName.list(disk, directory);
+        if (!names.isEmpty() && context.retained().newestMark(directory).isEmpty()) {
+            SegmentName newest = names.get(names.size() - 1);
+            try (DiskFile file = disk.open(newest.in(directory))) {
+                lock(file, newest);
             }
         }
-        Path building = directory.resolveSibling(directory.getFileName() + ".tmp");
+    }
+
+    /**
+     * Writes the first segment under a temporary name; the rename makes the log exist. The directory itself stays, since it
+     * may be a mount point, and so do other files in it, such as {@code lost+found}.
+     */
+    SegmentedLog create(byte[] metadata) throws IOException {
+        context.retained().close();
+        for (String name : disk.list(directory)) {
+            if (name.endsWith(".wal") || name.endsWith(".wal.broken")) {
+                throw new WalException("cannot create a WAL in " + directory + ": it already holds " + name);
+            }
+        }
+        disk.createDirectories(directory);
+        Path building = directory.resolve(FIRST_SEGMENT_UNFINISHED);
         disk.delete(building);
-        disk.createDirectories(building);
         SegmentName name = new SegmentName(0, 0);
-        DiskFile file = disk.create(name.in(building));
+        DiskFile file = disk.create(building);
         try {
             lock(file, name);
-            file.allocate(around.segmentBytes());
+            file.allocate(context.segmentBytes());
             RunningCrc crc = new RunningCrc();
-            SegmentWriter writer = new SegmentWriter(file, 0, 0, around.segmentBytes(), crc);
+            SegmentWriter writer = new SegmentWriter(file, 0, 0, context.segmentBytes(), crc);
             writer.crc();
             writer.metadata(metadata);
             writer.mark(SnapshotMark.NONE);
             writer.flush();
             writer.sync();
-            disk.syncDirectory(building);
-            disk.delete(directory);
-            disk.rename(building, directory);
+            disk.rename(building, name.in(directory));
+            disk.syncDirectory(directory);
             disk.syncDirectory(parent());
             LogContent content = new LogContent(metadata, HardState.EMPTY, List.of());
             LogEnd end = new LogEnd(SnapshotMark.NONE, 0);
-            return new SegmentedLog(around, directory, List.of(new OpenSegment(name, file)), writer, content, end);
+            return new SegmentedLog(context, directory, List.of(new OpenSegment(name, file)), writer, content, end);
         } catch (IOException | RuntimeException e) {
             file.close();
             throw e;
@@ -73,14 +87,14 @@ final class LogDirectory {
 
     /** Goes on with the log that was left open, or opens; where the newest record is torn, cuts it off and opens once more. */
     SegmentedLog open(SnapshotMark from) throws IOException {
-        SegmentedLog left = around.left().take(directory, from);
+        SegmentedLog left = context.retained().take(directory, from);
         if (left != null) {
             return left;
         }
         try {
             return openWhole(from);
         } catch (TornRecordException torn) {
-            LOG.warn("{}; cutting it off, the file as it was is kept as .broken", torn.getMessage());
+            LOG.warn("{}; truncating it and keeping the original file as .broken", torn.getMessage());
             TornTail.cutOff(disk, directory, torn);
             return openWhole(from);
         }
@@ -103,8 +117,8 @@ final class LogDirectory {
             // suffered by it.
             LostWrites.writeAgain(tail, end);
             clearBehind(tail, end);
-            SegmentWriter writer = new SegmentWriter(tail, end, end, around.segmentBytes(), scan.crc());
-            return new SegmentedLog(around, directory, segments, writer, content, replay.end());
+            SegmentWriter writer = new SegmentWriter(tail, end, end, context.segmentBytes(), scan.crc());
+            return new SegmentedLog(context, directory, segments, writer, content, replay.end());
         } catch (IOException | RuntimeException e) {
             for (OpenSegment segment : segments) {
                 segment.file().close();
@@ -119,7 +133,7 @@ final class LogDirectory {
      */
     private void clearBehind(DiskFile tail, long end) throws IOException {
         tail.truncate(end);
-        tail.allocate(around.segmentBytes());
+        tail.allocate(context.segmentBytes());
         tail.sync();
     }
 
@@ -133,7 +147,7 @@ final class LogDirectory {
             try {
                 new LogScan(directory).run(segments, marks);
             } catch (TornRecordException torn) {
-                LOG.debug("marks are read up to a torn record", torn);
+                LOG.debug("read the snapshot records up to a torn record", torn);
             } catch (DamagedLogException damage) {
                 return DamagedLog.marks(directory, segments, damage);
             }
@@ -147,7 +161,7 @@ final class LogDirectory {
 
     /** A segment begins with the running checksum and with the hard state, so each can be read without those before it. */
     Optional<SnapshotMark> newestMark() throws IOException {
-        Optional<SnapshotMark> left = around.left().newestMark(directory);
+        Optional<SnapshotMark> left = context.retained().newestMark(directory);
         return left.isPresent() ? left : newestRead();
     }
 
@@ -178,7 +192,7 @@ final class LogDirectory {
 
     private void lock(DiskFile file, SegmentName name) throws IOException {
         if (!file.tryLock()) {
-            throw new WalException(name.in(directory) + ": in use by another process; stopping that one would help");
+            throw new WalException(name.in(directory) + ": in use by another process; stop that process first");
         }
     }
 

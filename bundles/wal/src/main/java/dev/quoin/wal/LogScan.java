@@ -76,7 +76,7 @@ final class LogScan {
 
     private void checkCarriedCrc(SegmentReader reader) throws WalException {
         if (reader.storedCrc() != crc.value() || reader.dataEnd() != reader.dataFrom()) {
-            throw reader.damaged("the segment does not continue the one before, whose end is missing or damaged");
+            throw reader.damaged("the segment does not continue the previous one, whose end is missing or damaged");
         }
     }
 }

@@ -33,7 +33,7 @@ final class MarkCollector implements LogScan.Visitor, SalvageScan.Visitor {
     /** A mark that is lost is one snapshot less to choose from; a commit index that is lost was not above a later one. */
     @Override
     public void lost() {
-        LOG.debug("marks are read around a damaged record");
+        LOG.debug("skipped a damaged record to read the snapshot records");
     }
 
     /** The marks whose index is not above the newest commit index, in the order in which they were read. */

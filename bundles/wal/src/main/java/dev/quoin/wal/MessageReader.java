@@ -68,7 +68,7 @@ final class MessageReader {
                 case 1 << 3 -> index = fields.varint();
                 case 2 << 3 -> term = fields.varint();
                 case 3 << 3 | 2 -> configuration = confState(fields.nested());
-                default -> throw new MalformedMessageException("unknown field in a snapshot mark");
+                default -> throw new MalformedMessageException("unknown field in a snapshot record");
             }
         }
         return new SnapshotMark(index, term, configuration);

@@ -38,12 +38,12 @@ final class NextSegment implements AutoCloseable {
     private volatile boolean awaited;
     private int taken;
 
-    NextSegment(Surroundings around, Path directory) {
-        this.disk = around.disk();
+    NextSegment(WalContext context, Path directory) {
+        this.disk = context.disk();
         this.directory = directory;
-        this.segmentBytes = around.segmentBytes();
-        this.executor = around.executor();
-        this.clock = around.clock();
+        this.segmentBytes = context.segmentBytes();
+        this.executor = context.executor();
+        this.clock = context.clock();
     }
 
     /** Begins to prepare unless that was done already. */
@@ -70,7 +70,7 @@ final class NextSegment implements AutoCloseable {
         try {
             return await(task);
         } catch (IOException e) {
-            LOG.warn("a segment could not be made ahead; it is made now", e);
+            LOG.warn("failed to preallocate a segment; creating it now", e);
             return make(false);
         }
     }
@@ -114,9 +114,9 @@ final class NextSegment implements AutoCloseable {
             return task.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while the next segment was made", e);
+            throw new IOException("interrupted while creating the next segment", e);
         } catch (ExecutionException e) {
-            throw new IOException("the next segment could not be made", e.getCause());
+            throw new IOException("cannot create the next segment", e.getCause());
         }
     }
 
@@ -132,7 +132,7 @@ final class NextSegment implements AutoCloseable {
         try {
             prepared = await(task);
         } catch (IOException e) {
-            LOG.debug("a segment that is not needed any more could not be made", e);
+            LOG.debug("failed to preallocate a segment that is no longer needed", e);
             return;
         }
         prepared.file().close();

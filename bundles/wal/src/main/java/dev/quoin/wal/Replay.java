@@ -59,7 +59,7 @@ final class Replay implements LogScan.Visitor {
     private void metadata(SegmentReader record) throws WalException {
         byte[] bytes = record.copyOfData();
         if (metadata != null && !Arrays.equals(metadata, bytes)) {
-            throw record.damaged("metadata differs from that of the record before; the segments are of different logs");
+            throw record.damaged("conflicting metadata; the segments belong to different WALs");
         }
         metadata = bytes;
     }
@@ -75,8 +75,8 @@ final class Replay implements LogScan.Visitor {
         }
         long slot = entry.index() - start.index() - 1;
         if (Long.compareUnsigned(slot, entries.size()) > 0) {
-            throw record.damaged("entry " + entry + " follows entry " + lastIndex
-                    + "; opening the log from the newest snapshot would help if one lies between");
+            throw record.damaged("entry " + entry + " follows entry " + lastIndex + "; a snapshot that covers the"
+                    + " gap is required");
         }
         if (slot > 0
                 && Long.compareUnsigned(
@@ -105,7 +105,7 @@ final class Replay implements LogScan.Visitor {
     private void mark(SnapshotMark mark, SegmentReader record) throws WalException {
         if (mark.index() == start.index()) {
             if (mark.term() != start.term()) {
-                throw record.damaged("the mark at index " + mark.index() + " has term " + mark.term()
+                throw record.damaged("the snapshot record at index " + mark.index() + " has term " + mark.term()
                         + ", the snapshot has term " + start.term());
             }
             markSeen = true;
@@ -120,13 +120,13 @@ final class Replay implements LogScan.Visitor {
     /** What was read, once all was read. */
     LogContent content() throws WalException {
         if (metadata == null || !markSeen) {
-            throw new WalException(directory + ": the log holds no mark of a snapshot at index " + start.index()
-                    + "; an older snapshot that it does hold would help");
+            throw new WalException(directory + ": the WAL has no snapshot record at index " + start.index()
+                    + "; use an older snapshot");
         }
         if (Long.compareUnsigned(hardState.commit(), lastIndex) > 0) {
-            throw new WalException(directory + ": the log ends at entry " + lastIndex + " but says that entry "
-                    + hardState.commit() + " is committed; entries are missing; removing this member and adding it"
-                    + " again, or a snapshot at or after the commit index, would help");
+            throw new WalException(directory + ": the WAL ends at entry " + lastIndex + " but its commit index is "
+                    + hardState.commit() + "; entries are missing. Remove this member and add it again, or restore"
+                    + " a snapshot");
         }
         for (SnapshotMark mark : later.values()) {
             requireReached(mark);
@@ -140,10 +140,9 @@ final class Replay implements LogScan.Visitor {
         if (Long.compareUnsigned(mark.index(), hardState.commit()) <= 0
                 && slot < entries.size()
                 && entries.get((int) slot).term() != mark.term()) {
-            throw new WalException(directory + ": entry " + entries.get((int) slot)
-                    + " was replaced by a snapshot of term " + mark.term()
-                    + ", which is needed to open the log; copying the"
-                    + " snapshot's file back from a backup, or removing this member and adding it again, would help");
+            throw new WalException(directory + ": entry " + entries.get((int) slot) + " was replaced by a snapshot"
+                    + " of term " + mark.term() + ", which is needed to open the WAL. Restore the snapshot file"
+                    + " from a backup, or remove this member and add it again");
         }
     }
 

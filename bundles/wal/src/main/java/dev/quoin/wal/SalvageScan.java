@@ -81,7 +81,7 @@ final class SalvageScan {
             segment(segments.get(i).file(), i == segments.size() - 1);
         }
         if (waiting != null) {
-            throw refused("nothing behind the damaged record vouches for anything");
+            throw refused("no valid record follows the damaged one");
         }
         return (int) running;
     }
@@ -128,7 +128,7 @@ final class SalvageScan {
                 throw new MalformedMessageException("no checksum of 32 bits");
             }
         } catch (MalformedMessageException e) {
-            throw refused("the lengths inside the record contradict the one outside");
+            throw refused("the record's field lengths contradict its frame length");
         }
         if (offset == 0 || (type == RecordType.CRC && !fields.hasMore())) {
             carriedOver(type == RecordType.CRC && !fields.hasMore(), stored);
@@ -144,7 +144,7 @@ final class SalvageScan {
         if (running == UNKNOWN && waiting == null) {
             running = stored;
         } else if (!resolved(stored, new byte[0]) && (waiting != null || stored != running)) {
-            throw refused("the segment does not continue the one before");
+            throw refused("the segment does not continue the previous one");
         }
     }
 
@@ -203,7 +203,7 @@ final class SalvageScan {
             for (byte one :
                     read(file, at, (int) Math.min(BLOCK_BYTES, size - at)).array()) {
                 if (one != 0) {
-                    throw refused("there are bytes behind its end");
+                    throw refused("there is data after its end");
                 }
             }
         }
@@ -220,6 +220,6 @@ final class SalvageScan {
     }
 
     private WalException refused(String why) {
-        return new WalException(path + ": cannot be read around the damage, at offset " + offset + ": " + why);
+        return new WalException(path + ": cannot salvage the segment at offset " + offset + ": " + why);
     }
 }

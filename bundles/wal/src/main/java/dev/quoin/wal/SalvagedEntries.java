@@ -63,7 +63,7 @@ final class SalvagedEntries implements SalvageScan.Visitor {
 
     private void metadata(byte[] bytes) throws Contradiction {
         if (metadata != null && !Arrays.equals(metadata, bytes)) {
-            throw new Contradiction("other metadata");
+            throw new Contradiction("conflicting metadata");
         }
         metadata = bytes;
     }
@@ -101,7 +101,7 @@ final class SalvagedEntries implements SalvageScan.Visitor {
     private void mark(SnapshotMark mark) throws Contradiction {
         if (mark.index() == start.index()) {
             if (mark.term() != start.term()) {
-                throw new Contradiction("mark of another term");
+                throw new Contradiction("snapshot record of another term");
             }
             markSeen = true;
             if (termAtStart != 0 && termAtStart != mark.term()) {
@@ -115,15 +115,15 @@ final class SalvagedEntries implements SalvageScan.Visitor {
     SalvagedLog log() throws WalException {
         byte[] found = metadata;
         if (found == null || !markSeen) {
-            throw refused("the log's metadata, or the mark of the snapshot at index " + start.index() + ", is lost");
+            throw refused("the WAL's metadata, or the snapshot record at index " + start.index() + ", is lost");
         }
         if (!stateSinceLost) {
-            throw refused("no hard state follows the damage, so it is unknown whom this member has voted for");
+            throw refused("no hard state follows the damage, so this member's vote is unknown");
         }
         long last = lastIndex + lostSinceEntry;
         if (hardState.commit() > last
                 || (!entries.isEmpty() && entries.lastEntry().getValue().term() > hardState.term())) {
-            throw refused("the log contradicts itself behind the damage");
+            throw refused("the records after the damage are inconsistent");
         }
         // A lost last entry is of no later term than the member has heard of.
         long lastTerm = lostSinceEntry > 0 || entries.isEmpty()
@@ -139,6 +139,6 @@ final class SalvagedEntries implements SalvageScan.Visitor {
     }
 
     private WalException refused(String why) {
-        return new WalException(directory + ": cannot be read around the damage: " + why);
+        return new WalException(directory + ": cannot salvage the WAL: " + why);
     }
 }

@@ -60,15 +60,15 @@ record SegmentName(long sequence, long index) {
         if (first < 0) {
             throw new WalException(
                     names.isEmpty()
-                            ? directory + ": no segment of a log is here; a new member makes one"
-                            : directory + ": the oldest segment " + names.get(0) + " begins above index " + index
-                                    + "; a snapshot that is at least as new as this segment would help");
+                            ? directory + ": no WAL segment found"
+                            : directory + ": the oldest segment " + names.get(0) + " starts after index " + index
+                                    + "; a newer snapshot is required");
         }
         List<SegmentName> chosen = names.subList(first, names.size());
         for (int i = 1; i < chosen.size(); i++) {
             if (chosen.get(i).sequence != chosen.get(i - 1).sequence + 1) {
                 throw new WalException(directory + ": the segment between " + chosen.get(i - 1) + " and "
-                        + chosen.get(i) + " is missing; putting it back would help");
+                        + chosen.get(i) + " is missing; restore it from a backup");
             }
         }
         return List.copyOf(chosen);

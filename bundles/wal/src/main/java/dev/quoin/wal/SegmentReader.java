@@ -73,7 +73,7 @@ final class SegmentReader {
             return false;
         }
         if (!Frame.consistent(word)) {
-            throw broken(false, String.format(Locale.ROOT, "frame word %016x contradicts itself", word));
+            throw broken(false, String.format(Locale.ROOT, "invalid frame word %016x", word));
         }
         readRecord(Frame.length(word));
         return true;
@@ -107,7 +107,7 @@ final class SegmentReader {
                         hasZeroSector(from, (int) bodyBytes),
                         String.format(
                                 Locale.ROOT,
-                                "checksum of the data so far is %08x, the record says %08x",
+                                "checksum mismatch: computed %08x, stored %08x",
                                 crc.value(),
                                 storedCrc));
             }
@@ -154,14 +154,14 @@ final class SegmentReader {
         int rest = (int) (Frame.SECTOR_BYTES - offset % Frame.SECTOR_BYTES);
         int available = Math.min(fill(rest), rest);
         if (!isZero(at(offset), available)) {
-            throw damaged("frame word is zero, the bytes behind it are not");
+            throw damaged("frame word is zero, but data follows it");
         }
         checkNothingSyncedBehind(Frame.WORD_BYTES, false);
     }
 
     private void checkNothingSyncedBehind(long skip, boolean brokenEntry) throws IOException {
         if (LaterRecords.tellOfASync(file, offset, size, skip, brokenEntry)) {
-            throw damaged("records are missing here that were durable before the ones behind them");
+            throw damaged("records that had been synced are missing here");
         }
     }
 
@@ -181,8 +181,8 @@ final class SegmentReader {
 
     /** A refusal that names the place and what would help. */
     WalException damaged(String what) {
-        return new DamagedLogException(path + ": damaged at offset " + offset + ": " + what
-                + "; restoring the file from a copy, or removing this member and adding it again, would help");
+        return new DamagedLogException(path + ": damaged at offset " + offset + ": " + what + ". Restore the file"
+                + " from a backup, or remove this member and add it again");
     }
 
     private boolean hasZeroSector(int from, int length) {

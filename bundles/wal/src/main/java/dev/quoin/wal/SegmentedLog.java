@@ -21,7 +21,7 @@ final class SegmentedLog implements WriteAheadLog {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentedLog.class);
     private static final long SLOW_SYNC_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final Surroundings around;
+    private final WalContext context;
     private final Path directory;
     private final byte[] metadata;
     private final SegmentWriter writer;
@@ -49,13 +49,13 @@ final class SegmentedLog implements WriteAheadLog {
      * @param end how far they reach
      */
     SegmentedLog(
-            Surroundings around,
+            WalContext context,
             Path directory,
             List<OpenSegment> segments,
             SegmentWriter writer,
             LogContent content,
             LogEnd end) {
-        this.around = around;
+        this.context = context;
         this.directory = directory;
         this.segments = new ArrayList<>(segments);
         this.writer = writer;
@@ -64,7 +64,7 @@ final class SegmentedLog implements WriteAheadLog {
         this.hardState = content.hardState();
         this.mark = end.mark();
         this.lastIndex = end.index();
-        this.next = new NextSegment(around, directory);
+        this.next = new NextSegment(context, directory);
     }
 
     @Override
@@ -99,11 +99,11 @@ final class SegmentedLog implements WriteAheadLog {
             writer.hardState(state);
             hardState = state;
         }
-        if (writer.end() >= around.segmentBytes()) {
+        if (writer.end() >= context.segmentBytes()) {
             cut();
         } else if (durable) {
             syncWritten();
-            if (writer.end() >= around.segmentBytes() / 2) {
+            if (writer.end() >= context.segmentBytes() / 2) {
                 next.prepare();
             }
         }
@@ -130,23 +130,23 @@ final class SegmentedLog implements WriteAheadLog {
     /** Until the write has succeeded it is unknown what is durable, so a failure leaves the log unusable. */
     private void beginWriting() throws WalException {
         if (!usable || !open) {
-            throw new WalException(directory + ": the log is closed, or an earlier write to it failed");
+            throw new WalException(directory + ": the WAL is closed, or an earlier write to it failed");
         }
         usable = false;
     }
 
     private void syncWritten() throws IOException {
         writer.flush();
-        around.meter().wrote(writer.appendedBytes() - meteredBytes);
+        context.meter().wrote(writer.appendedBytes() - meteredBytes);
         meteredBytes = writer.appendedBytes();
-        long start = around.clock().nanos();
+        long start = context.clock().nanos();
         writer.sync();
         synced(start);
     }
 
     private void synced(long start) {
-        long took = around.clock().nanos() - start;
-        around.meter().synced(took);
+        long took = context.clock().nanos() - start;
+        context.meter().synced(took);
         if (took > SLOW_SYNC_NANOS) {
             LOG.warn("slow fdatasync: took {} ms, expected at most 1000 ms", TimeUnit.NANOSECONDS.toMillis(took));
         }
@@ -171,9 +171,9 @@ final class SegmentedLog implements WriteAheadLog {
             writer.hardState(hardState);
         }
         syncWritten();
-        around.disk().rename(prepared.path(), name.in(directory));
-        long start = around.clock().nanos();
-        around.disk().syncDirectory(directory);
+        context.disk().rename(prepared.path(), name.in(directory));
+        long start = context.clock().nanos();
+        context.disk().syncDirectory(directory);
         synced(start);
         LOG.info("created a new WAL segment {}", name);
     }
@@ -195,7 +195,7 @@ final class SegmentedLog implements WriteAheadLog {
 
     @Override
     public int purge(int keep) throws IOException {
-        return keep == 0 ? 0 : OldSegments.delete(around.disk(), directory, released, keep);
+        return keep == 0 ? 0 : OldSegments.delete(context.disk(), directory, released, keep);
     }
 
     @Override
@@ -223,7 +223,7 @@ final class SegmentedLog implements WriteAheadLog {
         }
         LogContent held = new LogContent(metadata, hardState, behindMark);
         LogEnd end = new LogEnd(mark, lastIndex);
-        around.left().keep(new SegmentedLog(around, directory, segments, writer.again(), held, end));
+        context.retained().keep(new SegmentedLog(context, directory, segments, writer.again(), held, end));
     }
 
     /** What an opening from the newest mark would read; null where these are not all entries from there to the last. */

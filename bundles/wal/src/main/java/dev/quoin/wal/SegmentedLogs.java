@@ -26,18 +26,18 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 public final class SegmentedLogs implements WriteAheadLogs {
 
     private final RelayedMeters relay = new RelayedMeters();
-    private final Surroundings around;
+    private final WalContext context;
 
     /** Wires; nothing is opened here. */
     @Activate
     public SegmentedLogs(@Reference Disk disk, @Reference Clock clock) {
         // A log that prepares a segment ends this thread before its own close returns.
-        this(disk, clock, work -> new Thread(work, "wal-prepare").start(), Surroundings.SEGMENT_BYTES);
+        this(disk, clock, work -> new Thread(work, "wal-prepare").start(), WalContext.SEGMENT_BYTES);
     }
 
     /** For a simulation: its executor prepares the next segment at once, and segments are short, but a multiple of 8 bytes. */
     public SegmentedLogs(Disk disk, Clock clock, Executor executor, long segmentBytes) {
-        around = new Surroundings(disk, clock, new SyncMeter(relay), executor, segmentBytes, new LeftLog());
+        context = new WalContext(disk, clock, new SyncMeter(relay), executor, segmentBytes, new RetainedLog());
     }
 
     /** Metrics come and go without disturbing the logs. */
@@ -55,46 +55,51 @@ public final class SegmentedLogs implements WriteAheadLogs {
 
     @Deactivate
     void close() throws IOException {
-        around.left().close();
+        context.retained().close();
     }
 
     @Override
     public boolean exists(Path directory) throws IOException {
-        return new LogDirectory(around, directory).holdsLog();
+        return new LogDirectory(context, directory).holdsLog();
+    }
+
+    @Override
+    public void checkUnused(Path directory) throws IOException {
+        new LogDirectory(context, directory).checkUnused();
     }
 
     @Override
     public WriteAheadLog create(Path directory, byte[] metadata) throws IOException {
-        return new LogDirectory(around, directory).create(metadata);
+        return new LogDirectory(context, directory).create(metadata);
     }
 
     @Override
     public WriteAheadLog open(Path directory, SnapshotMark from) throws IOException {
-        return new LogDirectory(around, directory).open(from);
+        return new LogDirectory(context, directory).open(from);
     }
 
     @Override
     public List<SnapshotMark> marks(Path directory) throws IOException {
-        return new LogDirectory(around, directory).marks();
+        return new LogDirectory(context, directory).marks();
     }
 
     @Override
     public Optional<SnapshotMark> newestMark(Path directory) throws IOException {
-        return new LogDirectory(around, directory).newestMark();
+        return new LogDirectory(context, directory).newestMark();
     }
 
     @Override
     public SalvagedLog salvage(Path directory, SnapshotMark from) throws IOException {
-        return new DamagedLog(around, directory).salvage(from);
+        return new DamagedLog(context, directory).salvage(from);
     }
 
     @Override
     public void beginAnew(Path directory, SnapshotMark from, SnapshotMark snapshot) throws IOException {
-        new DamagedLog(around, directory).beginAnew(from, snapshot);
+        new DamagedLog(context, directory).beginAnew(from, snapshot);
     }
 
     @Override
     public void beginBehind(Path directory, SnapshotMark from, SnapshotMark snapshot) throws IOException {
-        new DamagedLog(around, directory).beginBehind(from, snapshot);
+        new DamagedLog(context, directory).beginBehind(from, snapshot);
     }
 }

@@ -79,7 +79,7 @@ class DamageTest {
                             .as("%s sector at %d: %s", segment, at, found)
                             .isTrue();
                 } catch (WalException refusal) {
-                    assertThat(refusal).hasMessageContaining("would help");
+                    assertThat(refusal).hasMessageContaining("add it again");
                 }
             }
         }
@@ -105,7 +105,7 @@ class DamageTest {
             return 0;
         } catch (WalException refusal) {
             assertThat(refusal.getMessage()).as(context).contains(Fixture.DIR.toString());
-            assertThat(refusal.getMessage()).as(context).contains("would help");
+            assertThat(refusal.getMessage()).as(context).contains("add it again");
             return 1;
         }
     }

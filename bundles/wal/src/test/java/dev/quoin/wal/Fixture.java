@@ -43,13 +43,13 @@ final class Fixture {
 
     LogDirectory directory(Disk other) {
         return new LogDirectory(
-                new Surroundings(
+                new WalContext(
                         other,
                         new ManualClock(),
                         new SyncMeter(Meters.NONE),
                         Runnable::run,
                         segmentBytes,
-                        new LeftLog()),
+                        new RetainedLog()),
                 DIR);
     }
 

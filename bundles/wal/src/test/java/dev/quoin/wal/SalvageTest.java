@@ -257,7 +257,7 @@ class SalvageTest {
         assertThatThrownBy(fixture::reopened).isInstanceOf(DamagedLogException.class);
         assertThatThrownBy(() -> log(copy()).salvage(new SnapshotMark(3, 99, null)))
                 .isInstanceOf(WalException.class)
-                .hasMessageContaining("cannot be read around the damage");
+                .hasMessageContaining("cannot salvage");
     }
 
     /** The bytes of a whole log inside a value, and a length that leads into them. */
@@ -299,9 +299,9 @@ class SalvageTest {
         return new DamagedLog(around(disk, SEGMENT_BYTES), Fixture.DIR);
     }
 
-    private static Surroundings around(Disk disk, long segmentBytes) {
-        return new Surroundings(
-                disk, new ManualClock(), new SyncMeter(Meters.NONE), Runnable::run, segmentBytes, new LeftLog());
+    private static WalContext around(Disk disk, long segmentBytes) {
+        return new WalContext(
+                disk, new ManualClock(), new SyncMeter(Meters.NONE), Runnable::run, segmentBytes, new RetainedLog());
     }
 
     private void readRecords(Path segment) throws MalformedMessageException {

@@ -55,10 +55,22 @@ class SegmentedLogTest {
     }
 
     @Test
+    void keepsTheDirectoryAndOtherFilesInIt() throws IOException {
+        fixture.disk.createDirectories(Fixture.DIR.resolve("lost+found"));
+        fixture.disk.create(Fixture.DIR.resolve("first.tmp")).close();
+
+        fixture.create().close();
+
+        assertThat(fixture.disk.list(Fixture.DIR))
+                .containsExactly("0000000000000000-0000000000000000.wal", "lost+found");
+        assertThat(fixture.reopened().metadata()).isEqualTo(Fixture.METADATA);
+    }
+
+    @Test
     void refusesToMakeALogWhereOneIs() throws IOException {
         fixture.create().close();
 
-        assertThatThrownBy(fixture::create).isInstanceOf(WalException.class).hasMessageContaining("empty directory");
+        assertThatThrownBy(fixture::create).isInstanceOf(WalException.class).hasMessageContaining("already holds");
     }
 
     @Test
@@ -248,7 +260,7 @@ class SegmentedLogTest {
                 .containsExactly(31L, 32L, 33L, 34L, 35L, 36L, 37L, 38L, 39L, 40L);
         assertThatThrownBy(fixture::reopened)
                 .isInstanceOf(WalException.class)
-                .hasMessageContaining("begins above index 0");
+                .hasMessageContaining("starts after index 0");
     }
 
     /** A store that nothing keeps is built anew from an older mark than the one that the member went on from. */

@@ -129,7 +129,7 @@ class TornTailTest {
     private void assertRefused() {
         assertThatThrownBy(fixture::reopened)
                 .isInstanceOf(WalException.class)
-                .hasMessageContaining("durable before the ones behind them")
+                .hasMessageContaining("had been synced are missing")
                 .hasMessageContaining(segment + ": damaged at offset ");
         assertThat(fixture.disk.bytes(segment)).isEqualTo(before);
     }

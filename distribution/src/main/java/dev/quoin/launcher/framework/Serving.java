@@ -57,7 +57,7 @@ public final class Serving {
             while (!serves && failure == null) {
                 long millis = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
                 if (millis <= 0) {
-                    throw new BundleException("the member does not serve again within " + AWAIT_SECONDS_MAX + " s");
+                    throw new BundleException("the member did not become ready within " + AWAIT_SECONDS_MAX + " s");
                 }
                 wait(millis);
             }
@@ -67,7 +67,7 @@ public final class Serving {
         String reason = failure;
         failure = null;
         if (reason != null) {
-            throw new BundleException("the member does not serve with it: " + reason);
+            throw new BundleException("the member fails to start with it: " + reason);
         }
     }
 }

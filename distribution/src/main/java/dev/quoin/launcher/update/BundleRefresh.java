@@ -101,7 +101,7 @@ public final class BundleRefresh
             discard(request);
             goBack(target, running, (Path) request.get("former"), served, e);
             wiring.resolveBundles(stopped);
-            throw new BundleException(e.getMessage() + "; the former version runs again", e);
+            throw new BundleException(e.getMessage() + "; rolled back to the previous version", e);
         } finally {
             serving.end();
         }
@@ -120,7 +120,7 @@ public final class BundleRefresh
         for (Bundle bundle : stopped) {
             if (!wiring.resolveBundles(List.of(bundle))) {
                 throw new BundleException(
-                        bundle.getSymbolicName() + ", which is stopped, would not find what it imports any more");
+                        bundle.getSymbolicName() + ", which is stopped, would have unresolved imports");
             }
         }
     }
@@ -163,7 +163,7 @@ public final class BundleRefresh
             turn(target, running, former, served);
         } catch (BundleException | IOException | RuntimeException e) {
             serving.giveUp("cannot replace " + target + ": " + cause.getMessage()
-                    + "; and the former version does not run any more: " + e.getMessage());
+                    + "; the rollback failed too: " + e.getMessage());
         }
     }
 
@@ -186,7 +186,7 @@ public final class BundleRefresh
         wiring.refreshBundles(List.of(target), event -> refreshed.countDown());
         try {
             if (!refreshed.await(REFRESH_SECONDS_MAX, TimeUnit.SECONDS)) {
-                throw new BundleException("the framework has not made the wires anew in " + REFRESH_SECONDS_MAX + " s");
+                throw new BundleException("the bundle refresh did not finish within " + REFRESH_SECONDS_MAX + " s");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -24,7 +24,7 @@ public interface Backend extends AutoCloseable {
     /** The state after the last applied batch, unchanged by later ones until it is closed. */
     BackendSnapshot snapshot() throws BackendException;
 
-    /** Bytes of the longest value that can be stored under a key of up to 1 KiB; a longer one may fail the store. */
+    /** Bytes of the longest value that can be stored under a key of up to 1 KiB; longer ones arrive in pieces. */
     default int valueBytesMax() {
         return Integer.MAX_VALUE;
     }

@@ -25,7 +25,8 @@ public interface BackendFactory {
     /**
      * Opens the store in a directory, making it where it is missing. Never called from an interruptible thread.
      *
-     * @throws BackendException where the directory is damaged, of another kind or in use
+     * @throws StoreInUseException where it is locked
+     * @throws BackendException where the directory is damaged or of another kind
      */
     Backend open(Path directory) throws BackendException;
 }

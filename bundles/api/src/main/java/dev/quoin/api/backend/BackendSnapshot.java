@@ -54,6 +54,12 @@ public interface BackendSnapshot extends AutoCloseable {
      */
     default void forgetCached() throws BackendException {}
 
+    /**
+     * Called by a background copy of this state after it has written so many bytes; waits as long as the store's rate limit
+     * requires. Engines need not implement it.
+     */
+    default void throttle(long bytes) {}
+
     /** Number of keys in a bucket; may take time proportional to it. */
     long count(Bucket bucket) throws BackendException;
 

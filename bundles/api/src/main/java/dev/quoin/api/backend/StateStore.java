@@ -57,8 +57,7 @@ public interface StateStore extends AutoCloseable {
      * tells more of the way. Where another move is under way it waits for its turn, as etcd's {@code Defragment} does: it is
      * refused if that one outlasts {@code nanosLeft}, and fails with it if that one is canceled or fails.
      *
-     * @param nanosLeft nanoseconds for which somebody waits: a store that is written to is copied slowly, for its writers' sake,
-     *     but no more slowly than that leaves time for; {@link Long#MAX_VALUE} for no limit
+     * @param nanosLeft how long to wait for another move to end; {@link Long#MAX_VALUE} for no limit
      * @param progress told the number of pairs copied so far
      */
     void defragment(long nanosLeft, LongConsumer progress) throws BackendException;

@@ -14,6 +14,13 @@ public interface WriteAheadLogs {
     boolean exists(Path directory) throws IOException;
 
     /**
+     * To be called before anything else in a member's directory is changed.
+     *
+     * @throws WalException if another process, or another member in this one, has the log open
+     */
+    default void checkUnused(Path directory) throws IOException {}
+
+    /**
      * Makes a new log in a directory that holds none, built under a temporary name and renamed, so that a crash leaves a
      * whole log or none.
      *

@@ -18,12 +18,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChunkFile extends SingleFileStore {
 
+    /** The end of a chunk, without which MVStore does not accept it. It lies within one sector. */
+    private static final int FOOTER_BYTES = 128;
+
     private final File file;
     private final DiskCalls calls;
     private final RandomAccessFile writer;
     private final ReadHandles readers;
     private volatile @Nullable IOException failure;
-    private long unsynced;
 
     private ChunkFile(File file, DiskCalls calls, RandomAccessFile writer, Map<String, Object> settings) {
         super(settings);
@@ -47,11 +49,6 @@ final class ChunkFile extends SingleFileStore {
         return failure;
     }
 
-    /** Bytes written since the last sync. The writer's thread. */
-    long unsynced() {
-        return unsynced;
-    }
-
     @Override
     public ByteBuffer readFully(@Nullable SFChunk chunk, long position, int length) {
         try {
@@ -71,8 +68,14 @@ final class ChunkFile extends SingleFileStore {
         setSize(Math.max(size(), position + length));
         if (failure == null) {
             try {
-                calls.write(writer, position, source.array(), source.arrayOffset() + source.position(), length);
-                unsynced += length;
+                int offset = source.arrayOffset() + source.position();
+                int body = chunk == null ? length : length - FOOTER_BYTES;
+                calls.write(writer, position, source.array(), offset, body);
+                if (body < length) {
+                    // MVStore checks only a chunk's header and footer, so the rest must be on the disk first.
+                    calls.sync(writer);
+                    calls.write(writer, position + body, source.array(), offset + body, FOOTER_BYTES);
+                }
             } catch (IOException e) {
                 failure = e;
             }
@@ -99,7 +102,6 @@ final class ChunkFile extends SingleFileStore {
         if (failure == null) {
             try {
                 calls.sync(writer);
-                unsynced = 0;
             } catch (IOException e) {
                 failure = e;
             }

@@ -16,6 +16,7 @@ final class CommittedState {
 
     private final MVStore store;
     private final MVStore.TxCounter kept;
+    private final long version;
     private final Map<Bucket, MVMap<byte[], byte[]>> maps = new EnumMap<>(Bucket.class);
     private final AtomicInteger users = new AtomicInteger(1);
 
@@ -23,8 +24,12 @@ final class CommittedState {
     CommittedState(MVStore store, Map<Bucket, MVMap<byte[], byte[]>> current) {
         this.store = store;
         this.kept = store.registerVersionUsage();
-        long version = store.getCurrentVersion();
+        this.version = store.getCurrentVersion();
         current.forEach((bucket, map) -> maps.put(bucket, map.openVersion(version)));
+    }
+
+    long version() {
+        return version;
     }
 
     MVMap<byte[], byte[]> map(Bucket bucket) {

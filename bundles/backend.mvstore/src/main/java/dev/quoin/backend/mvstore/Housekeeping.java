@@ -24,6 +24,10 @@ final class Housekeeping {
     private final MVStore store;
     private final ChunkFile file;
     private volatile int livePercent = 100;
+
+    /** The first version that no longer uses the chunks rewritten last. */
+    private long rewrittenAt;
+
     private long lookedNanos = System.nanoTime() - LOOK_NANOS;
 
     Housekeeping(MVStore store, ChunkFile file) {
@@ -36,10 +40,15 @@ final class Housekeeping {
         return file.size() / 100 * livePercent;
     }
 
-    /** After a commit. */
-    void step() {
+    /**
+     * After a commit. A snapshot older than the last rewrite keeps the rewritten chunks alive; until it is closed, further
+     * rewrites would only grow the file.
+     *
+     * @param oldestPinned the version of the oldest open snapshot
+     */
+    void step(long oldestPinned) {
         look(false);
-        if (file.size() >= FILE_BYTES_MIN && livePercent < LIVE_PERCENT_MIN) {
+        if (file.size() >= FILE_BYTES_MIN && livePercent < LIVE_PERCENT_MIN && oldestPinned >= rewrittenAt) {
             rewrite();
         }
     }
@@ -58,6 +67,8 @@ final class Housekeeping {
         try {
             if (store.compact(LIVE_PERCENT_MIN, STEP_BYTES)) {
                 store.commit();
+                store.sync();
+                rewrittenAt = store.getCurrentVersion();
             }
         } finally {
             if (interrupted) {

@@ -30,29 +30,22 @@ final class MvStoreBackend implements Backend {
 
     private static final int VALUE_BYTES_MAX = 64 << 20;
 
-    /** With a quarter of it a copy takes half as much room again, and twice the time. */
-    private static final int BATCH_BYTES_MIN = 128 << 10;
-
-    /**
-     * Bytes after which a sync is made without being asked for. A disk writes about a MiB in a millisecond, and the log's own sync
-     * waits for all of it; and room that was freed is used again only after a sync.
-     */
-    private static final long UNSYNCED_BYTES_MAX = 8L << 20;
+    /** Each commit costs two syncs. */
+    private static final int BATCH_BYTES_MIN = 2 << 20;
 
     private final Path directory;
-    private final FileLock lock;
+    private final DirectoryLock lock;
     private final ChunkFile file;
     private final MVStore store;
     private final Housekeeping housekeeping;
     private final Map<Bucket, MVMap<byte[], byte[]>> maps;
     private final Set<MvStoreSnapshot> snapshots = ConcurrentHashMap.newKeySet();
     private volatile CommittedState newest;
-    private CommittedState synced;
     private boolean failed;
     private volatile boolean closed;
 
     private MvStoreBackend(
-            Path directory, FileLock lock, ChunkFile file, MVStore store, Map<Bucket, MVMap<byte[], byte[]>> maps) {
+            Path directory, DirectoryLock lock, ChunkFile file, MVStore store, Map<Bucket, MVMap<byte[], byte[]>> maps) {
         this.directory = directory;
         this.lock = lock;
         this.file = file;
@@ -60,8 +53,6 @@ final class MvStoreBackend implements Backend {
         this.maps = maps;
         this.housekeeping = new Housekeeping(store, file);
         this.newest = new CommittedState(store, maps);
-        this.synced = newest;
-        this.newest.acquire();
         housekeeping.look(true);
     }
 
@@ -71,7 +62,7 @@ final class MvStoreBackend implements Backend {
         } catch (IOException e) {
             throw new BackendException("cannot make " + directory + ": " + e.getMessage(), e);
         }
-        FileLock lock = FileLock.take(directory);
+        DirectoryLock lock = DirectoryLock.take(directory);
         ChunkFile file = null;
         boolean opened = false;
         try {
@@ -117,12 +108,11 @@ final class MvStoreBackend implements Backend {
         try {
             batch.replay(new Writes());
             store.commit();
-            if (durability == Durability.SYNCED || file.unsynced() > UNSYNCED_BYTES_MAX) {
-                store.sync();
-            }
+            // Whatever the durability: the next commit may reuse the space that this one frees.
+            store.sync();
             check(directory, file);
             committed();
-            housekeeping.step();
+            housekeeping.step(oldestPinned());
             check(directory, file);
             applied = true;
         } catch (RuntimeException e) {
@@ -132,21 +122,14 @@ final class MvStoreBackend implements Backend {
         }
     }
 
-    /** The newest commit is what snapshots show; the newest synced one is kept until there is a newer one. */
     private void committed() {
         CommittedState before = newest;
         newest = new CommittedState(store, maps);
         before.release();
-        if (file.unsynced() == 0) {
-            keepSynced();
-        }
     }
 
-    private void keepSynced() {
-        CommittedState before = synced;
-        synced = newest;
-        synced.acquire();
-        before.release();
+    private long oldestPinned() {
+        return snapshots.stream().mapToLong(MvStoreSnapshot::version).min().orElse(Long.MAX_VALUE);
     }
 
     @Override
@@ -159,12 +142,11 @@ final class MvStoreBackend implements Backend {
             failed = true;
             throw e;
         }
-        keepSynced();
     }
 
     private void checkUsable() throws BackendException {
         if (failed || closed) {
-            throw new BackendException(directory + (closed ? " is closed" : " failed before"));
+            throw new BackendException(directory + (closed ? " is closed" : " has failed"));
         }
     }
 
@@ -231,7 +213,6 @@ final class MvStoreBackend implements Backend {
         }
         closed = true;
         newest.release();
-        synced.release();
         try {
             if (failed) {
                 store.closeImmediately();
@@ -248,7 +229,7 @@ final class MvStoreBackend implements Backend {
         }
     }
 
-    private static void abandon(FileLock lock, @Nullable ChunkFile file) {
+    private static void abandon(DirectoryLock lock, @Nullable ChunkFile file) {
         if (file != null) {
             file.close();
         }

@@ -49,6 +49,10 @@ final class MvStoreSnapshot implements BackendSnapshot {
         return map(bucket).sizeAsLong();
     }
 
+    long version() {
+        return state.version();
+    }
+
     private MVMap<byte[], byte[]> map(Bucket bucket) throws BackendException {
         if (closed.get()) {
             throw new BackendException("the snapshot is closed");

@@ -3,10 +3,9 @@
  *
  * <p>Directory: {@code store.mv}, the file; {@code lock}, held while the store is open.
  *
- * <p>A commit makes a whole batch visible, and safe from the death of the process. It is safe from a loss of power after
- * {@code sync}: what the last synced state consists of is not overwritten before the next sync. MVStore goes back to the
- * newest commit whose chunks all have their heads and tails; it does not notice a changed bit within one, and {@code
- * backend} keeps a sum with each record for that.
+ * <p>Every commit is durable. MVStore recovers to the newest chunk that has its header and footer, and does not check the
+ * bytes between them; so a chunk's body is synced before its footer is written, and the footer before the next commit. A
+ * flipped bit is found by the checksum that {@code backend} stores with each value.
  */
 @NullMarked
 package dev.quoin.backend.mvstore;

@@ -8,7 +8,6 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.Durability;
 import dev.quoin.backend.contract.ContractBatch;
-import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -23,11 +22,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Of the writes since the last sync, a loss of power keeps any: what was synced must be there. */
+/** A power loss keeps any sectors of the writes since the last sync. */
 @Timeout(60)
 class PowerLossTest {
 
     private static final int KEYS = 40;
+    private static final int SECTOR = 512;
 
     @TempDir
     Path root;
@@ -35,23 +35,44 @@ class PowerLossTest {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Unsynced(long position, byte[] bytes) {}
 
-    /** Holds back writes, so that it can be decided later which of them came to the disk. */
+    /** Just before each sync, keeps an image of the file with random sectors of the unsynced writes missing. */
     private static final class Power extends DiskCalls {
-
+        private final Random random;
         private final List<Unsynced> writes = new ArrayList<>();
+        private final List<byte[]> images = new ArrayList<>();
+        private byte[] durable = {};
+
+        Power(Random random) {
+            this.random = random;
+        }
 
         @Override
         void write(RandomAccessFile file, long position, byte[] bytes, int offset, int count) throws IOException {
-            byte[] copy = new byte[count];
-            System.arraycopy(bytes, offset, copy, 0, count);
-            writes.add(new Unsynced(position, copy));
+            writes.add(new Unsynced(position, Arrays.copyOfRange(bytes, offset, offset + count)));
             super.write(file, position, bytes, offset, count);
         }
 
         @Override
         void sync(RandomAccessFile file) throws IOException {
+            images.add(image(random.nextBoolean() ? 0.02 : 0.5));
             writes.clear();
-            super.sync(file);
+            durable = new byte[(int) file.length()];
+            file.seek(0);
+            file.readFully(durable);
+        }
+
+        private byte[] image(double lostShare) {
+            byte[] image = durable.clone();
+            for (Unsynced write : writes) {
+                int start = (int) write.position;
+                image = Arrays.copyOf(image, Math.max(image.length, start + write.bytes.length));
+                for (int at = 0; at < write.bytes.length; at += SECTOR) {
+                    if (random.nextDouble() >= lostShare) {
+                        System.arraycopy(write.bytes, at, image, start + at, Math.min(SECTOR, write.bytes.length - at));
+                    }
+                }
+            }
+            return image;
         }
     }
 
@@ -60,7 +81,7 @@ class PowerLossTest {
         ContractBatch batch = new ContractBatch();
         for (int key = 0; key < KEYS; key++) {
             byte[] value = new byte[2_000 + random.nextInt(2_000)];
-            random.nextBytes(value);
+            Arrays.fill(value, (byte) round);
             ByteBuffer.wrap(value).putLong(round);
             batch.put(Bucket.META, new byte[] {(byte) key}, value);
         }
@@ -68,44 +89,28 @@ class PowerLossTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    void whatWasSyncedIsNeverOverwrittenByWhatWasNot(long seed) throws Exception {
+    @ValueSource(longs = {1, 2, 3})
+    void opensWholeWhicheverSectorsAreLost(long seed) throws Exception {
         Random random = new Random(seed);
-        Power power = new Power();
-        Path directory = root.resolve("store");
-        Backend backend = MvStoreBackend.open(directory, power);
-        long round = 0;
-        for (; round < 30; round++) {
-            backend.apply(batch(random, round), round % 7 == 0 ? Durability.SYNCED : Durability.BUFFERED);
-        }
-        backend.apply(batch(random, round), Durability.SYNCED);
-        File file = directory.resolve("store.mv").toFile();
-        byte[] synced = Files.readAllBytes(file.toPath());
-        for (long more = round + 1; more < round + 12; more++) {
-            backend.apply(batch(random, more), Durability.BUFFERED);
-        }
-        byte[] after = lost(synced, power, random);
-        backend.close();
-        Files.write(file.toPath(), after);
-        Backend reopened = MvStoreBackend.open(directory, new DiskCalls());
-        assertThat(rounds(reopened)).as("seed %d", seed).isGreaterThanOrEqualTo(round);
-        reopened.close();
-    }
-
-    /** The synced file with some of the whole writes that came after it. */
-    private static byte[] lost(byte[] synced, Power power, Random random) {
-        assertThat(power.writes).isNotEmpty();
-        byte[] file = synced;
-        for (Unsynced write : power.writes) {
-            if (random.nextBoolean()) {
-                int end = (int) write.position + write.bytes.length;
-                if (end > file.length) {
-                    file = Arrays.copyOf(file, end);
+        Power power = new Power(random);
+        Path crashed = Files.createDirectory(root.resolve("crashed"));
+        try (Backend backend = MvStoreBackend.open(root.resolve("store"), power)) {
+            backend.apply(batch(random, 0), Durability.SYNCED);
+            long synced = 0;
+            for (long round = 1; round <= 20; round++) {
+                power.images.clear();
+                boolean sync = round % 5 == 0;
+                backend.apply(batch(random, round), sync ? Durability.SYNCED : Durability.BUFFERED);
+                assertThat(!sync || !power.images.isEmpty()).isTrue();
+                for (byte[] image : power.images) {
+                    Files.write(crashed.resolve("store.mv"), image);
+                    try (Backend reopened = MvStoreBackend.open(crashed, new UnsyncedCalls())) {
+                        assertThat(rounds(reopened)).as("seed %d", seed).isBetween(synced, round);
+                    }
                 }
-                System.arraycopy(write.bytes, 0, file, (int) write.position, write.bytes.length);
+                synced = sync ? round : synced;
             }
         }
-        return file;
     }
 
     /** The one round that all keys are of. */
@@ -117,6 +122,9 @@ class PowerLossTest {
             while (pairs.next()) {
                 long of = ByteBuffer.wrap(pairs.value()).getLong();
                 assertThat(round == -1 || round == of).isTrue();
+                byte[] filling = new byte[pairs.value().length];
+                Arrays.fill(filling, (byte) of);
+                assertThat(pairs.value()).isEqualTo(ByteBuffer.wrap(filling).putLong(of).array());
                 round = of;
                 seen++;
             }

@@ -16,7 +16,14 @@ final class DirectoryLock {
     /** Xodus's name for it, so that its own tools respect the lock too. */
     private static final String FILE = "xd.lck";
 
+    /**
+     * Closing any descriptor of a file drops the process's lock on it, so a second opener in this JVM must be refused before
+     * it opens the file. A system property is visible to the class loaders of all frameworks.
+     */
+    private static final String CLAIM = "dev.quoin.locked:";
+
     private final File directory;
+    private String claim = "";
     private @Nullable RandomAccessFile file;
 
     DirectoryLock(File directory) {
@@ -27,39 +34,47 @@ final class DirectoryLock {
         if (file != null) {
             return false;
         }
-        RandomAccessFile open = null;
+        try {
+            claim = CLAIM + new File(directory, FILE).getCanonicalPath();
+            return System.getProperties().putIfAbsent(claim, "") == null && lock();
+        } catch (IOException e) {
+            throw new ExodusException("cannot lock " + directory + ": " + e.getMessage(), e);
+        }
+    }
+
+    private boolean lock() throws IOException {
+        try {
+            file = new RandomAccessFile(new File(directory, FILE), "rw");
+        } catch (IOException e) {
+            System.clearProperty(claim);
+            throw e;
+        }
         boolean taken = false;
         try {
-            open = new RandomAccessFile(new File(directory, FILE), "rw");
-            taken = open.getChannel().tryLock() != null;
+            taken = file.getChannel().tryLock() != null;
             return taken;
         } catch (OverlappingFileLockException e) {
             return false;
-        } catch (IOException e) {
-            throw new ExodusException("cannot lock " + directory + ": " + e.getMessage(), e);
         } finally {
-            if (taken) {
-                file = open;
-            } else {
-                close(open);
+            if (!taken) {
+                release();
             }
         }
     }
 
     boolean release() {
         RandomAccessFile open = file;
+        if (open == null) {
+            return false;
+        }
         file = null;
-        close(open);
-        return open != null;
-    }
-
-    private static void close(@Nullable RandomAccessFile open) {
         try {
-            if (open != null) {
-                open.close();
-            }
+            open.close();
+            return true;
         } catch (IOException e) {
-            throw new ExodusException("cannot let go of a lock: " + e.getMessage(), e);
+            throw new ExodusException("cannot unlock " + directory + ": " + e.getMessage(), e);
+        } finally {
+            System.clearProperty(claim);
         }
     }
 

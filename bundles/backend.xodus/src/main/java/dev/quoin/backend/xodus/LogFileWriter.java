@@ -26,6 +26,7 @@ class LogFileWriter extends AbstractDataWriter {
     private @Nullable Block block;
     private @Nullable IOException failedSync;
     private boolean unsynced;
+    private boolean lockRefused;
 
     LogFileWriter(FileDataReader reader) {
         this.reader = reader;
@@ -69,7 +70,7 @@ class LogFileWriter extends AbstractDataWriter {
 
     private void checkSyncs() {
         if (failedSync != null) {
-            throw new ExodusException("a sync failed before: " + failedSync.getMessage(), failedSync);
+            throw new ExodusException("an earlier sync failed: " + failedSync.getMessage(), failedSync);
         }
     }
 
@@ -179,7 +180,12 @@ class LogFileWriter extends AbstractDataWriter {
 
     @Override
     public boolean lock(long timeoutMillis) {
-        return lock.take();
+        lockRefused = !lock.take();
+        return !lockRefused;
+    }
+
+    boolean lockRefused() {
+        return lockRefused;
     }
 
     @Override

@@ -45,6 +45,10 @@ final class ReaderPool {
         return transaction;
     }
 
+    boolean isOpen() {
+        return !first.isFinished();
+    }
+
     void giveBack(Transaction transaction) {
         idle.add(transaction);
     }

@@ -55,7 +55,7 @@ record StoreProperties(int logFileSizeKiB, boolean clean) {
         Files.createDirectories(directory);
         try (Stream<Path> entries = Files.list(directory)) {
             if (entries.findAny().isPresent()) {
-                throw new BackendException(directory + " holds something, but no store of this kind");
+                throw new BackendException(directory + " is not empty and is not a Xodus store");
             }
         }
         return new StoreProperties(NEW_LOG_FILE_KIB, true);

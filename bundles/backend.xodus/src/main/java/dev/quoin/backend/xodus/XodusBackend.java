@@ -6,6 +6,7 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.NoSpaceException;
+import dev.quoin.api.backend.StoreInUseException;
 import dev.quoin.api.backend.WriteBatch;
 import java.nio.file.Path;
 import java.util.EnumMap;
@@ -34,6 +35,9 @@ final class XodusBackend implements Backend {
 
     /** Left in each file for keys and for Xodus's own records. */
     private static final int BESIDE_VALUE_BYTES = 1 << 20;
+
+    /** Each commit rewrites the path to its last key. */
+    private static final int BATCH_BYTES_MIN = 256 << 10;
 
     private final Path directory;
     private final StoreProperties properties;
@@ -73,7 +77,7 @@ final class XodusBackend implements Backend {
             opened = true;
             return new XodusBackend(directory, properties, writer, environment, stores);
         } catch (RuntimeException e) {
-            throw failure("cannot open " + directory, e);
+            throw writer.lockRefused() ? new StoreInUseException(directory) : failure("cannot open " + directory, e);
         } finally {
             if (!opened) {
                 abandon(environment, writer, reader);
@@ -117,7 +121,7 @@ final class XodusBackend implements Backend {
                 batch.replay(new Writes(transaction));
                 committed = transaction.commit();
                 if (!committed) {
-                    throw new BackendException(directory + ": an exclusive transaction met another one");
+                    throw new BackendException(directory + ": an exclusive transaction failed with a conflict");
                 }
             } finally {
                 if (!committed) {
@@ -147,7 +151,7 @@ final class XodusBackend implements Backend {
 
     private void check() throws BackendException {
         if (failed || closed) {
-            throw new BackendException(directory + (closed ? " is closed" : " failed before"));
+            throw new BackendException(directory + (closed ? " is closed" : " has failed"));
         }
     }
 
@@ -158,7 +162,10 @@ final class XodusBackend implements Backend {
         }
         try {
             XodusSnapshot snapshot = new XodusSnapshot(
-                    environment, stores, end -> new XodusFiles(directory, properties, end), snapshots::remove);
+                    environment,
+                    stores,
+                    (end, pinned) -> new XodusFiles(directory, properties, end, pinned),
+                    snapshots::remove);
             snapshots.add(snapshot);
             return snapshot;
         } catch (RuntimeException e) {
@@ -170,6 +177,11 @@ final class XodusBackend implements Backend {
     @Override
     public int valueBytesMax() {
         return properties.logFileSizeKiB() * 1024 - BESIDE_VALUE_BYTES;
+    }
+
+    @Override
+    public int batchBytesMin() {
+        return BATCH_BYTES_MIN;
     }
 
     @Override

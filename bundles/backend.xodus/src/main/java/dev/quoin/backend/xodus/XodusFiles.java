@@ -9,6 +9,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import jetbrains.exodus.log.LogUtil;
 
@@ -27,11 +28,14 @@ final class XodusFiles implements StoreFiles {
     private final Path directory;
     private final StoreProperties properties;
     private final long end;
+    private final BooleanSupplier pinned;
 
     /**
      * @param end address at which the commit ends, which has written all before it to the files
+     * @param pinned whether the snapshot of that commit is still open
      */
-    XodusFiles(Path directory, StoreProperties properties, long end) {
+    XodusFiles(Path directory, StoreProperties properties, long end, BooleanSupplier pinned) {
+        this.pinned = pinned;
         this.directory = directory;
         this.properties = properties;
         this.end = end;
@@ -51,13 +55,20 @@ final class XodusFiles implements StoreFiles {
     public void forEach(Visitor visitor) throws IOException {
         byte[] settings = properties.withClean(false).encode();
         visitor.file(StoreProperties.FILE, settings.length, Channels.newChannel(new ByteArrayInputStream(settings)));
-        for (String block : blocks().toList()) {
+        List<String> blocks = blocks().toList();
+        if (blocks.isEmpty()) {
+            throw new IOException("cannot list the files of " + directory);
+        }
+        for (String block : blocks) {
             try (FileChannel channel = FileChannel.open(directory.resolve(block), StandardOpenOption.READ)) {
                 long length = Math.min(channel.size(), end - LogUtil.getAddress(block));
                 visitor.file(block, length, channel);
             } catch (NoSuchFileException e) {
                 // Cleaned away: nothing in it was live.
             }
+        }
+        if (!pinned.getAsBoolean()) {
+            throw new IOException("the snapshot of " + directory + " was closed during the copy; files may be missing");
         }
     }
 

@@ -27,9 +27,6 @@ final class XodusSettings {
     /** Share of live bytes below which files are rewritten. */
     private static final int UTILIZATION_PERCENT_MIN = 60;
 
-    /** A snapshot that is open for longer ends, because the files it reads are kept as long as it is open. */
-    private static final int SNAPSHOT_AGE_MILLIS_MAX = 30 * 60 * 1_000;
-
     /** Upper bound on what a loss of power takes, beside the explicit syncs. */
     private static final long SYNC_PERIOD_MILLIS = 1_000;
 
@@ -61,7 +58,8 @@ final class XodusSettings {
                 .setGcTransactionAcquireTimeout(CLEANER_ACQUIRE_MILLIS)
                 .setGcFilesDeletionDelay(DELETION_DELAY_MILLIS)
                 .setGcUtilizationFromScratch(recount)
-                .setEnvMonitorTxnsExpirationTimeout(SNAPSHOT_AGE_MILLIS_MAX)
+                // Xodus would end old snapshots by the wall clock, and then delete the files that they are reading.
+                .setEnvMonitorTxnsExpirationTimeout(0)
                 // Closing by force would not save how full each file is.
                 .setEnvCloseForcedly(false)
                 // The share of live bytes can be had from nowhere else.

@@ -7,8 +7,9 @@ import dev.quoin.api.backend.StoreFiles;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongFunction;
 import jetbrains.exodus.ArrayByteIterable;
 import jetbrains.exodus.ByteIterable;
 import jetbrains.exodus.env.EnvironmentImpl;
@@ -17,23 +18,23 @@ import jetbrains.exodus.env.Transaction;
 import jetbrains.exodus.log.Log;
 import org.jspecify.annotations.Nullable;
 
-/** The state at one time. Xodus ends it by itself when it gets too old, and then says so to whoever reads. */
+/** The state at one time. */
 final class XodusSnapshot implements BackendSnapshot {
 
     private final EnvironmentImpl environment;
     private final Map<Bucket, Store> stores;
     private final ReaderPool readers;
     private final LoggedBytes bytes;
-    private final LongFunction<StoreFiles> files;
+    private final BiFunction<Long, BooleanSupplier, StoreFiles> files;
     private final Consumer<XodusSnapshot> whenClosed;
 
     /**
-     * @param files gives the files up to an address
+     * @param files gives the files up to an address, which are complete while the supplier says true
      */
     XodusSnapshot(
             EnvironmentImpl environment,
             Map<Bucket, Store> stores,
-            LongFunction<StoreFiles> files,
+            BiFunction<Long, BooleanSupplier, StoreFiles> files,
             Consumer<XodusSnapshot> whenClosed) {
         this.environment = environment;
         this.files = files;
@@ -82,7 +83,7 @@ final class XodusSnapshot implements BackendSnapshot {
 
     @Override
     public StoreFiles files() {
-        return files.apply(readers.end());
+        return files.apply(readers.end(), readers::isOpen);
     }
 
     /** The page that is being filled stays: it is no part of the cache. */

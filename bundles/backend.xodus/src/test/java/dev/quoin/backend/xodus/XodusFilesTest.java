@@ -1,6 +1,7 @@
 package dev.quoin.backend.xodus;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.backend.Backend;
 import dev.quoin.api.backend.BackendException;
@@ -23,6 +24,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import jetbrains.exodus.env.EnvironmentConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -93,6 +95,26 @@ final class XodusFilesTest {
             assertThat(snapshot.count(Bucket.KEY)).isPositive();
         }
         assertHolds(directory, end);
+    }
+
+    @Test
+    void aCopyFailsIfItsSnapshotEndsBeforeIt() throws Exception {
+        try (Backend store = new XodusFactory().open(root.resolve("store"))) {
+            write(store, 1);
+            BackendSnapshot snapshot = store.snapshot();
+            StoreFiles files = Objects.requireNonNull(snapshot.files());
+
+            assertThatThrownBy(() -> files.forEach((name, size, content) -> snapshot.close()))
+                    .hasMessageContaining("files may be missing");
+        }
+    }
+
+    @Test
+    void snapshotsNeverExpire() {
+        EnvironmentConfig settings = XodusSettings.forFileSize(8_192, false);
+        // With both at 0, Xodus starts no transaction monitor.
+        assertThat(settings.getEnvMonitorTxnsExpirationTimeout()).isZero();
+        assertThat(settings.getEnvMonitorTxnsTimeout()).isZero();
     }
 
     /** Overwrites most of what there is, so that there is something to clean. */

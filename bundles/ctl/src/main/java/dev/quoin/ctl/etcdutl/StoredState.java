@@ -44,13 +44,13 @@ record StoredState(
         try {
             if (store.get(Bucket.LOCAL, IMPORTING) != null) {
                 throw new CommandException(
-                        "the backend is not whole: start the member once, so that it ends what it was interrupted in");
+                        "the backend is incomplete: start the member once to finish its import");
             }
             long index = index(store.get(Bucket.META, INDEX_KEY));
             long needed = newest.map(Snapshot::index).orElse(0L);
             if (index < needed) {
                 throw new CommandException("the backend ends at index " + index + ", before the newest snapshot at "
-                        + needed + ": start the member once, so that it rebuilds it");
+                        + needed + ": start the member once to rebuild it");
             }
             StoredState state = new StoredState(store.pin(), store);
             good = true;
@@ -86,8 +86,8 @@ record StoredState(
                 marks.stream().filter(mark -> indexes.contains(mark.index())).toList());
         if (newest.isEmpty() && !SnapshotMark.wholeHistory(marks)) {
             throw new CommandException(
-                    "there is no checkpoint, and the log does not hold the whole history; nothing was changed. Restore a"
-                            + " snapshot, or, in a cluster, remove this member and add an etcd in its place");
+                    "there is no checkpoint and the WAL is incomplete; nothing was changed. Restore a snapshot"
+                            + " or, in a cluster, replace this member with a new etcd member");
         }
         return newest;
     }

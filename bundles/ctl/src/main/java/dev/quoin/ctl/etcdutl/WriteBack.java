@@ -67,15 +67,15 @@ final class WriteBack {
     /** Does it; what was done, for the user. */
     String run() throws IOException, CommandException {
         if (!logs.exists(wal)) {
-            throw new CommandException("there is no log in " + wal + ": give the right --data-dir and --wal-dir");
+            throw new CommandException("no WAL found in " + wal + ": check --data-dir and --wal-dir");
         }
         if (!disk.exists(snap.resolve(BACKEND).resolve(MARKER))) {
             return finishEarlierRun();
         }
         if (disk.exists(snap.resolve(OWED))) {
-            throw new CommandException("this member has lost entries that it had acknowledged, and etcd would elect"
-                    + " without them; nothing was changed. Start the member with its cluster until /readyz is ok, then stop"
-                    + " it and try again");
+            throw new CommandException("this member has lost acknowledged entries, and etcd would vote without"
+                    + " them; nothing was changed. Run the member in its cluster until /readyz is ok, then stop it"
+                    + " and try again");
         }
         List<SnapshotMark> marks = logs.marks(wal);
         boolean onDisk = backend.durable(snap);
@@ -100,13 +100,13 @@ final class WriteBack {
             throws IOException, CommandException {
         ClusterVersion version = version(state, start, content);
         if (target != null && target.compareTo(version) < 0) {
-            throw new CommandException("the cluster's version is " + version + ", on which etcd " + target
-                    + " cannot go on; nothing was changed");
+            throw new CommandException("the cluster version is " + version + ", which etcd " + target
+                    + " does not support; nothing was changed");
         }
         long bytes = writeDatabase(state, start);
         String then = ". Start etcd " + (target == null ? version : target) + " on this directory.";
         return bytes == 0
-                ? "The log holds everything; etcd builds its database from it" + then
+                ? "No database is needed: etcd rebuilds it from the WAL" + then
                 : "Wrote " + snap.resolve(DATABASE) + ", " + bytes + " bytes, applied up to index " + state.index()
                         + then;
     }
@@ -164,11 +164,11 @@ final class WriteBack {
 
     private String finishEarlierRun() throws IOException, CommandException {
         if (!disk.exists(snap.resolve(DATABASE)) && !SnapshotMark.wholeHistory(logs.marks(wal))) {
-            throw new CommandException("there is neither a Quoin backend nor an etcd database in " + snap
-                    + ": start the member once, so that it rebuilds its backend");
+            throw new CommandException("found neither a Quoin backend nor an etcd database in " + snap
+                    + ": start the member once to rebuild its backend");
         }
         removeLeftovers();
-        return "This directory is etcd's already.";
+        return "This directory is already in etcd's format.";
     }
 
     private void removeLeftovers() throws IOException {

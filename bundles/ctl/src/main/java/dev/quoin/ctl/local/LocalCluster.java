@@ -39,7 +39,7 @@ final class LocalCluster {
         System.out.println(shown);
         System.out.println("export ETCDCTL_API=3 ETCDCTL_ENDPOINTS="
                 + members.stream().map(LocalMember::clientUrl).collect(Collectors.joining(",")));
-        System.out.println("Logs are " + options.data().resolve("*.log") + "; Ctrl-C ends all members.");
+        System.out.println("Logs: " + options.data().resolve("*.log") + ". Ctrl-C stops all members.");
         while (members.stream().anyMatch(member -> member.ended() == null)) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             StateTable now = state();
@@ -49,7 +49,7 @@ final class LocalCluster {
                 shown = now;
             }
         }
-        throw new CommandException("all members have ended");
+        throw new CommandException("all members have exited");
     }
 
     private StateTable awaitComplete() throws CommandException, IOException, InterruptedException {
@@ -58,7 +58,7 @@ final class LocalCluster {
             for (LocalMember member : members) {
                 if (member.ended() != null) {
                     throw new CommandException(
-                            member.name() + " ended with " + member.ended() + ":\n" + member.lastLines());
+                            member.name() + " exited with " + member.ended() + ":\n" + member.lastLines());
                 }
             }
             StateTable now = state();
@@ -67,7 +67,7 @@ final class LocalCluster {
             }
             if (System.nanoTime() - begun > READY_MAX.toNanos()) {
                 throw new CommandException(
-                        "the cluster is not complete after " + READY_MAX.toSeconds() + " s:\n" + now);
+                        "the cluster is not healthy after " + READY_MAX.toSeconds() + " s:\n" + now);
             }
             TimeUnit.MILLISECONDS.sleep(POLL_WHILE_STARTING_MILLIS);
         }

@@ -29,11 +29,11 @@ record LocalOptions(int members, Path data, int clientPort, int peerPort, Path s
 
     LocalOptions checked() throws CommandException {
         if (members < 1 || members > MEMBERS_MAX) {
-            throw new CommandException("--members is " + members + ", not 1 to " + MEMBERS_MAX);
+            throw new CommandException("--members is " + members + "; it must be from 1 to " + MEMBERS_MAX);
         }
         for (int first : new int[] {clientPort, peerPort}) {
             if (first < 1 || first + members * PORT_STEP > PORT_MAX) {
-                throw new CommandException("port " + first + " leaves no room for the members' ports");
+                throw new CommandException("port " + first + " puts the members' ports out of range");
             }
         }
         if ((clientPort - peerPort) % PORT_STEP == 0) {

@@ -29,7 +29,7 @@ final class MemberPages {
         Integer ended = member.ended();
         if (ended != null) {
             return new StateTable.Row(
-                    member.name(), "", member.clientUrl(), member.peerUrl(), "", "", "ended with " + ended);
+                    member.name(), "", member.clientUrl(), member.peerUrl(), "", "", "exited with " + ended);
         }
         boolean serving = field(parsed(text(member.clientUrl() + "/health")), "health").equals("true");
         return new StateTable.Row(

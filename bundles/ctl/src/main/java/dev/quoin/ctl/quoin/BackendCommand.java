@@ -14,7 +14,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "backend",
-        description = "Lists the storage engines, or moves the member's state to another one while it serves.",
+        description = "Lists the storage engines, or switches to another one while serving.",
         mixinStandardHelpOptions = true)
 final class BackendCommand implements Runnable {
     @Spec
@@ -25,10 +25,10 @@ final class BackendCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "what to do with the backend? list or switch NAME");
+        throw new ParameterException(spec.commandLine(), "missing subcommand: list or switch NAME");
     }
 
-    @Command(description = "Lists the storage engines that are installed.", mixinStandardHelpOptions = true)
+    @Command(description = "Lists the installed storage engines.", mixinStandardHelpOptions = true)
     int list() throws Exception {
         quoin.target.ask(stub -> stub.listBackends(ListBackendsRequest.getDefaultInstance()), BackendCommand::table);
         return 0;
@@ -37,8 +37,8 @@ final class BackendCommand implements Runnable {
     @Command(
             name = "switch",
             description = {
-                "Moves the member's state to another engine. Requests are served all the while.",
-                "Ctrl-C asks whether to give up; Ctrl-C again lets it go on without this command."
+                "Migrates the data to another storage engine while serving.",
+                "Ctrl-C offers to cancel; a second Ctrl-C detaches and leaves it running."
             },
             mixinStandardHelpOptions = true)
     int change(@Parameters(paramLabel = "NAME") String name) throws Exception {
@@ -48,7 +48,7 @@ final class BackendCommand implements Runnable {
     }
 
     static String table(ListBackendsResponse response) {
-        TextTable table = new TextTable("NAME", "ACTIVE", "KEPT ON DISK", "SIZE", "IN USE");
+        TextTable table = new TextTable("NAME", "ACTIVE", "DURABLE", "SIZE", "IN USE");
         for (Backend backend : response.getBackendsList()) {
             table.row(
                     backend.getName(),

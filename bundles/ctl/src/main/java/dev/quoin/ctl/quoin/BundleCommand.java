@@ -12,16 +12,16 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "bundle",
-        description = "Stops, starts, updates or reverts one part of the running member.",
+        description = "Stops, starts, updates or reverts a bundle of the running member.",
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "NAME is as 'quoin bundles' lists it, with or without 'dev.quoin.'.",
+            "NAME is a name from 'quoin bundles', with or without 'dev.quoin.'.",
             "",
             "Examples:",
-            "  quoin bundle update v3 /tmp/v3-1.2.3.jar   another version of the v3 API, while clients go on",
-            "  quoin bundle revert v3                     back to the distribution's own version",
-            "  quoin bundle stop v3                       clients of v3 are told that it is not there",
+            "  quoin bundle update v3 /tmp/v3-1.2.3.jar   update the v3 API under load",
+            "  quoin bundle revert v3                     undo the update",
+            "  quoin bundle stop v3                       v3 calls return UNAVAILABLE",
             "  quoin bundle start v3"
         })
 final class BundleCommand implements Runnable {
@@ -33,18 +33,18 @@ final class BundleCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "what to do with the bundle? stop, start, update or revert");
+        throw new ParameterException(spec.commandLine(), "missing subcommand: stop, start, update or revert");
     }
 
     @Command(
-            description = "Stops a part until it is started again or the process ends.",
+            description = "Stops a bundle until it is started again or the member restarts.",
             mixinStandardHelpOptions = true)
     int stop(@Parameters(paramLabel = "NAME") String name) throws Exception {
         BundleRequest request = BundleRequest.newBuilder().setName(name).build();
         return quoin.target.carryOut(stub -> stub.stopBundle(request));
     }
 
-    @Command(description = "Starts a part that is stopped.", mixinStandardHelpOptions = true)
+    @Command(description = "Starts a stopped bundle.", mixinStandardHelpOptions = true)
     int start(@Parameters(paramLabel = "NAME") String name) throws Exception {
         BundleRequest request = BundleRequest.newBuilder().setName(name).build();
         return quoin.target.carryOut(stub -> stub.startBundle(request));
@@ -52,8 +52,8 @@ final class BundleCommand implements Runnable {
 
     @Command(
             description = {
-                "Puts another version in a part's place, in this process and after a restart.",
-                "Where it does not run, the former one runs again."
+                "Updates a bundle; the update persists across restarts.",
+                "A version that fails to start is rolled back."
             },
             mixinStandardHelpOptions = true)
     int update(
@@ -62,7 +62,7 @@ final class BundleCommand implements Runnable {
                             paramLabel = "FILE",
                             arity = "0..1",
                             defaultValue = "",
-                            description = "The other version's jar. Without one, the present jar is read anew.")
+                            description = "The new version's jar. Without it, the current jar is reloaded.")
                     String file)
             throws Exception {
         UpdateBundleRequest request = UpdateBundleRequest.newBuilder()
@@ -72,7 +72,7 @@ final class BundleCommand implements Runnable {
         return quoin.target.carryOut(stub -> stub.updateBundle(request));
     }
 
-    @Command(description = "Puts the distribution's own version back in place.", mixinStandardHelpOptions = true)
+    @Command(description = "Reverts to the distribution's version.", mixinStandardHelpOptions = true)
     int revert(@Parameters(paramLabel = "NAME") String name) throws Exception {
         BundleRequest request = BundleRequest.newBuilder().setName(name).build();
         return quoin.target.carryOut(stub -> stub.revertBundle(request));

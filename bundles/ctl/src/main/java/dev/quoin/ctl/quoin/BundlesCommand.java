@@ -11,13 +11,13 @@ import picocli.CommandLine.ParentCommand;
 
 @Command(
         name = "bundles",
-        description = "Lists the parts that the member is made of, how they stand, and which were updated.",
+        description = "Lists the member's bundles with their versions and states.",
         mixinStandardHelpOptions = true)
 final class BundlesCommand implements Callable<Integer> {
     @ParentCommand
     private Quoin quoin = new Quoin();
 
-    @Option(names = "--all", description = "Libraries of others too.")
+    @Option(names = "--all", description = "Include third-party bundles.")
     private boolean all;
 
     @Override

@@ -14,8 +14,8 @@ import java.util.Locale;
  * on; so does the first one without a terminal, where nobody can be asked.
  */
 final class CancelQuestion {
-    private static final String QUESTION = "Ctrl-C again ends this command alone, and the operation goes on."
-            + "\nGive it up? The store stays as it is then. [y/N] ";
+    private static final String QUESTION = "Press Ctrl-C again to detach and leave the operation"
+            + " running.\nCancel it? The store will be unchanged. [y/N] ";
 
     /** As a shell has it for a process that SIGINT ended. */
     private static final int EXIT_INTERRUPTED = 130;
@@ -36,7 +36,7 @@ final class CancelQuestion {
 
     private void interrupted() {
         if (!Target.isTerminal() || !view.ask(QUESTION)) {
-            System.err.println("\nIt goes on; 'quoin follow' shows it, 'quoin cancel' gives it up.");
+            System.err.println("\nThe operation continues; 'quoin follow' shows it, 'quoin cancel' cancels it.");
             System.exit(EXIT_INTERRUPTED);
         }
         try {
@@ -58,13 +58,13 @@ final class CancelQuestion {
     }
 
     private void cancel() {
-        view.say("Giving up ...");
+        view.say("Canceling...");
         try (Connection connection = Connection.to(socket)) {
             if (!connection
                     .questions()
                     .cancel(CancelRequest.getDefaultInstance())
                     .getCancelled()) {
-                view.say("It is too late: the other engine is about to count.");
+                view.say("Too late to cancel: the operation is being committed.");
             }
         }
     }

@@ -38,12 +38,12 @@ final class Follower {
             throws CommandException {
         OperationEvent end = once(beginning);
         if (end == null) {
-            view.remark("the connection has ended; asking again for up to " + AWAY_SECONDS_MAX + " s");
+            view.remark("connection lost; retrying for up to " + AWAY_SECONDS_MAX + " s");
         }
         long limit = System.nanoTime() + TimeUnit.SECONDS.toNanos(AWAY_SECONDS_MAX);
         while (end == null) {
             if (System.nanoTime() > limit) {
-                throw new CommandException("the member does not answer any more\nIts log says what became of it.");
+                throw new CommandException("the member is not responding\nCheck its log.");
             }
             LockSupport.parkNanos(PAUSE_NANOS);
             end = once(stub -> stub.follow(FollowRequest.getDefaultInstance()));
@@ -81,7 +81,7 @@ final class Follower {
     }
 
     private CommandException forgotten() {
-        return new CommandException("the member answers again, but knows nothing of '" + followed + "' any more"
-                + "\nquoin status and its log say what became of it.");
+        return new CommandException("the member is back but has no record of '" + followed + "'\nCheck quoin status"
+                + " and the member's log.");
     }
 }

@@ -21,7 +21,7 @@ final class MemberSocket {
     /** What the JDK takes on Linux; other systems take a few bytes less. */
     private static final int PATH_BYTES_MAX = 106;
 
-    private static final String SAY_WHICH = "\nSay --data-dir DIR, as the member was told, or set ETCD_DATA_DIR.";
+    private static final String SAY_WHICH = "\nPass --data-dir DIR or set ETCD_DATA_DIR.";
 
     private MemberSocket() {}
 
@@ -32,9 +32,8 @@ final class MemberSocket {
         checkAccess(socket);
         checkLength(socket);
         if (!isListening(socket)) {
-            throw new CommandException("the member on "
-                    + socket.toAbsolutePath().getParent() + " is not running (a killed process left its " + NAME
-                    + ")\nStart it again, or say --data-dir DIR for another one.");
+            throw new CommandException("the member on " + socket.toAbsolutePath().getParent() + " is not running"
+                    + " (stale " + NAME + ")\nStart it, or pass another --data-dir.");
         }
         return socket;
     }
@@ -43,7 +42,7 @@ final class MemberSocket {
         List<Path> found = below(here);
         List<Path> listening = found.stream().filter(MemberSocket::isListening).toList();
         if (listening.size() > 1) {
-            throw new CommandException("which member? There are several here: " + listening + SAY_WHICH);
+            throw new CommandException("found several running members: " + listening + SAY_WHICH);
         }
         if (listening.size() == 1) {
             return listening.get(0);
@@ -51,7 +50,7 @@ final class MemberSocket {
         if (found.size() == 1) {
             return found.get(0);
         }
-        throw new CommandException("which member? No directory here has a socket of a running one." + SAY_WHICH);
+        throw new CommandException("no running member found in the current directory" + SAY_WHICH);
     }
 
     private static List<Path> below(Path here) throws CommandException {
@@ -66,7 +65,7 @@ final class MemberSocket {
                 }
             }
         } catch (IOException e) {
-            throw new CommandException("cannot look into " + here.toAbsolutePath() + ": " + e.getMessage(), e);
+            throw new CommandException("cannot list " + here.toAbsolutePath() + ": " + e.getMessage(), e);
         }
         return found;
     }
@@ -83,22 +82,22 @@ final class MemberSocket {
     static CommandException unreachable(Path socket, IOException reason) throws CommandException {
         if (reason instanceof AccessDeniedException) {
             return new CommandException(
-                    "may not open " + socket + "\nRun this as the user that the member runs as.", reason);
+                    "cannot open " + socket + ": permission denied\nRun this command as the member's user.", reason);
         }
         // A member that was told the absolute path could not open one.
         checkLength(socket.toAbsolutePath());
         return new CommandException(
-                "no member runs on " + socket.toAbsolutePath().getParent() + " (there is no " + NAME
-                        + ")\nIs it running, and is this its --data-dir? Its log says where it keeps its data.",
+                "no member is running on " + socket.toAbsolutePath().getParent() + " (no " + NAME + ")\nCheck that"
+                        + " it is running and that this is its --data-dir.",
                 reason);
     }
 
     private static void checkLength(Path socket) throws CommandException {
         int length = socket.toString().getBytes(StandardCharsets.UTF_8).length;
         if (length > PATH_BYTES_MAX) {
-            throw new CommandException("the path " + socket + " is too long for a socket (" + length + " bytes, and "
-                    + PATH_BYTES_MAX + " are the most)"
-                    + "\nStart the member with a shorter or a relative --data-dir, and say the same one here.");
+            throw new CommandException("the path " + socket + " is too long for a socket (" + length
+                    + " bytes; the limit is " + PATH_BYTES_MAX + ")\nStart the member with a shorter or a relative"
+                    + " --data-dir, and pass the same one here.");
         }
     }
 

@@ -22,16 +22,16 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "quoin",
         description = {
-            "Asks a running Quoin member about its parts, and works on them while it serves.",
-            "It talks over the socket quoin.sock in the member's directory: run it on the member's machine, as its user."
+            "Inspects and manages the bundles and the backend of a running Quoin member.",
+            "It connects to quoin.sock in the data directory: run it on the member's machine, as the member's user."
         },
         synopsisSubcommandLabel = "COMMAND",
         mixinStandardHelpOptions = true,
         subcommands = {StatusCommand.class, BundlesCommand.class, BundleCommand.class, BackendCommand.class},
         footer = {
             "",
-            "Begin with 'quoin status' and 'quoin bundles'; 'quoin COMMAND --help' says more.",
-            "Exit status: 0 done, 1 refused or failed, 2 not understood."
+            "Begin with 'quoin status' and 'quoin bundles'; see 'quoin COMMAND --help' for details.",
+            "Exit status: 0 success, 1 failure, 2 usage error."
         })
 public final class Quoin implements Runnable {
     @Spec
@@ -54,29 +54,29 @@ public final class Quoin implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "which command?");
+        throw new ParameterException(spec.commandLine(), "missing command");
     }
 
     @Command(
             description = {
-                "Rewrites the member's store while it serves, and gives back the space that it no longer needs.",
-                "Ctrl-C asks whether to give up; Ctrl-C again lets it go on without this command."
+                "Defragments the store while serving.",
+                "Ctrl-C offers to cancel; a second Ctrl-C detaches and leaves it running."
             },
             mixinStandardHelpOptions = true)
     int defrag() throws Exception {
         return target.carryOutOrCancel(stub -> stub.defragment(DefragmentRequest.getDefaultInstance()));
     }
 
-    @Command(description = "Shows the operation under way, or how the last one ended.", mixinStandardHelpOptions = true)
+    @Command(description = "Shows the running operation, or the result of the last one.", mixinStandardHelpOptions = true)
     int follow() throws Exception {
         return target.carryOut(stub -> stub.follow(FollowRequest.getDefaultInstance()));
     }
 
-    @Command(description = "Asks the switch or defragmentation under way to give up.", mixinStandardHelpOptions = true)
+    @Command(description = "Cancels the running backend switch or defragmentation.", mixinStandardHelpOptions = true)
     int cancel() throws Exception {
         target.ask(
                 stub -> stub.cancel(CancelRequest.getDefaultInstance()),
-                answer -> answer.getCancelled() ? "it gives up\n" : "there is nothing that could give up\n");
+                answer -> answer.getCancelled() ? "canceling\n" : "nothing to cancel\n");
         return 0;
     }
 

@@ -14,15 +14,15 @@ final class Refusals {
         return switch (status.getCode()) {
             case UNAVAILABLE ->
                 new CommandException(
-                        "no member answers on the socket (" + text + ")"
-                                + "\nIs the process still running? A socket stays behind when it was killed.",
+                        "cannot connect to the member's socket (" + text + ")\nCheck that the process is still"
+                                + " running.",
                         failure);
             case DEADLINE_EXCEEDED ->
-                new CommandException("the member does not answer in time\nIts log says what it is busy with.", failure);
+                new CommandException("the request timed out\nCheck the member's log.", failure);
             case UNIMPLEMENTED ->
                 new CommandException(
-                        "the member does not know this command: " + text
-                                + "\nUse the quoin command of the distribution that the member was started from.",
+                        "the member does not support this command: " + text + "\nUse bin/quoin from the"
+                                + " distribution that the member runs.",
                         failure);
             default -> new CommandException(text, failure);
         };

@@ -9,7 +9,7 @@ import picocli.CommandLine.ParentCommand;
 
 @Command(
         name = "status",
-        description = "Says whether the member serves, and if not, why and what to do.",
+        description = "Shows whether the member is serving, and if not, why.",
         mixinStandardHelpOptions = true)
 final class StatusCommand implements Callable<Integer> {
     @ParentCommand
@@ -23,7 +23,7 @@ final class StatusCommand implements Callable<Integer> {
 
     static String table(StatusResponse status) {
         TextTable table = new TextTable("MEMBER", status.getName());
-        table.row("state", status.getReady() ? "serves" : "does not serve: " + status.getReason());
+        table.row("state", status.getReady() ? "serving" : "not serving: " + status.getReason());
         table.row("data directory", status.getDataDir());
         // The zeros of a member that is away would read as a store that has lost everything.
         if (!status.getMemberId().isEmpty()) {
@@ -37,7 +37,7 @@ final class StatusCommand implements Callable<Integer> {
         }
         if (status.hasOperation()) {
             table.row(
-                    "under way",
+                    "in progress",
                     status.getOperation().getOperation() + ": "
                             + status.getOperation().getStep());
         }

@@ -27,7 +27,7 @@ final class Target {
             defaultValue = "${env:ETCD_DATA_DIR:-}",
             description = {
                 "The member's --data-dir.",
-                "Default: ETCD_DATA_DIR, else the only directory here in which a member runs."
+                "Default: ETCD_DATA_DIR, else the only running member below the current directory."
             })
     private String dataDirectory = "";
 
@@ -36,7 +36,7 @@ final class Target {
             scope = ScopeType.INHERIT,
             paramLabel = "FORM",
             defaultValue = "table",
-            description = "table for people, json for programs. Default: ${DEFAULT-VALUE}.")
+            description = "Output format: table or json. Default: ${DEFAULT-VALUE}.")
     private Form form = Form.TABLE;
 
     /** Whether a person looks on, as {@code bin/quoin} has found out; the JVM tells it in different ways. */

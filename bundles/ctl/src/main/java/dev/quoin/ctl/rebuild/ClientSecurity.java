@@ -31,7 +31,7 @@ record ClientSecurity(
         }
         if (certificate != null || key != null) {
             if (certificate == null || key == null) {
-                throw new CommandException("--cert and --key are given together");
+                throw new CommandException("--cert and --key must be given together");
             }
             try {
                 builder.keyManager(new File(certificate), new File(key));

@@ -44,13 +44,13 @@ final class Download {
     long fetch(RunningMember from, Path file) throws IOException, CommandException {
         try (DiskFile target = disk.create(file)) {
             long bytes = write(from, target);
-            progress.accept(String.format("fetched %.1f MiB; its sum is right", bytes / MIB));
+            progress.accept(String.format("fetched %.1f MiB; checksum verified", bytes / MIB));
             target.sync();
         } catch (StatusRuntimeException e) {
-            throw new CommandException(from.url() + " broke off: " + Refusal.text(e));
+            throw new CommandException("the download from " + from.url() + " failed: " + Refusal.text(e));
         }
         long index = check(file);
-        progress.accept("read the database back; it has applied entries up to " + index);
+        progress.accept("verified the database; its applied index is " + index);
         return index;
     }
 
@@ -75,7 +75,7 @@ final class Download {
             }
         }
         if (!Arrays.equals(held.toByteArray(), sum.digest())) {
-            throw new CommandException("what " + from.url() + " sent does not match its sum");
+            throw new CommandException("the database from " + from.url() + " does not match its checksum");
         }
         return written;
     }

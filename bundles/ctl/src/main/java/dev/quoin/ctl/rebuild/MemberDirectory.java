@@ -92,8 +92,12 @@ final class MemberDirectory {
         if (disk.exists(member)) {
             disk.rename(member, aside);
         }
-        if (disk.exists(wal)) {
-            disk.rename(wal, wal.resolveSibling(wal.getFileName() + "." + suffix));
+        // A separate WAL directory may be a mount point, which cannot be renamed.
+        for (String name : disk.list(wal)) {
+            if (name.endsWith(".wal") || name.endsWith(".wal.broken")) {
+                disk.createDirectories(wal.resolve("wal." + suffix));
+                disk.rename(wal.resolve(name), wal.resolve("wal." + suffix).resolve(name));
+            }
         }
         disk.createDirectories(snap);
         disk.syncDirectory(data);

@@ -41,23 +41,22 @@ final class Rebuild {
         Optional<Metadata> identity = directory.identity();
         try (RunningCluster cluster = new RunningCluster(options, progress)) {
             if (identity.isPresent() && identity.get().getClusterID() != cluster.id()) {
-                throw new CommandException("--endpoints are of cluster " + Long.toHexString(cluster.id())
-                        + ", the directory is of cluster "
-                        + Long.toHexString(identity.get().getClusterID()));
+                throw new CommandException("--endpoints belong to cluster " + Long.toHexString(cluster.id())
+                        + ", but the directory belongs to cluster " + Long.toHexString(identity.get().getClusterID()));
             }
             Optional<Member> self = identity.flatMap(own -> cluster.member(own.getNodeID()));
             if (self.isEmpty()) {
                 progress.accept(
                         identity.isPresent()
-                                ? "the cluster does not know member "
-                                        + Long.toHexString(identity.get().getNodeID()) + " any more"
-                                : "there is no log in " + directory.wal() + ": this member's votes are lost");
+                                ? "member " + Long.toHexString(identity.get().getNodeID()) + " is no longer in the"
+                                        + " cluster"
+                                : "no WAL found in " + directory.wal() + ": the member must be replaced");
                 return replacement.run(cluster);
             }
             progress.accept("member " + self.get().getName() + " ("
                     + Long.toHexString(self.get().getID())
                     + (directory.fenced() ? ") is fenced" : ") is not fenced")
-                    + (directory.running() ? " and runs" : " and does not run"));
+                    + (directory.running() ? " and is running" : " and is not running"));
             return keepingItsId(cluster, self.get());
         }
     }
@@ -70,29 +69,30 @@ final class Rebuild {
                 needed = directory.newestSnapshot();
             } catch (WalException e) {
                 throw new CommandException(
-                        "the log cannot be read: " + e.getMessage() + "; start the member, which repairs"
-                                + " its log where that is sound, or remove " + directory.wal()
-                                + " and give --member " + self.getName() + ", which replaces the member");
+                        "cannot read the WAL: " + e.getMessage() + "; start the member so that it can repair it, or"
+                                + " empty " + directory.wal() + " and pass --member " + self.getName()
+                                + " to replace the member");
             }
-            progress.accept("taking the database of " + source.member().getName() + " at "
+            progress.accept("downloading the database of " + source.member().getName() + " from "
                     + source.access().url());
             if (download.fetch(source.access(), directory.part()) < needed) {
-                progress.accept(source.member().getName() + " is behind this member, whose log begins at " + needed);
+                progress.accept(source.member().getName() + " is behind this member, whose WAL starts at index "
+                        + needed);
                 directory.discard();
                 continue;
             }
             directory.handOver();
             if (!directory.running()) {
-                return "The database is in place. Start member " + self.getName()
-                        + ": it takes the database over and is no longer fenced.";
+                return "The database is in place. Start member " + self.getName() + " to install it and lift the"
+                        + " fence.";
             }
             if (new Recovery(options, directory, progress).awaitTaken()) {
                 return new Recovery(options, directory, progress).awaitServing(cluster, self, source);
             }
-            progress.accept("the member had gone on meanwhile; trying again");
+            progress.accept("the member has moved past the downloaded database; retrying");
         }
-        throw new CommandException("no database could be had that is as new as this member's log; try again, or name a"
-                + " member that keeps up by --from");
+        throw new CommandException("every downloaded database was older than this member's WAL; try again, or"
+                + " choose an up-to-date member with --from");
     }
 
     private Source source(RunningCluster cluster, Member self) throws IOException, CommandException {
@@ -107,6 +107,6 @@ final class Rebuild {
                 .filter(source -> source.member().getClientURLsList().contains(options.from()))
                 .findFirst()
                 .orElseThrow(() -> new CommandException(
-                        "--from " + options.from() + " is not the client URL of another voting member that answers"));
+                        "--from " + options.from() + " is not the client URL of another reachable voting member"));
     }
 }

@@ -29,38 +29,38 @@ final class Recovery {
     /** Whether the member took the database over; false where it could not use it. */
     boolean awaitTaken() throws CommandException {
         while (directory.waits()) {
-            pause("waiting for the member to take the database over", "; it does so at its next start");
+            pause("waiting for the member to install the database", "; it will do so at its next start");
         }
         return !directory.refused();
     }
 
     /** Waits until the member answers and has the same history as another one. */
     String awaitServing(RunningCluster cluster, Member self, Source other) throws IOException, CommandException {
-        progress.accept("the member has taken the database over");
+        progress.accept("the member has installed the database");
         long revision = other.status().getHeader().getRevision();
         while (true) {
             Source serving = cluster.source(self);
             History own = serving == null ? null : RunningCluster.history(serving.access(), revision);
             History right = RunningCluster.history(other.access(), revision);
             if (own != null && own.equals(right)) {
-                return "Member " + self.getName() + " serves again; hash " + Integer.toHexString(own.hash())
-                        + " at revision " + revision + ", as " + other.member().getName() + " has.";
+                return "Member " + self.getName() + " is serving again; hash " + Integer.toHexString(own.hash())
+                        + " at revision " + revision + " matches " + other.member().getName() + ".";
             }
             if (own != null && right != null && own.compacted() == right.compacted()) {
-                throw new CommandException("member " + self.getName() + " still has another history than "
+                throw new CommandException("member " + self.getName() + " still differs from "
                         + other.member().getName() + " at revision " + revision);
             }
             if (own != null && right != null) {
                 revision = Math.max(revision, Math.max(own.compacted(), right.compacted()) + 1);
             }
-            pause("waiting for the member to serve", "");
+            pause("waiting for the member to become ready", "");
         }
     }
 
     private void pause(String what, String hint) throws CommandException {
         long now = System.nanoTime();
         if (now - deadline > 0) {
-            throw new CommandException(what + ": given up after --timeout" + hint);
+            throw new CommandException(what + ": timed out (--timeout)" + hint);
         }
         if (now - lastLine > BETWEEN_LINES_NANOS) {
             lastLine = now;

@@ -44,13 +44,13 @@ final class Replacement {
 
     String run(RunningCluster cluster) throws IOException, CommandException {
         if (directory.running()) {
-            throw new CommandException("stop the member first: it has to be replaced by a new one");
+            throw new CommandException("stop the member first: it must be replaced by a new one");
         }
         Member lost = lost(cluster);
         Source through = cluster.sources(lost.getID()).stream()
                 .filter(source -> source.status().getLeader() != 0)
                 .findFirst()
-                .orElseThrow(() -> new CommandException("no other voting member that has a leader answers"));
+                .orElseThrow(() -> new CommandException("no other voting member is reachable and has a leader"));
         long deadline = System.nanoTime() + options.timeout().toNanos();
         progress.accept(
                 "removing member " + lost.getName() + " (" + Long.toHexString(lost.getID()) + ") from the cluster");
@@ -61,7 +61,7 @@ final class Replacement {
                         .memberRemove(MemberRemoveRequest.newBuilder()
                                 .setID(lost.getID())
                                 .build()));
-        progress.accept("adding it anew at " + String.join(",", lost.getPeerURLsList()));
+        progress.accept("adding it again at " + String.join(",", lost.getPeerURLsList()));
         long id = patiently(
                         deadline,
                         () -> through.access()
@@ -73,8 +73,8 @@ final class Replacement {
                 .getID();
         Path aside = directory.setAside(LocalDateTime.now(ZoneOffset.UTC).format(SUFFIX));
         begin(id, cluster.id(), through.status().getRaftTerm());
-        return "Member " + lost.getName() + " is now " + Long.toHexString(id) + "; what it had is kept in " + aside
-                + ". Start it as before: it gets its data from the leader.";
+        return "Member " + lost.getName() + " now has ID " + Long.toHexString(id) + "; its old files are in " + aside
+                + ". Start it with its usual flags; the leader will send it the data.";
     }
 
     /** A hard state, even one without a vote, is what tells a member that goes on from one that founds a cluster. */
@@ -90,15 +90,15 @@ final class Replacement {
     private Member lost(RunningCluster cluster) throws CommandException {
         String wanted = options.member();
         if (wanted == null) {
-            throw new CommandException("--member NAME is needed: which of "
-                    + cluster.members().stream().map(Member::getName).toList() + " was it?");
+            throw new CommandException("--member NAME is required; the members are "
+                    + cluster.members().stream().map(Member::getName).toList());
         }
         return cluster.members().stream()
                 .filter(member -> member.getName().equals(wanted)
                         || Long.toHexString(member.getID()).equals(wanted))
                 .findFirst()
-                .orElseThrow(() -> new CommandException("the cluster has no member " + wanted
-                        + "; add it by etcdctl member add, and start it on an empty --data-dir with"
+                .orElseThrow(() -> new CommandException("the cluster has no member " + wanted + "; add it with"
+                        + " etcdctl member add, and start it on an empty --data-dir with"
                         + " --initial-cluster-state=existing"));
     }
 
@@ -114,9 +114,9 @@ final class Replacement {
                 return change.ask();
             } catch (StatusRuntimeException e) {
                 if (System.nanoTime() - deadline > 0) {
-                    throw new CommandException("the cluster refuses: " + Refusal.text(e));
+                    throw new CommandException("the membership change failed: " + Refusal.text(e));
                 }
-                progress.accept("the cluster refuses for now: " + Refusal.text(e));
+                progress.accept("the membership change failed, retrying: " + Refusal.text(e));
                 LockSupport.parkNanos(RETRY_NANOS);
             }
         }

@@ -55,7 +55,7 @@ final class RunningCluster implements AutoCloseable {
             }
         }
         if (found == null) {
-            throw new CommandException("none of --endpoints answers:" + failures);
+            throw new CommandException("none of --endpoints is reachable:" + failures);
         }
         listed = found;
     }
@@ -102,8 +102,7 @@ final class RunningCluster implements AutoCloseable {
                     return new Source(member, at(url), status);
                 }
             } catch (StatusRuntimeException e) {
-                progress.accept(member.getName() + " at " + url + " does not answer: "
-                        + e.getStatus().getCode());
+                progress.accept(member.getName() + " at " + url + " is unreachable: " + e.getStatus().getCode());
             }
         }
         return null;

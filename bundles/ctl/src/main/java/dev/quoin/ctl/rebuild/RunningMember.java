@@ -30,7 +30,7 @@ final class RunningMember implements AutoCloseable {
         this.url = url;
         URI address = URI.create(url);
         if (address.getHost() == null) {
-            throw new CommandException(url + ": members are reached by http or https at a host and a port");
+            throw new CommandException(url + ": expected http://HOST:PORT or https://HOST:PORT");
         }
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(
                         address.getHost(), address.getPort() < 0 ? CLIENT_PORT : address.getPort())

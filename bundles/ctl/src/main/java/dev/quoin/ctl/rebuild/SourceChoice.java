@@ -29,7 +29,7 @@ final class SourceChoice {
     /** Compares the histories of the members that answer, and chooses one. */
     Source among(List<Source> sources) throws CommandException {
         if (sources.isEmpty()) {
-            throw new CommandException("no other voting member answers: there is nobody to take the data from");
+            throw new CommandException("no other voting member is reachable to copy the data from");
         }
         long revision = sources.stream()
                 .mapToLong(source -> source.status().getHeader().getRevision())
@@ -41,7 +41,7 @@ final class SourceChoice {
             History history = RunningCluster.history(source.access(), revision);
             progress.accept(source.member().getName() + " has "
                     + (history == null
-                            ? "no history to compare at revision " + revision
+                            ? "no hash at revision " + revision
                             : "hash " + Integer.toHexString(history.hash()) + " at revision " + revision));
             if (history != null) {
                 alike.computeIfAbsent(history, key -> new ArrayList<>()).add(source);
@@ -49,8 +49,8 @@ final class SourceChoice {
             }
         }
         if (asked == 0) {
-            throw new CommandException("no other member could hash its history at revision " + revision
-                    + "; it may have been compacted meanwhile: try again");
+            throw new CommandException("no other member returned a hash for revision " + revision
+                    + ", which may have been compacted; try again");
         }
         for (List<Source> same : alike.values()) {
             boolean majority = 2 * same.size() > members;
@@ -59,7 +59,7 @@ final class SourceChoice {
                 return best(same);
             }
         }
-        throw new CommandException("the other members do not agree on what is right; --from URL says whom to believe");
+        throw new CommandException("the other members' hashes disagree; choose the source with --from URL");
     }
 
     private static Source best(List<Source> same) {

@@ -40,19 +40,19 @@ final class FollowerTest {
     void anOperationThatOutlivesItsConnectionIsShownToItsEnd() throws Exception {
         OperationEvent done = event(SWITCH, Outcome.DONE);
         assertThat(followUntilTheMemberAnswers(call -> call.onNext(done))).isEqualTo(done);
-        assertThat(shown.toString(UTF_8)).contains("the connection has ended; asking again");
+        assertThat(shown.toString(UTF_8)).contains("connection lost; retrying");
     }
 
     @Test
     void theEndOfAnotherOperationIsNotTakenForItsEnd() {
         assertThatThrownBy(() -> followUntilTheMemberAnswers(call -> call.onNext(event("defragment", Outcome.DONE))))
-                .hasMessageContaining("knows nothing of 'switch to mvstore'");
+                .hasMessageContaining("has no record of 'switch to mvstore'");
     }
 
     @Test
     void aMemberThatWasStartedAnewIsNotWaitedFor() {
         assertThatThrownBy(() -> followUntilTheMemberAnswers(call -> call.onError(Status.NOT_FOUND.asException())))
-                .hasMessageContaining("knows nothing of 'switch to mvstore'");
+                .hasMessageContaining("has no record of 'switch to mvstore'");
     }
 
     private static OperationEvent event(String operation, Outcome outcome) {

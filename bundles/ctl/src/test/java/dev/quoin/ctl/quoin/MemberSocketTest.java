@@ -46,7 +46,7 @@ final class MemberSocketTest {
     void saysThatAKilledMemberIsNotRunningWhetherItIsNamedOrFound() throws Exception {
         member("a.etcd").close();
         Path killed = directory.resolve("a.etcd");
-        String refusal = "the member on " + killed + " is not running (a killed process left its quoin.sock)";
+        String refusal = "the member on " + killed + " is not running (stale quoin.sock)";
         assertThatThrownBy(() -> MemberSocket.find(killed.toString(), directory))
                 .hasMessageContaining(refusal);
         assertThatThrownBy(() -> MemberSocket.find("", directory)).hasMessageContaining(refusal);
@@ -57,9 +57,9 @@ final class MemberSocketTest {
     void sendsWhoeverMayNotEnterTheDirectoryToTheMembersUser() throws Exception {
         Path socket = directory.resolve("a.etcd").resolve(MemberSocket.NAME);
         assertThat(MemberSocket.unreachable(socket, new AccessDeniedException(socket.toString())))
-                .hasMessage("may not open " + socket + "\nRun this as the user that the member runs as.");
+                .hasMessage("cannot open " + socket + ": permission denied\nRun this command as the member's user.");
         assertThat(MemberSocket.unreachable(socket, new NoSuchFileException(socket.toString())))
-                .hasMessageContaining("no member runs on " + socket.getParent());
+                .hasMessageContaining("no member is running on " + socket.getParent());
     }
 
     @Test
@@ -67,7 +67,7 @@ final class MemberSocketTest {
         Path deep = directory.resolve("d".repeat(100));
         assertThatThrownBy(() -> MemberSocket.find(deep.toString(), directory))
                 .hasMessageContainingAll("too long for a socket", "a shorter or a relative --data-dir")
-                .hasMessageNotContaining("no member runs");
+                .hasMessageNotContaining("no member is running");
     }
 
     /** A socket as a member opens it; it stays behind when it is closed, as after a kill. */

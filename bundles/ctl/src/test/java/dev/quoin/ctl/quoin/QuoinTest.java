@@ -38,7 +38,7 @@ final class QuoinTest {
     @Test
     void whatIsNotUnderstoodIsAnsweredWithTheUsage() {
         assertThat(run()).isEqualTo(2);
-        assertThat(err.toString()).contains("which command?", "Usage: quoin");
+        assertThat(err.toString()).contains("missing command", "Usage: quoin");
         assertThat(run("bundle")).isEqualTo(2);
         assertThat(err.toString()).contains("stop, start, update or revert");
     }
@@ -48,7 +48,7 @@ final class QuoinTest {
     void aDirectoryWithoutAMemberIsRefusedWithAdvice(String line) {
         String named = directory.toString();
         assertThat(run(line.replace("DIR", named).split(" "))).isEqualTo(1);
-        assertThat(err.toString()).contains("no member runs on " + named, "Is it running");
+        assertThat(err.toString()).contains("no member is running on " + named, "Check that it is running");
     }
 
     @Test

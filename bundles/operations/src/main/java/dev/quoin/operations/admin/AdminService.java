@@ -111,7 +111,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                 .ifPresentOrElse(
                         operation -> stream(observer, operation),
                         () -> observer.onError(Status.NOT_FOUND
-                                .withDescription("nothing was done since this member was started")
+                                .withDescription("no operation has run since the member started")
                                 .asRuntimeException()));
     }
 

@@ -13,9 +13,12 @@ import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -34,13 +37,15 @@ public final class AdminSocket implements AutoCloseable {
     private static final int CALLS_END_MILLIS_MAX = 200;
     private static final int CLOSE_SECONDS_MAX = 2;
 
+    /** The JDK's limit on Linux. */
+    private static final int PATH_BYTES_MAX = 106;
+
     private final Path directory;
     private final Path path;
     private final Operations operations;
     private final Executor questions;
     private @Nullable EventLoopGroup loop;
     private @Nullable Server server;
-    private @Nullable SocketCheck check;
     private boolean closed;
 
     /** {@code questions} runs calls, which may block. */
@@ -62,31 +67,24 @@ public final class AdminSocket implements AutoCloseable {
                         directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
             }
             if (answers()) {
-                LOG.warn("{} belongs to another process: this one is not administered by it", path);
+                LOG.warn("{} is in use by another process; not opening the admin socket", path);
                 return;
             }
             Files.deleteIfExists(path);
             listen();
             Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
-            check = new SocketCheck(path, this::openAgain);
-            check.start();
         } catch (IOException | UnsupportedOperationException e) {
+            boolean tooLong = path.toString().getBytes(StandardCharsets.UTF_8).length > PATH_BYTES_MAX;
             LOG.atWarn()
-                    .addKeyValue("error", e.toString())
-                    .log("bin/quoin does not reach this member: cannot open " + path
-                            + " (a socket's path has about 100 bytes at most)");
+                    .addKeyValue("error", tooLong ? "the path is longer than " + PATH_BYTES_MAX + " bytes" : reason(e))
+                    .log("cannot open the admin socket " + path + "; bin/quoin cannot reach this member");
             stop();
         }
     }
 
-    /** Where the member's whole directory is gone, nobody wants a new one. */
-    private synchronized void openAgain() {
-        if (!closed && Files.isDirectory(directory)) {
-            LOG.warn("{} is gone; it is opened anew", path);
-            check = null;
-            stop();
-            open();
-        }
+    private static String reason(Exception failure) {
+        Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
+        return cause instanceof AccessDeniedException ? "permission denied" : cause.toString();
     }
 
     private boolean answers() {
@@ -125,10 +123,6 @@ public final class AdminSocket implements AutoCloseable {
     }
 
     private void stop() {
-        if (check != null) {
-            check.close();
-            check = null;
-        }
         Server ending = server;
         server = null;
         if (ending != null) {

@@ -32,15 +32,15 @@ public final class BundleStates {
             case Bundle.ACTIVE, Bundle.STARTING -> {
                 Set<String> waits = components.waitsFor(bundle);
                 condition = waits.isEmpty() ? Condition.RUNNING : Condition.WAITING;
-                reason = waits.isEmpty() ? "" : "waits for " + String.join(", ", waits);
+                reason = waits.isEmpty() ? "" : "waiting for " + String.join(", ", waits);
             }
             case Bundle.RESOLVED ->
                 condition = InstalledBundles.isFragment(bundle) ? Condition.RUNNING : Condition.STOPPED;
             case Bundle.INSTALLED -> {
                 condition = Condition.UNRESOLVED;
-                reason = "what it imports is not there";
+                reason = "unresolved imports";
             }
-            default -> reason = "is being stopped or removed";
+            default -> reason = "stopping or uninstalled";
         }
         return new BundleState(
                 InstalledBundles.name(bundle),

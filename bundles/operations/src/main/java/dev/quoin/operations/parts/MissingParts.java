@@ -41,7 +41,7 @@ public final class MissingParts implements Absence {
         }
         if (now.isEmpty()) {
             String gaveUp = failure.get();
-            return gaveUp.isEmpty() ? "" : "the member gave up: " + gaveUp;
+            return gaveUp.isEmpty() ? "" : "the member failed: " + gaveUp;
         }
         return String.join(", ", now) + (now.size() == 1 ? " is" : " are") + " not running (" + cure(now.get(0)) + ")";
     }
@@ -49,7 +49,7 @@ public final class MissingParts implements Absence {
     private static String cure(String name) {
         return name.startsWith(InstalledBundles.PREFIX) && name.equals(name.toLowerCase(java.util.Locale.ROOT))
                 ? "quoin bundle start " + name.substring(InstalledBundles.PREFIX.length())
-                : "no installed feature offers it";
+                : "no installed feature provides it";
     }
 
     @Override
@@ -91,9 +91,9 @@ public final class MissingParts implements Absence {
             return;
         }
         if (now.isEmpty()) {
-            LOG.info("the member has all its parts again");
+            LOG.info("all required bundles are running again");
         } else {
-            LOG.atWarn().addKeyValue("missing", now).log("the member does not serve: " + reason());
+            LOG.atWarn().addKeyValue("missing", now).log("the member is not serving: " + reason());
         }
     }
 }

@@ -38,9 +38,9 @@ public final class SingleVersions implements ResolverHookFactory {
         if (early == null) {
             return "";
         }
-        return InstalledBundles.name(late) + ' ' + late.getVersion() + " is refused beside " + early.getVersion()
-                + ": update the one that is there with 'quoin bundle update " + InstalledBundles.shortName(early)
-                + " FILE', and uninstall this one";
+        return InstalledBundles.name(late) + ' ' + late.getVersion() + " cannot be installed beside "
+                + early.getVersion() + ": uninstall it and use 'quoin bundle update "
+                + InstalledBundles.shortName(early) + " FILE'";
     }
 
     private @org.jspecify.annotations.Nullable Bundle earlier(Bundle late) {

@@ -22,13 +22,14 @@ record CandidateJar(Path file, String name, String version) {
     static CandidateJar read(Path file, Bundle target) throws OperationException {
         if (!Files.isReadable(file)) {
             throw new OperationException(
-                    "cannot read " + file, "Name a jar on the member's machine that the member's user may read.");
+                    "cannot read " + file, "The jar must be on the member's machine and readable by the member's"
+                            + " user.");
         }
         CandidateJar jar = read(file);
         if (!jar.name.equals(InstalledBundles.name(target))) {
             throw new OperationException(
                     file + " is " + jar.name + ' ' + jar.version + ", not " + InstalledBundles.name(target),
-                    "Name the bundle that the jar is for, or another jar.");
+                    "Check the bundle name and the jar.");
         }
         return jar;
     }
@@ -41,8 +42,8 @@ record CandidateJar(Path file, String name, String version) {
             String version = attributes.getValue(Constants.BUNDLE_VERSION);
             if (name == null) {
                 throw new OperationException(
-                        file + " is a jar, but no bundle: its manifest has no Bundle-SymbolicName",
-                        "Name the jar that the bundle's build made.");
+                        file + " is not a bundle: its manifest has no Bundle-SymbolicName",
+                        "Use the jar that the bundle's build produced.");
             }
             int directives = name.indexOf(';');
             return new CandidateJar(
@@ -50,7 +51,7 @@ record CandidateJar(Path file, String name, String version) {
                     (directives < 0 ? name : name.substring(0, directives)).strip(),
                     version == null ? "0.0.0" : version);
         } catch (IOException e) {
-            throw new OperationException(file + " is no jar: " + e.getMessage(), "Name the bundle's jar.", e);
+            throw new OperationException(file + " is not a jar: " + e.getMessage(), "Pass the bundle's jar.", e);
         }
     }
 }

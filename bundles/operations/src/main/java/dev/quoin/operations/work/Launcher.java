@@ -26,7 +26,7 @@ public final class Launcher {
      * @param operation its name
      * @param end how it ended, for a person; exceptional where it failed
      */
-    public record Exchange(String operation, CompletableFuture<String> end) {}
+    public record BundleRefresh(String operation, CompletableFuture<String> end) {}
 
     private final BundleContext context;
 
@@ -41,12 +41,12 @@ public final class Launcher {
     }
 
     /** The exchange that the launcher made last. */
-    public Optional<Exchange> latest() {
+    public Optional<BundleRefresh> latest() {
         Supplier<Map<String, Object>> offered = service(Supplier.class, EXCHANGE);
         Map<String, Object> latest = offered == null ? Map.of() : offered.get();
         if (latest.get("operation") instanceof String operation
                 && latest.get("end") instanceof CompletableFuture<?> end) {
-            return Optional.of(new Exchange(operation, end.thenApply(String::valueOf)));
+            return Optional.of(new BundleRefresh(operation, end.thenApply(String::valueOf)));
         }
         return Optional.empty();
     }

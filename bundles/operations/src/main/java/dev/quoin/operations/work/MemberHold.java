@@ -2,7 +2,7 @@ package dev.quoin.operations.work;
 
 import dev.quoin.operations.parts.Components;
 import dev.quoin.operations.parts.InstalledBundles;
-import dev.quoin.operations.parts.Lacks;
+import dev.quoin.operations.parts.UnsatisfiedReferences;
 import org.osgi.framework.Bundle;
 
 /**
@@ -10,7 +10,7 @@ import org.osgi.framework.Bundle;
  * over while everything that it needs still works, and its pages go on telling what is the matter.
  */
 public final class MemberHold {
-    private static final String PARTS = Lacks.SERVER + ".AssembledParts";
+    private static final String PARTS = UnsatisfiedReferences.SERVER + ".AssembledParts";
 
     private final InstalledBundles bundles;
     private final Components components;
@@ -39,6 +39,6 @@ public final class MemberHold {
     }
 
     private static boolean isServer(Bundle bundle) {
-        return InstalledBundles.name(bundle).equals(Lacks.SERVER) && bundle.getState() == Bundle.ACTIVE;
+        return InstalledBundles.name(bundle).equals(UnsatisfiedReferences.SERVER) && bundle.getState() == Bundle.ACTIVE;
     }
 }

@@ -78,7 +78,7 @@ public final class OperationThread implements AutoCloseable {
                 operation.end(Outcome.DONE, text, "");
             } else {
                 Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-                operation.end(Outcome.FAILED, String.valueOf(cause.getMessage()), "The log of the member says more.");
+                operation.end(Outcome.FAILED, String.valueOf(cause.getMessage()), "See the member's log for details.");
             }
         });
     }
@@ -94,12 +94,12 @@ public final class OperationThread implements AutoCloseable {
 
     private void refuseWhileBusy() throws OperationException {
         if (closed) {
-            throw new OperationException("operations are being stopped", "Try again in a moment.");
+            throw new OperationException("the operations bundle is stopping", "Try again in a moment.");
         }
         if (latest != null && !latest.step().isLast()) {
             throw new OperationException(
-                    "busy: " + latest.name() + " is under way",
-                    "Wait for its end (quoin follow), or ask it to give up (quoin cancel).");
+                    "busy: " + latest.name() + " is in progress",
+                    "Wait for it (quoin follow) or cancel it (quoin cancel).");
         }
     }
 
@@ -114,7 +114,7 @@ public final class OperationThread implements AutoCloseable {
             operation.end(Outcome.FAILED, e.reason(), e.advice());
         } catch (RuntimeException e) {
             LOG.atError().setCause(e).log(operation.name() + " failed: " + e);
-            operation.end(Outcome.FAILED, e.toString(), "The log of the member has the stack trace.");
+            operation.end(Outcome.FAILED, e.toString(), "The member's log has the stack trace.");
         }
     }
 
@@ -126,7 +126,7 @@ public final class OperationThread implements AutoCloseable {
         thread.shutdown();
         try {
             if (!thread.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
-                LOG.warn("an operation is still under way after {} s", CLOSE_SECONDS_MAX);
+                LOG.warn("an operation is still running after {} s", CLOSE_SECONDS_MAX);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -58,7 +58,7 @@ public final class Overrides {
         } catch (IOException e) {
             throw new OperationException(
                     "cannot copy " + jar + " to " + directory + ": " + e,
-                    "Is there room, and may the member write there?",
+                    "Check free space and write permission.",
                     e);
         }
     }
@@ -74,8 +74,8 @@ public final class Overrides {
             sync();
         } catch (IOException e) {
             throw new OperationException(
-                    "the update runs, but a restart would undo it: cannot write " + place + ": " + e,
-                    "Repeat it when the disk is well.",
+                    "the update is active but will not survive a restart: cannot write " + place + ": " + e,
+                    "Fix the disk problem and repeat the update.",
                     e);
         }
     }
@@ -104,7 +104,7 @@ public final class Overrides {
             Files.deleteIfExists(place);
             sync();
         } catch (IOException e) {
-            throw new OperationException("cannot remove " + place + ": " + e, "Remove it by hand.", e);
+            throw new OperationException("cannot remove " + place + ": " + e, "Remove it manually.", e);
         }
     }
 

@@ -52,7 +52,7 @@ public final class Readiness {
             while (ready == null && failure == null) {
                 long millis = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
                 if (millis <= 0) {
-                    return "the member does not serve again within " + SECONDS_MAX + " s";
+                    return "the member did not become ready within " + SECONDS_MAX + " s";
                 }
                 wait(millis);
             }

@@ -113,7 +113,7 @@ public final class RunningOperation implements Operation {
             listener.accept(told);
             return true;
         } catch (RuntimeException e) {
-            LOG.debug("who followed an operation is gone", e);
+            LOG.debug("an operation listener failed", e);
             return false;
         }
     }

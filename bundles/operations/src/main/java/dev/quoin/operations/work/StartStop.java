@@ -3,10 +3,10 @@ package dev.quoin.operations.work;
 import dev.quoin.api.operations.BundleState;
 import dev.quoin.api.operations.BundleState.Condition;
 import dev.quoin.api.operations.OperationException;
+import dev.quoin.operations.parts.BundleDependencies;
 import dev.quoin.operations.parts.BundleStates;
 import dev.quoin.operations.parts.InstalledBundles;
 import dev.quoin.operations.parts.MissingParts;
-import dev.quoin.operations.parts.Needs;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
 
@@ -31,29 +31,29 @@ public final class StartStop {
     public String start(RunningOperation operation, Bundle bundle) throws OperationException {
         if (InstalledBundles.isFragment(bundle)) {
             throw new OperationException(
-                    InstalledBundles.name(bundle) + " is a fragment: it belongs to another bundle",
-                    "Start that one instead.");
+                    InstalledBundles.name(bundle) + " is a fragment",
+                    "Start its host bundle instead.");
         }
         boolean ran = bundle.getState() == Bundle.ACTIVE;
         boolean lacked = !missing.missing().isEmpty();
         readiness.expect();
-        start(bundle, "Look at what it imports: quoin bundles --all lists what is there.");
+        start(bundle, "Check its imports against quoin bundles --all.");
         started(bundle);
         missing.look();
         BundleState state = states.of(bundle);
         if (state.condition() == Condition.WAITING) {
             return "started, but " + state.reason();
         }
-        return (ran ? "ran already" : "started") + (lacked ? member(operation) : "");
+        return (ran ? "already running" : "started") + (lacked ? member(operation) : "");
     }
 
     private String member(RunningOperation operation) {
         if (!missing.missing().isEmpty()) {
-            return "; the member does not serve: " + missing.reason();
+            return "; the member is not serving: " + missing.reason();
         }
-        operation.now("the member begins again");
+        operation.now("starting the member");
         String failure = readiness.await();
-        return failure == null ? ", and the member serves again" : "; " + failure;
+        return failure == null ? "; the member is serving again" : "; " + failure;
     }
 
     static void start(Bundle bundle, String advice) throws OperationException {
@@ -61,7 +61,7 @@ public final class StartStop {
             bundle.start(Bundle.START_TRANSIENT | Bundle.START_ACTIVATION_POLICY);
         } catch (BundleException e) {
             throw new OperationException(
-                    InstalledBundles.name(bundle) + " does not start: " + e.getMessage(), advice, e);
+                    InstalledBundles.name(bundle) + " failed to start: " + e.getMessage(), advice, e);
         }
     }
 
@@ -76,7 +76,7 @@ public final class StartStop {
     public String stop(Bundle bundle) throws OperationException {
         String name = InstalledBundles.name(bundle);
         if (bundle.getState() != Bundle.ACTIVE) {
-            return "did not run";
+            return "already stopped";
         }
         if (name.equals(PEER)) {
             hold.end();
@@ -85,9 +85,9 @@ public final class StartStop {
         halt(bundle);
         missing.look();
         if (!missing.missing().isEmpty()) {
-            return "stopped; the member does not serve: " + missing.reason();
+            return "stopped; the member is not serving: " + missing.reason();
         }
-        return Needs.exportsToOthers(bundle) ? "stopped; others go on using its classes" : "stopped";
+        return BundleDependencies.exportsToOthers(bundle) ? "stopped; its exported packages remain in use" : "stopped";
     }
 
     static void halt(Bundle bundle) throws OperationException {
@@ -95,8 +95,8 @@ public final class StartStop {
             bundle.stop(Bundle.STOP_TRANSIENT);
         } catch (BundleException e) {
             throw new OperationException(
-                    InstalledBundles.name(bundle) + " does not stop: " + e.getMessage(),
-                    "The log of the member says more.",
+                    InstalledBundles.name(bundle) + " failed to stop: " + e.getMessage(),
+                    "See the member's log for details.",
                     e);
         }
     }

@@ -6,17 +6,15 @@ import dev.quoin.api.operations.MemberState;
 import dev.quoin.api.operations.MemberState.Figures;
 import dev.quoin.api.operations.Operations;
 import java.lang.reflect.Proxy;
-import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,9 +25,6 @@ final class AdminSocketTest {
     private static final int PATIENCE_SECONDS = 20;
     private static final MemberState STATE =
             new MemberState("m", "3.5", "/", true, "", Figures.NONE, "memory", List.of());
-
-    /** What the service was asked for. */
-    private final BlockingQueue<String> asked = new LinkedBlockingQueue<>();
 
     private final ExecutorService questions = Executors.newCachedThreadPool();
 
@@ -51,28 +46,17 @@ final class AdminSocketTest {
     }
 
     @Test
-    void isAskedForItsStatusAsByACommand() throws Exception {
-        assertThat(asked.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isEqualTo("member");
-        try (SocketChannel connection = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-            connection.connect(UnixDomainSocketAddress.of(directory.resolve(AdminSocket.NAME)));
-            StatusCall.make(connection);
-        }
-    }
-
-    @Test
-    void isOpenedAnewWhereItsFileWasDeleted() throws Exception {
-        assertThat(asked.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isNotNull();
+    void listensForItsOwnerOnly() throws Exception {
         Path file = directory.resolve(AdminSocket.NAME);
-        Files.delete(file);
-        do {
-            // One that was asked before may answer now.
-            assertThat(asked.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isNotNull();
-        } while (!Files.exists(file));
+        try (SocketChannel connection = SocketChannel.open(UnixDomainSocketAddress.of(file))) {
+            assertThat(connection.isConnected()).isTrue();
+        }
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
     }
 
     @Test
     void leavesNoFileAndNoThreadBehind() throws Exception {
-        assertThat(asked.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isNotNull();
         socket.close();
         assertThat(directory).isEmptyDirectory();
         for (Thread thread : Thread.getAllStackTraces().keySet()) {
@@ -86,7 +70,6 @@ final class AdminSocketTest {
     private Operations operations() {
         return (Operations) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Operations.class}, (proxy, method, arguments) -> {
-                    asked.add(method.getName());
                     return method.getName().equals("latest") ? Optional.empty() : STATE;
                 });
     }

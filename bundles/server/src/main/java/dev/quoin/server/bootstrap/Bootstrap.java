@@ -5,6 +5,7 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.CopiedFiles;
 import dev.quoin.api.backend.EngineMissingException;
 import dev.quoin.api.backend.StateStore;
+import dev.quoin.api.backend.StoreInUseException;
 import dev.quoin.api.peer.PeerTransports;
 import dev.quoin.api.raft.BootstrapPeer;
 import dev.quoin.api.raft.Entry;
@@ -70,6 +71,7 @@ public final class Bootstrap {
 
     /** Opens the directory. Takes as long as opening the store and reading the log takes. */
     public Booted boot() throws IOException, BootException {
+        parts.logs().checkUnused(directory.wal());
         createDirectories();
         return parts.logs().exists(directory.wal()) ? restartRepaired(false) : found();
     }
@@ -233,7 +235,7 @@ public final class Bootstrap {
     private StateStore openStore() throws BackendException {
         try {
             return parts.backend().open(directory.snap());
-        } catch (EngineMissingException e) {
+        } catch (EngineMissingException | StoreInUseException e) {
             throw e;
         } catch (BackendException e) {
             LOG.atError()

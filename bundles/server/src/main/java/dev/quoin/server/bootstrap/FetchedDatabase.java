@@ -5,6 +5,7 @@ import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.EngineMissingException;
 import dev.quoin.api.backend.StateStore;
+import dev.quoin.api.backend.StoreInUseException;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.api.snapshot.DatabaseImages;
@@ -130,7 +131,7 @@ public final class FetchedDatabase {
     private @Nullable StateStore openOrDiscard() throws BackendException {
         try {
             return backend.open(directory.snap());
-        } catch (EngineMissingException e) {
+        } catch (EngineMissingException | StoreInUseException e) {
             throw e;
         } catch (BackendException e) {
             LOG.atWarn().setCause(e).log("the backend that is to be replaced cannot be opened");

@@ -94,15 +94,15 @@ public final class DivergenceCheck {
         try {
             own = store.hashKv(revision);
         } catch (IOException | CompactedException | FutureRevisionException | RuntimeException e) {
-            LOG.atWarn().setCause(e).log("failed to hash the own history to find out which member is wrong");
+            LOG.atWarn().setCause(e).log("failed to hash the local history for the divergence check");
             running.set(false);
             return;
         }
         peers.ask(revision).whenComplete((answers, failure) -> {
             try {
                 if (answers != null && majorityDiffers(own, answers, peers.voters())) {
-                    fencing.fence("the majority has other data at revision " + revision
-                            + " than this member, whose hash is " + Integer.toUnsignedString(own.hash()));
+                    fencing.fence("this member's data differs from the majority's at revision " + revision
+                            + "; its hash is " + Integer.toUnsignedString(own.hash()));
                 }
             } finally {
                 running.set(false);

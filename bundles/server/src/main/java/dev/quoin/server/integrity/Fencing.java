@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 public final class Fencing {
 
     private static final Logger LOG = LoggerFactory.getLogger(Fencing.class);
-    private static final String HELP = "; bin/etcdutl rebuild --data-dir DIR makes it whole again";
+    private static final String HELP = "; repair it with bin/etcdutl rebuild --data-dir DIR";
 
     private final FenceMarker note;
     private final Workers workers;
@@ -34,7 +34,7 @@ public final class Fencing {
         this.keepAway = keepAway;
         meters.gauge(
                 "quoin_server_fenced",
-                "1 while this member does not serve because its data was found to be wrong. 0 otherwise.",
+                "1 while this member is fenced because its data is corrupt. 0 otherwise.",
                 () -> fenced() ? 1 : 0);
     }
 
@@ -43,7 +43,7 @@ public final class Fencing {
         note.reason().ifPresent(before -> {
             noted = true;
             reason = before;
-            LOG.atError().addKeyValue("reason", before).log("this member is fenced since before it was started" + HELP);
+            LOG.atError().addKeyValue("reason", before).log("this member is fenced from an earlier run" + HELP);
             keepAway.run();
         });
     }
@@ -65,7 +65,7 @@ public final class Fencing {
             reason = why;
             LOG.atError()
                     .addKeyValue("reason", why)
-                    .log("this member is fenced: it neither answers nor campaigns" + HELP);
+                    .log("this member is fenced: it refuses requests and does not campaign" + HELP);
             enforce();
         }
     }
@@ -87,7 +87,7 @@ public final class Fencing {
             note.raise(why);
             noted = true;
         } catch (IOException e) {
-            LOG.atError().setCause(e).log("failed to write down that this member is fenced; it is tried again");
+            LOG.atError().setCause(e).log("failed to write the fence marker; will retry");
         } finally {
             noting.set(false);
         }

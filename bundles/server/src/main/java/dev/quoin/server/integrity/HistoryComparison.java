@@ -105,7 +105,7 @@ public final class HistoryComparison {
             // A newer one is compared in the next round.
             running.set(false);
         } catch (IOException | RuntimeException e) {
-            LOG.atWarn().setCause(e).log("failed to hash the own history to compare it with another member's");
+            LOG.atWarn().setCause(e).log("failed to hash the local history for comparison");
             learn(null, null);
         }
     }
@@ -119,8 +119,8 @@ public final class HistoryComparison {
                     .addKeyValue("remote-peer-id", MemberIds.hex(other.memberId()))
                     .log(
                             differs
-                                    ? "found another history on another member"
-                                    : "has the same history as another member");
+                                    ? "history differs from another member's"
+                                    : "history matches another member's");
         }
         running.set(false);
     }

@@ -67,10 +67,10 @@ public final class ReplicaComparison implements Runnable {
         this.judgement = judgement;
         this.comparisons = meters.counter(
                 "quoin_server_replica_comparisons_total",
-                "The total number of comparisons of the key-values with another member's.");
+                "The total number of key-value hash comparisons with other members.");
         meters.gauge(
                 "quoin_server_replicas_differing",
-                "How many other members had other key-values than this one after the same entry.",
+                "The number of members whose key-value hash differs from this one's at the same index.",
                 () -> differing.size());
     }
 
@@ -78,7 +78,7 @@ public final class ReplicaComparison implements Runnable {
     public String difference() {
         Set<Long> now = differing;
         if (now.isEmpty()) {
-            return histories.differs() ? "the history of before the start differs from another member's" : "";
+            return histories.differs() ? "the history from before this start differs from another member's" : "";
         }
         return "the key-values differ from those of "
                 + now.stream().map(MemberIds::hex).collect(Collectors.joining(", "));
@@ -171,7 +171,7 @@ public final class ReplicaComparison implements Runnable {
                     .addKeyValue(
                             "differing-member-ids",
                             found.stream().map(MemberIds::hex).toList())
-                    .log("found other key-values on other members after the same entry");
+                    .log("key-value hash differs from other members' at the same index");
         }
     }
 }

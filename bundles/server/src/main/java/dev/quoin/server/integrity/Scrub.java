@@ -81,13 +81,13 @@ public final class Scrub implements Runnable {
         this.nextRoundNanos =
                 clock.nanos() + TimeUnit.MILLISECONDS.toNanos(Math.min(pace.roundMillis(), FIRST_ROUND_MILLIS_MAX));
         this.bytesRead = meters.counter(
-                "quoin_server_scrub_bytes_total", "The total number of stored bytes that the scrub has read back.");
+                "quoin_server_scrub_bytes_total", "The total number of bytes verified by the scrub.");
         this.rounds = meters.counter(
                 "quoin_server_scrub_rounds_total",
-                "The total number of times that the scrub has read back everything.");
+                "The total number of completed scrub rounds.");
         meters.gauge(
                 "quoin_server_scrub_damaged",
-                "1 where the scrub has found what is stored to be damaged. 0 otherwise.",
+                "1 if the scrub has found corrupt data. 0 otherwise.",
                 () -> damage.isEmpty() ? 0 : 1);
     }
 
@@ -149,7 +149,7 @@ public final class Scrub implements Runnable {
             found(String.valueOf(e.getMessage()));
         } catch (BackendException | RuntimeException e) {
             // A store that was replaced, or one that failed: that is told elsewhere.
-            LOG.atWarn().setCause(e).log("gave up a round of reading back what is stored");
+            LOG.atWarn().setCause(e).log("aborted a scrub round");
             walk = null;
         } finally {
             running.set(false);
@@ -163,7 +163,7 @@ public final class Scrub implements Runnable {
             found(difference);
         } else {
             suspected = false;
-            LOG.info("read back everything that is stored; nothing is damaged");
+            LOG.info("finished a scrub round; no corruption found");
         }
     }
 
@@ -171,7 +171,7 @@ public final class Scrub implements Runnable {
     private void found(String what) {
         if (!suspected) {
             suspected = true;
-            LOG.atWarn().addKeyValue("finding", what).log("what is stored seems to be damaged; it is read again");
+            LOG.atWarn().addKeyValue("finding", what).log("the scrub found a possible corruption; reading it again");
             if (walk == null) {
                 nextRoundNanos = clock.nanos();
             }
@@ -179,9 +179,9 @@ public final class Scrub implements Runnable {
         }
         damage = what;
         walk = null;
-        LOG.atError().addKeyValue("finding", what).log("what is stored is damaged");
+        LOG.atError().addKeyValue("finding", what).log("the scrub found corrupt data");
         if (othersVote.getAsBoolean()) {
-            fencing.fence("what this member has stored is damaged: " + what);
+            fencing.fence("this member's stored data is corrupt: " + what);
         }
     }
 }

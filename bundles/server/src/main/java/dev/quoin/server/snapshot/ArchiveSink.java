@@ -98,7 +98,7 @@ final class ArchiveSink implements SnapshotSink {
     @Override
     public Path finish() throws IOException {
         if (part != Part.END) {
-            throw new DamagedImageException("the archive is cut short, after " + files + " files");
+            throw new DamagedImageException("the archive is truncated after " + files + " files");
         }
         disk.syncDirectory(directory.resolve(FILES));
         disk.syncDirectory(directory);
@@ -128,7 +128,7 @@ final class ArchiveSink implements SnapshotSink {
         switch (part) {
             case MAGIC -> {
                 if (!whole.equals(ByteBuffer.wrap(StoreArchive.MAGIC))) {
-                    throw new DamagedImageException("not an archive of a store");
+                    throw new DamagedImageException("not a store archive");
                 }
                 // Of the same name as one that a crash has left.
                 disk.delete(directory);
@@ -156,7 +156,7 @@ final class ArchiveSink implements SnapshotSink {
             case LENGTH -> {
                 left = whole.getInt();
                 if (left < 0) {
-                    throw new DamagedImageException("a part of such a length cannot be");
+                    throw new DamagedImageException("invalid length in the archive");
                 }
                 if (left == 0) {
                     end();
@@ -166,7 +166,7 @@ final class ArchiveSink implements SnapshotSink {
             }
             case SUM -> {
                 if (whole.getInt() != (int) sum.getValue()) {
-                    throw new DamagedImageException(name + " came damaged");
+                    throw new DamagedImageException(name + " was damaged in transit");
                 }
                 await(Part.NAME_LENGTH, Short.BYTES);
             }
@@ -200,7 +200,7 @@ final class ArchiveSink implements SnapshotSink {
         byte kind = head.get(length);
         boolean known = kind == StoreArchive.OF_STORE || (kind == StoreArchive.OF_INDEX && name.equals(INDEX));
         if (!NAME.matcher(name).matches() || !known) {
-            throw new DamagedImageException("a file of such a name or kind cannot be");
+            throw new DamagedImageException("invalid file name or type in the archive");
         }
         Path folder = kind == StoreArchive.OF_STORE ? directory.resolve(FILES) : directory;
         file = disk.create(folder.resolve(name));

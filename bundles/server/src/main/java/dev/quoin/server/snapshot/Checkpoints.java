@@ -6,6 +6,8 @@ import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.server.config.DataDirectory;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +26,9 @@ public final class Checkpoints {
     private static final String SUFFIX = ".checkpoint";
     private static final String UNFINISHED = ".tmp";
     private static final int INDEX_DIGITS = 16;
+
+    /** Bytes between two syncs. One large sync at the end would stall the WAL's syncs. */
+    private static final long UNSYNCED_BYTES_MAX = 4L << 20;
 
     private final DataDirectory directory;
     private final Disk disk;
@@ -69,7 +74,7 @@ public final class Checkpoints {
         Path temporary = begin(index);
         var image = images.prepare(pinned);
         try (DiskFile target = disk.create(temporary)) {
-            image.writeTo(new SyncedPieces(target), bytes -> written = new Written(bytes, image.size()));
+            image.writeTo(throttled(target, pinned), bytes -> written = new Written(bytes, image.size()));
             target.sync();
         } catch (IOException e) {
             // Mostly the disk is full, and the log needs the room.
@@ -83,6 +88,36 @@ public final class Checkpoints {
                 .addKeyValue("index", index)
                 .addKeyValue("bytes", image.size())
                 .log("saved checkpoint");
+    }
+
+    /** Appends to a file at the store's copy rate, and syncs in pieces. */
+    private static WritableByteChannel throttled(DiskFile file, BackendSnapshot source) throws IOException {
+        WritableByteChannel end = file.appender();
+        return new WritableByteChannel() {
+            private long unsynced;
+
+            @Override
+            public int write(ByteBuffer bytes) throws IOException {
+                int count = end.write(bytes);
+                unsynced += count;
+                if (unsynced >= UNSYNCED_BYTES_MAX) {
+                    file.sync();
+                    unsynced = 0;
+                }
+                source.throttle(count);
+                return count;
+            }
+
+            @Override
+            public boolean isOpen() {
+                return end.isOpen();
+            }
+
+            @Override
+            public void close() throws IOException {
+                end.close();
+            }
+        };
     }
 
     /** Makes a durable database that has reached an index the checkpoint of that index. It keeps its own name too. */

@@ -162,8 +162,8 @@ public final class ReceivedDatabases {
     /** Refuses a database that ends before its snapshot. */
     static void checkReached(long reached, long index) throws DamagedImageException {
         if (reached < index) {
-            throw new DamagedImageException("the database ends at index " + reached + ", before its snapshot's index "
-                    + index + ": the entries between would be lost");
+            throw new DamagedImageException("the database ends at index " + reached + ", before its snapshot's"
+                    + " index " + index + ": the entries in between would be lost");
         }
     }
 

@@ -43,7 +43,7 @@ public final class SnapshotReceiver implements AutoCloseable {
         if (snapshot == null || snapshot.index() == 0) {
             done.accept(new IOException("the message holds no snapshot"));
         } else if (!pool.execute(() -> take(message, snapshot, state, done))) {
-            done.accept(new IOException("too many snapshots arrive at once"));
+            done.accept(new IOException("too many concurrent incoming snapshots"));
         }
     }
 
@@ -68,6 +68,6 @@ public final class SnapshotReceiver implements AutoCloseable {
                 .addKeyValue("remote-snapshot-sender-id", MemberIds.hex(message.from()))
                 .addKeyValue("incoming-snapshot-index", snapshot.index())
                 .log("received and saved database snapshot");
-        done.accept(loop.receive(message) ? null : new IOException("too many messages wait"));
+        done.accept(loop.receive(message) ? null : new IOException("too many queued messages"));
     }
 }

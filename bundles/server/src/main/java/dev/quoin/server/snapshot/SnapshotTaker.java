@@ -179,7 +179,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     private void saveFailed(Snapshot snapshot, Exception e) {
         Snapshot newest = latest;
         if (newest != null && newest.index() > snapshot.index()) {
-            LOG.atWarn().setCause(e).log("gave up a snapshot that the leader's has overtaken");
+            LOG.atWarn().setCause(e).log("abandoned a local snapshot: the leader sent a newer one");
             busy = false;
         } else {
             failed.accept(e);
@@ -285,10 +285,10 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
             } catch (TimeoutException e) {
                 LOG.debug("waiting for a checkpoint");
             } catch (InterruptedException | ExecutionException e) {
-                throw new BackendException("no checkpoint could be written: " + e.getMessage(), e);
+                throw new BackendException("cannot write a checkpoint: " + e.getMessage(), e);
             }
         }
-        throw new BackendException("no checkpoint could be written: the member is being closed");
+        throw new BackendException("cannot write a checkpoint: the member is stopping");
     }
 
     /** The apply lane. Ends with false where it is to be tried again: while a log is replayed, or a snapshot is taken. */
@@ -338,7 +338,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
 
     private void saveCheckpoint(long index, BackendSnapshot pinned) throws IOException {
         long logBytes = log.bytesWritten();
-        checkpoints.write(index, new UnhurriedSnapshot(pinned, parts.clock(), () -> closed, LockSupport::parkNanos));
+        checkpoints.write(index, pinned);
         checkpointRule.saved(logBytes);
         checkpoints.deleteBefore(index);
     }

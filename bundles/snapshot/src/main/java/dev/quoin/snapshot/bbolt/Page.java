@@ -62,10 +62,10 @@ final class Page {
             }
         }
         if (lower != null && count > 0 && compare(0, lower) < 0) {
-            throw damaged("has keys below those of its place in the tree");
+            throw damaged("has keys below its parent's range");
         }
         if (upper != null && count > 0 && compare(count - 1, upper) >= 0) {
-            throw damaged("has keys above those of its place in the tree");
+            throw damaged("has keys above its parent's range");
         }
     }
 

@@ -136,14 +136,14 @@ class DamagedImageTest {
         int branch = (int) rootOf("key");
         int secondLeaf = (int) image.getLong(branch * PAGE + 16 + 16 + 8);
         image.putLong(branch * PAGE + 16 + 8, secondLeaf);
-        assertRefused("has keys above those of its place in the tree");
+        assertRefused("has keys above its parent's range");
     }
 
     @Test
     void refusesABranchThatLeadsBackToItself() {
         int branch = (int) rootOf("key");
         image.putLong(branch * PAGE + 16 + 8, branch);
-        assertRefused("page " + branch + " has keys above those of its place in the tree");
+        assertRefused("page " + branch + " has keys above its parent's range");
     }
 
     @Test

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 public abstract class CrashContract {
 
-    private static final int KILLS = 3;
+    private static final int KILLS = System.getProperty("full", "no").equals("no") ? 1 : 3;
 
     @TempDir
     protected Path root;

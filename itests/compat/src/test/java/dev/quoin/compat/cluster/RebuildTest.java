@@ -76,7 +76,7 @@ class RebuildTest {
         Etcdctl.Output done =
                 Etcdutl.run("rebuild", "--data-dir=" + wrong.data(), "--endpoints=" + cluster.endpoints());
         assertThat(done.status()).as(done.text()).isZero();
-        assertThat(done.text()).contains("is fenced and runs", "fetched ", "serves again; hash ");
+        assertThat(done.text()).contains("is fenced and runs", "fetched ", "is serving again; hash ");
         isWhole(cluster, wrong);
     }
 
@@ -88,7 +88,7 @@ class RebuildTest {
                 "--data-dir=" + wrong.data(),
                 "--endpoints=" + cluster.members().get(0).endpoint());
         assertThat(done.status()).as(done.text()).isZero();
-        assertThat(done.text()).contains("is fenced and does not run", "Start member " + wrong.name());
+        assertThat(done.text()).contains("is fenced and is not running", "Start member " + wrong.name());
         wrong.restart();
         isWhole(cluster, wrong);
     }
@@ -101,10 +101,10 @@ class RebuildTest {
         String[] command = {"rebuild", "--data-dir=" + wrong.data(), "--endpoints=" + cluster.endpoints()};
         Etcdctl.Output unsure = Etcdutl.run(command);
         assertThat(unsure.status()).isEqualTo(1);
-        assertThat(unsure.text()).contains("--member NAME is needed");
+        assertThat(unsure.text()).contains("--member NAME is required");
         Etcdctl.Output done = Etcdutl.run(command[0], command[1], command[2], "--member=" + wrong.name());
         assertThat(done.status()).as(done.text()).isZero();
-        assertThat(done.text()).contains("(" + id + ") from the cluster", "Start it as before");
+        assertThat(done.text()).contains("(" + id + ") from the cluster", "Start it with its usual flags");
         wrong.restart();
         isWhole(cluster, wrong);
         assertThat(Cluster.entry(wrong, cluster.members().get(0)).orElseThrow().getID())
@@ -115,7 +115,7 @@ class RebuildTest {
         wrong.stop();
         WrongRecord.of(KEY, wrong.data());
         wrong.restart();
-        Await.until("fenced", () -> pages.ready(wrong).contains("fenced: the majority has other data"));
+        Await.until("fenced", () -> pages.ready(wrong).contains("fenced: this member's data differs from the majority's"));
         // Written down when it no longer answers, which is after it has said so.
         Await.until("a note", () -> Files.exists(wrong.data().resolve("member/snap/fenced")));
         assertThat(put(wrong, "x", "y")).contains("etcdserver: corrupt cluster");

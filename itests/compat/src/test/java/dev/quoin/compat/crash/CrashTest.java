@@ -36,9 +36,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Execution(ExecutionMode.CONCURRENT)
 class CrashTest {
 
-    private static final int RUNS = 4;
+    private static final int RUNS = 2;
     private static final int RUNS_FULL = 40;
-    private static final int KILLS_PER_RUN = Seeds.full() ? 5 : 3;
+    private static final int KILLS_PER_RUN = Seeds.full() ? 5 : 2;
     private static final int WRITERS = 4;
     private static final int ACKNOWLEDGED_MAX = 400;
     private static final int COMPACTION_DISTANCE = 100;

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import dev.quoin.compat.Client;
 import dev.quoin.compat.Etcdutl;
 import dev.quoin.compat.LogSegment;
+import dev.quoin.compat.Seeds;
 import dev.quoin.compat.Server;
 import dev.quoin.env.fixture.EtcdLevel;
 import dev.quoin.env.fixture.Etcdctl;
@@ -34,7 +35,7 @@ class RepairedLogTest {
     void losesNothingWhereTheBackendHasWhatTheRecordDid(@TempDir Path directory) throws Exception {
         Path data = directory.resolve("data");
         put(data, 0);
-        for (int round = 1; round <= 3; round++) {
+        for (int round = 1; round <= (Seeds.full() ? 3 : 1); round++) {
             LogSegment segment = LogSegment.newest(data);
             segment.damage(segment.entries() * round / 5);
             List<KeyValue> before = put(data, round);

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What one of the two has written is what the other goes on from. */
@@ -50,6 +51,7 @@ class FilesTest {
     }
 
     @Test
+    @EnabledIf("dev.quoin.compat.Seeds#full")
     void takesOverTheDirectoryOfAnEtcd() throws IOException {
         State before = writeWith(Server.Kind.ETCD);
         copyTree(written, taken);
@@ -70,15 +72,16 @@ class FilesTest {
     }
 
     @Test
-    void etcdStartsOnARestoredSnapshotOfAMember() throws IOException {
-        State before = restoreSnapshotOf(Server.Kind.QUOIN);
-        assertThat(goOnWith(Server.Kind.ETCD)).isEqualTo(before);
-    }
-
-    @Test
+    @EnabledIf("dev.quoin.compat.Seeds#full")
     void startsOnARestoredSnapshotOfAnEtcd() throws IOException {
         State before = restoreSnapshotOf(Server.Kind.ETCD);
         assertThat(goOnWith(Server.Kind.QUOIN)).isEqualTo(before);
+    }
+
+    @Test
+    void etcdStartsOnARestoredSnapshotOfAMember() throws IOException {
+        State before = restoreSnapshotOf(Server.Kind.QUOIN);
+        assertThat(goOnWith(Server.Kind.ETCD)).isEqualTo(before);
     }
 
     /** The log of a restored snapshot reaches back to its first entry, and holds none of the keys. */

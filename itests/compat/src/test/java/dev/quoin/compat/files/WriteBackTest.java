@@ -41,7 +41,7 @@ class WriteBackTest {
         assertThat(done.status()).as(done.text()).isZero();
         assertThat(data.resolve("member/snap/backend")).doesNotExist();
         assertThat(goOn(Server.Kind.ETCD, data)).isEqualTo(before);
-        assertThat(Etcdutl.writeBack(data, EtcdLevel.NAME).text()).contains("etcd's already");
+        assertThat(Etcdutl.writeBack(data, EtcdLevel.NAME).text()).contains("already in etcd's format");
         assertThat(goOn(Server.Kind.QUOIN, data)).isEqualTo(before);
     }
 
@@ -58,7 +58,7 @@ class WriteBackTest {
         assertThat(goOn(Server.Kind.QUOIN, data, log)).isEqualTo(before);
         String[] command = {"write-back", "--data-dir=" + data, "--target-version=" + EtcdLevel.NAME, log};
         assertThat(Etcdutl.run(command[0], command[1], command[2]).text())
-                .contains("give the right --data-dir and --wal-dir");
+                .contains("check --data-dir and --wal-dir");
         Etcdctl.Output done = Etcdutl.run(command);
         assertThat(done.status()).as(done.text()).isZero();
         assertThat(goOn(Server.Kind.ETCD, data, log)).isEqualTo(before);
@@ -80,7 +80,7 @@ class WriteBackTest {
         }
         Etcdctl.Output refused = Etcdutl.writeBack(data, "3.4");
         assertThat(refused.status()).isEqualTo(1);
-        assertThat(refused.text()).contains("the cluster's version is 3.5, on which etcd 3.4 cannot go on");
+        assertThat(refused.text()).contains("the cluster version is 3.5, which etcd 3.4 does not support");
         try (Server quoin = Server.start(Server.Kind.QUOIN, data, raised)) {
             assertThat(State.above(quoin, 0)).isEqualTo(before);
         }

@@ -13,41 +13,37 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A store whose old revisions were compacted is defragmented under load: its space is given back, and no request fails. What
- * that does to the time that writes take, and with {@code -Dfull} to etcd's beside it, is in {@code target/swap.txt}.
+ * A compacted store is defragmented under load: its space is freed and no request fails. With {@code -Dfull} it holds 1 GB,
+ * and the copy time and the longest write are printed beside etcd's; {@code -DcopyRate=BYTES} tries another rate limit.
  */
 class DefragmentTest {
 
-    private static final int KEYS = 20_000;
+    private static final int KEYS = 10_000;
     private static final int REVISIONS = 4;
 
     /** With {@link #REVISIONS} more than 1 GB of values. */
-    private static final int KEYS_FULL = 1_000_000;
+    private static final int KEYS_FULL = Integer.getInteger("keys", 1_000_000);
 
     private static final int PER_SECOND = 1_000;
-    private static final long BEFORE_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /** About as long as a defragmentation: what a machine shared with others does in a few seconds tells little. */
-    private static final long BEFORE_NANOS_FULL = TimeUnit.SECONDS.toNanos(60);
-
-    private static final long SETTLED_NANOS_FULL = TimeUnit.SECONDS.toNanos(40);
+    private static final long WARM_UP_NANOS_FULL = TimeUnit.SECONDS.toNanos(40);
     private static final long CALL_MINUTES_MAX = 10;
 
-    /** More than are written: a checkpoint in one of the two periods, and not in the other, would count for or against it. */
+    /** More than are written, so that no checkpoint competes with the copy. */
     private static final String NO_SNAPSHOT = "--snapshot-count=1000000";
 
     private static final double KEPT_MAX = 0.6;
     private static final long GOES_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
-    private static final long TIDIED_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long TIDIED_NANOS = Seeds.full() ? TimeUnit.SECONDS.toNanos(2) : 0;
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     @TempDir
@@ -60,85 +56,76 @@ class DefragmentTest {
         assertThat(measured.failures()).isEmpty();
         assertThat((double) measured.bytesAfter()).isLessThan(KEPT_MAX * measured.bytesBefore());
         if (Seeds.full()) {
-            measure(Server.Kind.ETCD, directory.resolve("etcd"));
+            report(measured, measure(Server.Kind.ETCD, directory.resolve("etcd")));
         }
     }
 
-    private record Measured(long bytesBefore, long bytesAfter, Iterable<String> failures) {}
+    private record Measured(
+            long millis, double longestPutMillis, long bytesBefore, long bytesAfter, Iterable<String> failures) {}
 
     private static Measured measure(Server.Kind kind, Path data) throws Exception {
         Keys keys = new Keys(Seeds.full() ? KEYS_FULL : KEYS);
         Map<String, String> environment = Seeds.full() ? Server.asInstalled("3g") : Map.of("QUOIN_HEAP", "400m");
-        try (Server server = Server.start(kind, data, environment, NO_SNAPSHOT, "--quota-backend-bytes=8589934592");
+        List<String> flags = new ArrayList<>(List.of(NO_SNAPSHOT, "--quota-backend-bytes=8589934592"));
+        String rate = System.getProperty("copyRate");
+        if (kind == Server.Kind.QUOIN && rate != null) {
+            flags.add("--backend-copy-rate=" + rate);
+        }
+        try (Server server = Server.start(kind, data, environment, flags.toArray(String[]::new));
                 Client client = new Client(server)) {
             Random random = new Random(1);
             long revision = 0;
             for (int i = 0; i < REVISIONS; i++) {
                 revision = keys.fill(client, random);
             }
-            long compacting = System.nanoTime();
             client.keyValues()
                     .withDeadlineAfter(CALL_MINUTES_MAX, TimeUnit.MINUTES)
                     .compact(CompactionRequest.newBuilder()
                             .setRevision(revision)
                             .setPhysical(true)
                             .build());
-            Figures.say("%s compacted in %d ms", kind, (System.nanoTime() - compacting) / 1_000_000);
             long before = bytes(data);
-            long after;
+            long millis;
+            double longestPutMillis;
             PacedLoad load = new PacedLoad(client, keys, PER_SECOND, 0, 2);
             try (load) {
-                LockSupport.parkNanos(Seeds.full() ? SETTLED_NANOS_FULL : BEFORE_NANOS);
-                load.settle();
-                ProcessorTimes settled = ProcessorTimes.now();
-                LockSupport.parkNanos(Seeds.full() ? BEFORE_NANOS_FULL : BEFORE_NANOS);
-                Histogram quiet = load.times().sinceLast();
-                ProcessorTimes begun = ProcessorTimes.now();
-                LatencyChart chart = new LatencyChart();
+                if (Seeds.full()) {
+                    LockSupport.parkNanos(WARM_UP_NANOS_FULL);
+                    load.settle();
+                }
                 long from = load.times().elapsedMillis();
                 client.maintenance()
                         .withDeadlineAfter(CALL_MINUTES_MAX, TimeUnit.MINUTES)
                         .defragment(DefragmentRequest.getDefaultInstance());
-                long to = load.times().elapsedMillis();
-                ProcessorTimes ended = ProcessorTimes.now();
+                millis = load.times().elapsedMillis() - from;
                 load.awaitAnswers();
-                Histogram meanwhile = load.times().sinceLast();
-                after = bytesOnceTidied(data, before);
-                chart.mark("Defragment", from, to);
-                Figures.draw(
-                        "defragment-" + kind,
-                        chart.draw(
-                                kind + ": the longest put of each tenth of a second",
-                                load.times().course()));
-                say(kind, quiet, meanwhile, to - from, before, after);
-                // One percent more of it is one put in a hundred that waits: enough to decide the comparison.
-                Figures.say(
-                        "neighbours took %.1f percent of the processors before, and %.1f meanwhile",
-                        begun.percentStolenSince(settled), ended.percentStolenSince(begun));
-                if (!load.failures().isEmpty()) {
-                    Figures.say("%s answered some with a failure: %s", kind, load.failures());
-                }
+                longestPutMillis = load.times().sinceLast().getMaxValue() / 1e6;
             }
             keys.check(client);
-            return new Measured(before, after, load.failures());
+            return new Measured(millis, longestPutMillis, before, bytesOnceTidied(data, before), load.failures());
         }
     }
 
-    private static void say(
-            Server.Kind kind, Histogram quiet, Histogram meanwhile, long millis, long before, long after)
-            throws IOException {
-        Figures.say(
-                "defragment, %s: %d ms, %d to %d MiB; puts' p99 %.2f ms before, %.2f ms meanwhile, %.2f times; longest "
-                        + "%.0f and %.0f ms",
-                kind,
-                millis,
-                before >> 20,
-                after >> 20,
-                quiet.getValueAtPercentile(99) / 1e6,
-                meanwhile.getValueAtPercentile(99) / 1e6,
-                (double) meanwhile.getValueAtPercentile(99) / quiet.getValueAtPercentile(99),
-                quiet.getMaxValue() / 1e6,
-                meanwhile.getMaxValue() / 1e6);
+    private static void report(Measured quoin, Measured etcd) throws IOException {
+        String table = """
+                defragmentation      Quoin     etcd  ratio  target
+                copy time, ms     %8d %8d  %5.2f  at most 5
+                longest write, ms %8.0f %8.0f  %5.2f  below 0.2
+                MiB before        %8d %8d
+                MiB after         %8d %8d
+                """.formatted(
+                        quoin.millis(),
+                        etcd.millis(),
+                        (double) quoin.millis() / etcd.millis(),
+                        quoin.longestPutMillis(),
+                        etcd.longestPutMillis(),
+                        quoin.longestPutMillis() / etcd.longestPutMillis(),
+                        quoin.bytesBefore() >> 20,
+                        etcd.bytesBefore() >> 20,
+                        quoin.bytesAfter() >> 20,
+                        etcd.bytesAfter() >> 20);
+        System.out.println(table);
+        Figures.say("%s", table);
     }
 
     /** The store that was left goes piece by piece, as soon as nobody reads it any more. */

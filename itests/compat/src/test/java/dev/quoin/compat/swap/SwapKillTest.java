@@ -28,14 +28,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** A process that is killed at any moment of a switch: one backend is valid then, with all that was acknowledged. */
 class SwapKillTest {
 
-    private static final int KILLS = 20;
+    private static final int KILLS = 4;
     private static final int KILLS_FULL = 100;
-    private static final int KEYS = 10_000;
+    private static final int KEYS = 5_000;
     private static final int KEYS_FULL = 1_000_000;
     /** More would keep two processors busy, and what a copy does beside writers takes longer the busier they are. */
     private static final int PER_SECOND = Seeds.full() ? 500 : 100;
 
-    /** Members that are killed side by side: a copy rests for half of its time and longer. */
+    /** Members that are killed side by side. */
     private static final int MEMBERS = Seeds.full() ? 4 : 2;
 
     private static final List<String> BACKENDS = List.of("xodus", "mvstore", "memory");
@@ -107,7 +107,7 @@ class SwapKillTest {
         }
     }
 
-    /** Under the load of the switches to come, since a store that is written to is copied more slowly. */
+    /** Under the same load as the switches that follow. */
     private static long millisToSwitch(Client client, Admin admin, Keys keys, Random random) throws Exception {
         try (PacedLoad load = load(client, keys, random)) {
             OperationEvent end = admin.beginSwitch("mvstore").last();

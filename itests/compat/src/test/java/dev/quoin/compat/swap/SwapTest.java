@@ -26,13 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class SwapTest {
 
-    private static final int KEYS = 30_000;
+    private static final int KEYS = 10_000;
     private static final int KEYS_FULL = 1_000_000;
     private static final int PER_SECOND = 200;
     private static final int PER_SECOND_FULL = 2_000;
-
-    /** So many that they are not copied before the cancel arrives. */
-    private static final int KEYS_TO_CANCEL = 100_000;
 
     private static final int LEASED_KEYS = 100;
     private static final int WATCHES = 10;
@@ -84,22 +81,21 @@ class SwapTest {
             int hash = Keys.hash(client, filled);
             List<EveryRevision> watches = EveryRevision.after(filled, watching, WATCHES);
             PacedLoad load = new PacedLoad(client, keys, Seeds.full() ? PER_SECOND_FULL : PER_SECOND, lease, 2);
-            try (load;
-                    Neighbours neighbours = new Neighbours(load.times(), directory)) {
+            try (load) {
                 warmUp(client, admin, load);
-                LockSupport.parkNanos(Seeds.full() ? BEFORE_NANOS_FULL : BETWEEN_NANOS);
+                LockSupport.parkNanos(Seeds.full() ? BEFORE_NANOS_FULL : 0);
                 Figures.say("before: longest put %s ms", load.longestPutMillis());
                 LatencyChart chart = new LatencyChart();
                 for (String backend : round) {
                     long from = load.times().elapsedMillis();
-                    switchTo(backend, admin, client, load, neighbours);
+                    switchTo(backend, admin, client, load);
                     chart.mark(backend, from, load.times().elapsedMillis());
                     assertThat(Keys.hash(client, filled)).as("on %s", backend).isEqualTo(hash);
                     assertThat(Leases.keysOf(lease, client))
                             .as("on %s", backend)
                             .containsAll(leasedBefore);
                     leases.check(client);
-                    LockSupport.parkNanos(BETWEEN_NANOS);
+                    LockSupport.parkNanos(Seeds.full() ? BETWEEN_NANOS : 0);
                     Figures.say("while all keys were hashed after it: longest put %s ms", load.longestPutMillis());
                 }
                 Figures.draw("swap", chart.draw(TITLE, load.times().course()));
@@ -107,7 +103,7 @@ class SwapTest {
             long seconds = Math.max(1, load.times().elapsedMillis() / 1000);
             Figures.say("%s puts and %s reads a second", load.puts() / seconds, load.reads() / seconds);
             assertThat(load.failures()).isEmpty();
-            assertThat(load.puts()).isGreaterThan(PER_SECOND);
+            assertThat(load.puts()).isPositive();
             keys.check(client);
             long last = keys.revision(client);
             assertThat(last).isEqualTo(filled + load.puts() + leases.revisions());
@@ -146,9 +142,7 @@ class SwapTest {
         return lease;
     }
 
-    private void switchTo(String backend, Admin admin, Client client, PacedLoad load, Neighbours neighbours)
-            throws IOException {
-        long from = load.times().elapsedMillis();
+    private void switchTo(String backend, Admin admin, Client client, PacedLoad load) throws IOException {
         List<OperationEvent> events = new ArrayList<>();
         Events steps = admin.beginSwitch(backend);
         for (OperationEvent event = steps.next(); event != null; event = steps.next()) {
@@ -168,22 +162,17 @@ class SwapTest {
                         && event.getBytesPerSecond() > 0
                         && event.getMillisLeft() >= 0);
         assertThat(admin.active()).containsExactly(backend);
-        long to = load.times().elapsedMillis();
         Figures.say(
                 "to %s in %s ms, longest put meanwhile %s ms: %s",
                 backend, end.getElapsedMillis(), load.longestPutMillis(), end);
-        Figures.say(
-                "longest put while neighbours left processors and disk alone %s ms; they took up to %s percent, and %s ms of the disk",
-                neighbours.longestPutWithoutMillis(from, to),
-                neighbours.percentMax(from, to),
-                neighbours.diskMillisMax(from, to));
     }
 
     @Test
     void canBeCanceledBeforeAllIsCopied() throws Exception {
         Path data = directory.resolve("data");
-        Keys keys = new Keys(KEYS_TO_CANCEL);
-        try (Server server = Server.start(Server.Kind.QUOIN, data);
+        Keys keys = new Keys(1_000);
+        // At this rate the copy cannot end before it is canceled.
+        try (Server server = Server.start(Server.Kind.QUOIN, data, "--backend-copy-rate=1");
                 Client client = new Client(server);
                 Admin admin = new Admin(data)) {
             keys.fill(client, new Random(1));

@@ -13,15 +13,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.jar.Attributes;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The store moves under load, by command. */
 final class BackendCommandTest {
-    private static final int KEYS = 5_000;
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(120);
+    private static final int KEYS = 1_000;
 
     @TempDir
     Path directory;
@@ -31,12 +30,18 @@ final class BackendCommandTest {
         try (LiveMember member = LiveMember.start(directory.resolve("data"))) {
             try (Load load = new Load(member)) {
                 load.awaitMore(200);
-                assertThat(member.done("backend", "switch", "mvstore")).contains("the member's state is on mvstore");
+                // Like a third party's engine whose manifest does not announce its service.
+                Path undeclared = Repacked.changed(
+                        "backend.mvstore",
+                        directory.resolve("undeclared.jar"),
+                        attributes -> attributes.remove(new Attributes.Name("Provide-Capability")));
+                member.done("bundle", "update", "backend.mvstore", undeclared.toString());
+                assertThat(member.done("backend", "switch", "mvstore")).contains("the active backend is mvstore");
                 assertThat(member.done("backend", "list")).containsPattern("mvstore +yes");
-                assertThat(member.done("defrag")).contains("the store was rewritten");
+                assertThat(member.done("defrag")).contains("the store was defragmented");
                 assertThat(member.quoin("backend", "switch", "mvstore").status())
                         .isEqualTo(1);
-                assertThat(member.done("cancel")).contains("nothing that could give up");
+                assertThat(member.done("cancel")).contains("nothing to cancel");
                 load.awaitMore(50);
                 Map<String, String> acknowledged = load.finish();
                 assertThat(load.errors()).isEmpty();
@@ -44,7 +49,7 @@ final class BackendCommandTest {
                 assertThat(load.stored(0)).containsAllEntriesOf(acknowledged);
             }
             member.restart();
-            assertThat(member.done("status")).contains("serves", "mvstore");
+            assertThat(member.done("status")).containsPattern("state +serving").contains("mvstore");
         }
     }
 
@@ -81,32 +86,29 @@ final class BackendCommandTest {
         }
     }
 
-    /** As etcdctl does, again and again until one is given up; says how that one ended. */
-    private static String defragmentUntilCancelled(ManagedChannel channel) {
-        long begun = System.nanoTime();
-        while (System.nanoTime() - begun < PATIENCE_NANOS) {
-            try {
-                var unused =
-                        MaintenanceGrpc.newBlockingStub(channel).defragment(DefragmentRequest.getDefaultInstance());
-            } catch (StatusRuntimeException e) {
-                return String.valueOf(e.getStatus().getDescription());
-            }
+    /** As etcdctl does; returns how it ended. */
+    private static String defragment(ManagedChannel channel) {
+        try {
+            var unused = MaintenanceGrpc.newBlockingStub(channel).defragment(DefragmentRequest.getDefaultInstance());
+            return "finished";
+        } catch (StatusRuntimeException e) {
+            return String.valueOf(e.getStatus().getDescription());
         }
-        return "never cancelled";
     }
 
     @Test
     void aDefragmentationThatAClientOfEtcdBeganIsCancelledByCommand() throws IOException {
-        try (LiveMember member = LiveMember.start(directory.resolve("data"));
+        // At this rate the copy cannot end before it is canceled.
+        try (LiveMember member = LiveMember.start(directory.resolve("data"), "--backend-copy-rate=1");
                 Load load = new Load(member)) {
             load.fill(KEYS);
             ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", member.port())
                     .usePlaintext()
                     .build();
             try {
-                CompletableFuture<String> end = CompletableFuture.supplyAsync(() -> defragmentUntilCancelled(channel));
-                while (!end.isDone() && !member.done("cancel").contains("it gives up")) {
-                    // Between two of them there is nothing to give up.
+                CompletableFuture<String> end = CompletableFuture.supplyAsync(() -> defragment(channel));
+                while (!end.isDone() && !member.done("cancel").contains("canceling")) {
+                    // It has not begun yet.
                 }
                 assertThat(end.join()).contains("was canceled");
             } finally {

@@ -54,7 +54,7 @@ final class BadUpdateTest {
             assertThat(ending.stored(0)).containsAllEntriesOf(acknowledged);
         }
         assertThat(member.isAlive()).isTrue();
-        assertThat(member.done("status")).contains("serves").doesNotContain("does not serve");
+        assertThat(member.done("status")).containsPattern("state +serving");
         assertThat(member.done("bundles")).doesNotContain(VERSION);
         try (var kept = Files.list(member.data().resolve("quoin.updates"))) {
             assertThat(kept).isEmpty();
@@ -64,7 +64,7 @@ final class BadUpdateTest {
     /** Tries the version; it must be taken back, and say what is wrong with it. */
     private static void assertTakenBack(String name, Path version, String... reasons) throws IOException {
         Output refused = member.quoin("bundle", "update", name, version.toString());
-        assertThat(refused.text()).contains(reasons).contains("the former version runs again");
+        assertThat(refused.text()).contains(reasons).contains("rolled back to the previous version");
         assertThat(refused.status()).isEqualTo(1);
         assertThat(member.done("bundles")).containsPattern("dev\\.quoin\\." + name + " +0\\.1\\.0.* running");
     }
@@ -78,7 +78,7 @@ final class BadUpdateTest {
 
     @Test
     void aBundleWithoutItsImportsIsTakenBack() throws IOException {
-        assertTakenBack("v3", unresolvable("v3"), "does not start", "not.there");
+        assertTakenBack("v3", unresolvable("v3"), "failed to start", "not.there");
     }
 
     @Test
@@ -98,7 +98,7 @@ final class BadUpdateTest {
         Output refused = member.quoin("bundle", "update", "com.h2database.mvstore", withoutExports.toString());
 
         assertThat(refused.text())
-                .contains("dev.quoin.backend.mvstore, which is stopped", "the former version runs again");
+                .contains("dev.quoin.backend.mvstore, which is stopped", "rolled back to the previous version");
         assertThat(refused.status()).isEqualTo(1);
         assertThat(member.done("bundles")).containsPattern("backend\\.mvstore .*stopped");
         assertThat(member.done("bundle", "start", "backend.mvstore")).contains("started");
@@ -107,7 +107,7 @@ final class BadUpdateTest {
     @Test
     void whatTheMemberDoesNotServeWithIsTakenBack() throws IOException {
         Path broken = Repacked.without("dev/quoin/wal/SegmentReader.class", "wal", VERSION, directory);
-        assertTakenBack("wal", broken, "the member does not serve with it");
+        assertTakenBack("wal", broken, "the member fails to start with it");
     }
 
     /** One of each way: in its place, and from outside. */

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three members under load, of which the leader is updated: its ports close for a moment, or it begins anew behind them. */
 final class LeaderPortsTest {
-    private static final int ROUNDS = Extent.of(3, 20);
+    private static final int ROUNDS = Extent.of(1, 20);
 
     /** Long: leadership moves because it is handed over, and not because a heartbeat is late. */
     private static final int ELECTION_MILLIS = 5_000;

@@ -34,8 +34,8 @@ final class LiveMember implements AutoCloseable {
     }
 
     /** One member alone; it serves when this returns. */
-    static LiveMember start(Path data) throws IOException {
-        LiveMember member = launched(data, Ports.free(), List.of());
+    static LiveMember start(Path data, String... options) throws IOException {
+        LiveMember member = launched(data, Ports.free(), List.of(options));
         try {
             member.awaitReady();
         } catch (IOException | RuntimeException | Error e) {

@@ -34,7 +34,7 @@ final class StopTest {
     }
 
     static List<String> needed() {
-        return Extent.of(List.of("wal", "server", "peer", "v3"), List.of("mvcc", "backend.xodus", "env"));
+        return Extent.of(List.of("wal", "v3"), List.of("server", "peer", "mvcc", "backend.xodus", "env"));
     }
 
     @ParameterizedTest
@@ -42,19 +42,19 @@ final class StopTest {
     void whatIsMissingIsNamedEverywhere(String name) throws IOException {
         try (Load load = new Load(member)) {
             load.awaitMore(20);
-            assertThat(member.done("bundle", "stop", name)).contains("stopped; the member does not serve");
+            assertThat(member.done("bundle", "stop", name)).contains("stopped; the member is not serving");
 
             Status refused = load.put();
             assertThat(refused.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
             assertThat(refused.getDescription()).contains("dev.quoin." + name);
             member.awaitAnswer("/readyz", "dev.quoin." + name + " is not running (quoin bundle start " + name + ")");
-            assertThat(member.log()).contains("the member does not serve: dev.quoin." + name);
+            assertThat(member.log()).contains("the member is not serving: dev.quoin." + name);
             assertThat(member.done("status"))
-                    .contains("does not serve: dev.quoin." + name)
+                    .contains("not serving: dev.quoin." + name)
                     .doesNotContainPattern("revision +0");
             assertThat(member.done("bundles")).containsPattern("dev\\.quoin\\." + name + " .*stopped");
 
-            assertThat(member.done("bundle", "start", name)).contains("started, and the member serves again");
+            assertThat(member.done("bundle", "start", name)).contains("started; the member is serving again");
             assertThat(load.put().isOk()).as("served at once").isTrue();
             load.awaitMore(20);
             assertThat(load.errors()).isEmpty();
@@ -74,7 +74,7 @@ final class StopTest {
     void nothingIsMissingWhenTheMemberIsToEnd() throws IOException {
         try (LiveMember other = LiveMember.start(directory.resolve("other"))) {
             assertThat(other.stop()).isZero();
-            assertThat(other.log()).contains("closed etcd server").doesNotContain("does not serve");
+            assertThat(other.log()).contains("closed etcd server").doesNotContain("not serving");
         }
     }
 
@@ -93,7 +93,7 @@ final class StopTest {
 
         Output base = member.quoin("bundle", "update", "org.apache.felix.scr");
         assertThat(base.status()).isEqualTo(1);
-        assertThat(base.text()).contains("on which everything runs", "restart the member");
+        assertThat(base.text()).contains("part of the OSGi runtime", "restart the member");
 
         Output engine = member.quoin("backend", "switch", "bolt");
         assertThat(engine.status()).isEqualTo(1);
@@ -107,12 +107,12 @@ final class StopTest {
     void anotherDirectoryHasNoMember() throws IOException {
         Output nobody = member.quoin("status", "--data-dir", directory.toString());
         assertThat(nobody.status()).isEqualTo(1);
-        assertThat(nobody.text()).contains("no member runs on", "--data-dir");
+        assertThat(nobody.text()).contains("no member is running on", "--data-dir");
     }
 
     @Test
     void answersAreTablesOrJson() throws IOException {
-        assertThat(member.done("status")).contains("serves", "xodus");
+        assertThat(member.done("status")).containsPattern("state +serving").contains("xodus");
         assertThat(member.done("-w", "json", "status"))
                 .startsWith("{\"name\":\"m\"")
                 .contains("\"ready\":true");

@@ -87,7 +87,7 @@ final class UpdateTest {
     void partsOfTheMemberAreUpdatedByItsOrderlyRestart() throws IOException {
         try (OpenPort port = new OpenPort(member.port())) {
             for (String name : Extent.of(List.of("wal", "server"), List.of("backend.xodus", "peer"))) {
-                assertThat(update(name)).contains("serves again");
+                assertThat(update(name)).contains("is serving again");
                 assertThat(bundle(name)).contains(VERSION, "running", "yes");
             }
             assertThat(port.longestMillis()).isZero();

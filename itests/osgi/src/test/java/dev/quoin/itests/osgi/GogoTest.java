@@ -66,7 +66,7 @@ final class GogoTest {
                 Client client = new Client(port)) {
             client.putWhenServed("key", "1");
             awaitHealth(framework, "ready");
-            assertThat(execute(framework, "quoin:status")).contains("serves", "xodus");
+            assertThat(execute(framework, "quoin:status")).containsPattern("state +serving").contains("xodus");
             assertThat(execute(framework, "quoin:members")).contains("http://127.0.0.1:" + port);
             assertThat(execute(framework, "quoin:features"))
                     .contains(new Features()
@@ -78,7 +78,7 @@ final class GogoTest {
             execute(framework, "quoin:backend switch mvstore");
             assertThat(execute(framework, "quoin:backends")).containsPattern("mvstore +yes");
             execute(framework, "quoin:defragment");
-            assertThat(execute(framework, "quoin:cancel")).contains("there is nothing that could give up");
+            assertThat(execute(framework, "quoin:cancel")).contains("nothing to cancel");
             Path saved = data.resolve("saved.db");
             execute(framework, "quoin:snapshot " + saved);
             assertThat(Etcdctl.print("snapshot", "status", saved.toString(), "-w", "json"))
@@ -87,8 +87,8 @@ final class GogoTest {
 
             assertThat(execute(framework, "felix:help")).contains("quoin:backend", "quoin:defragment");
             assertThat(execute(framework, "felix:help quoin:backend"))
-                    .contains("while it serves", "as quoin:backends lists it");
-            assertThat(execute(framework, "quoin:defragment --help")).contains("gives space back");
+                    .contains("while serving", "as listed by quoin:backends");
+            assertThat(execute(framework, "quoin:defragment --help")).contains("defragments the store");
             assertThat(execute(framework, "quoin:snapshot --help")).contains("quoin:snapshot FILE");
             assertThatThrownBy(() -> execute(framework, "quoin:backend mvstore"))
                     .hasStackTraceContaining("quoin:backend ACTION ENGINE");
@@ -106,7 +106,7 @@ final class GogoTest {
                 await().atMost(Client.PATIENCE)
                         .untilAsserted(() -> assertThat(Path.of(System.getProperty("dev.quoin.log.outputs")))
                                 .content()
-                                .contains("storage-backend is bolt now, but the store stays on its engine"));
+                                .contains("cannot switch to the configured storage-backend bolt"));
                 assertThat(execute(framework, "quoin:backends")).containsPattern("xodus +yes");
                 framework.configureMember(Map.of("storage-backend", "mvstore"));
                 await().atMost(Client.PATIENCE)

@@ -61,7 +61,7 @@ final class KarafTest {
     @Test
     @Order(2)
     void hasTheCommandsInItsOwnShell() throws Exception {
-        assertThat(karaf.shell("quoin:status")).contains("serves");
+        assertThat(karaf.shell("quoin:status")).containsPattern("state +serving");
         assertThat(karaf.shell("quoin:bundle --help")).contains("quoin:bundle ACTION NAME FILE");
         assertThat(karaf.shell("quoin:backends")).contains("xodus", "mvstore", "memory");
         assertThat(karaf.completed("quoin:backend switch ")).contains("xodus", "mvstore", "memory");

@@ -1,0 +1,13 @@
+package dev.quoin.api.backend;
+
+import java.nio.file.Path;
+
+/** Another process, or another member in this one, has the store open. It is not damaged, and must not be discarded. */
+public final class StoreInUseException extends BackendException {
+
+    private static final long serialVersionUID = 1L;
+
+    public StoreInUseException(Path directory) {
+        super(directory + ": in use by another process; stop that process first");
+    }
+}

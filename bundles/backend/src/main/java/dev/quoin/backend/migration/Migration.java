@@ -1,0 +1,374 @@
+package dev.quoin.backend.migration;
+
+import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.backend.BackendFactory;
+import dev.quoin.api.backend.Bucket;
+import dev.quoin.api.backend.MoveCanceledException;
+import dev.quoin.api.backend.MoveProgress;
+import dev.quoin.api.backend.MoveProgress.Step;
+import dev.quoin.api.backend.StateStore;
+import dev.quoin.api.backend.StoreMove;
+import dev.quoin.backend.buffer.BatchQueue;
+import dev.quoin.backend.buffer.EngineWriter;
+import dev.quoin.backend.buffer.WriterWork;
+import dev.quoin.backend.directory.Marker;
+import dev.quoin.backend.directory.OpenEngine;
+import dev.quoin.backend.directory.SharedSnapshot;
+import dev.quoin.backend.directory.StoreDirectory;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Goes over to a new directory, on the same engine or another, while the store serves: pins a snapshot, has every later
+ * batch handed over too, copies and checks the snapshot, replays the batches, and flips under one short pause of the
+ * writer. Transactions begin and end all the while. A crash leaves the old directory valid before the marker's rename and
+ * the new one after it; a failure before the rename leaves the store as it was.
+ */
+public final class Migration implements StoreMove {
+
+    private static final Logger log = LoggerFactory.getLogger(Migration.class);
+
+    /** A compaction that failed never finishes. */
+    private static final long COMPACTION_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
+
+    private static final long COMPACTION_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private enum Fate {
+        OPEN,
+        CANCELED,
+        SEALED
+    }
+
+    private final Parts parts;
+    private final String from;
+    private final BackendFactory target;
+    private final @Nullable String configured;
+    private final ProgressReport report;
+    private final AtomicReference<Fate> fate = new AtomicReference<>(Fate.OPEN);
+    private final CompletableFuture<MoveProgress> ended = new CompletableFuture<>();
+
+    /** Completed after {@link #ended}, so that whoever waits for the end never waits for what follows it. */
+    private final CompletableFuture<@Nullable Void> told = new CompletableFuture<>();
+
+    private volatile @Nullable BackendException failure;
+    private volatile String canceledFor = "";
+
+    /** Lets the marker change unless another store has taken it over. */
+    public interface MarkerGuard {
+        void flip(WriterWork.BoundaryTask flip) throws BackendException;
+    }
+
+    /** What it works on. */
+    public record Parts(
+            StateStore store,
+            BatchQueue queue,
+            EngineWriter writer,
+            StoreDirectory directory,
+            FreeSpaceCheck freeSpace,
+            RateLimiter limiter,
+            StateStore.@Nullable Checkpoint checkpoint,
+            MarkerGuard guard) {}
+
+    /**
+     * @param configured the configured engine that the new marker is to name; null leaves it as it is
+     */
+    public Migration(
+            Parts parts,
+            BackendFactory target,
+            @Nullable String configured,
+            Consumer<MoveProgress> listener) {
+        this.parts = parts;
+        this.from = parts.writer().factory().name();
+        this.target = target;
+        this.configured = configured;
+        this.report = new ProgressReport(listener);
+    }
+
+    /** Starts a thread of its own, which nobody interrupts; {@code whenEnded} runs on it before anybody hears of the end. */
+    public void start(Runnable whenEnded) {
+        Thread copier = new Thread(
+                () -> {
+                    Step end = run();
+                    whenEnded.run();
+                    try {
+                        report.step(end);
+                    } finally {
+                        ended.complete(report.latest());
+                        told.complete(null);
+                    }
+                },
+                "backend-copier");
+        copier.setDaemon(true);
+        copier.start();
+    }
+
+    private Step run() {
+        try {
+            move();
+            return Step.DONE;
+        } catch (MoveCanceledException e) {
+            failure = e;
+            return Step.CANCELED;
+        } catch (BackendException e) {
+            failure = e;
+        } catch (RuntimeException | Error e) {
+            failure = new BackendException("backend migration failed: " + e, e);
+        }
+        return Step.FAILED;
+    }
+
+    @Override
+    public String from() {
+        return from;
+    }
+
+    @Override
+    public String to() {
+        return target.name();
+    }
+
+    @Override
+    public MoveProgress progress() {
+        return report.latest();
+    }
+
+    @Override
+    public boolean cancel() {
+        return fate.compareAndSet(Fate.OPEN, Fate.CANCELED) || fate.get() == Fate.CANCELED;
+    }
+
+    /** Cancels it unasked: whoever waits for it is told why. */
+    public void cancel(String reason) {
+        canceledFor = " because " + reason;
+        cancel();
+    }
+
+    /** Why it failed, once {@link #progress()} says so; else null. */
+    @Nullable
+    public BackendException failure() {
+        return report.latest().step() == Step.FAILED ? failure : null;
+    }
+
+    @Override
+    public MoveProgress await() throws BackendException {
+        MoveProgress end = ended.join();
+        BackendException cause = failure;
+        if (cause != null) {
+            throw cause;
+        }
+        return end;
+    }
+
+    /** As {@link #await()}, for so many nanoseconds at most; false where it still goes on then. */
+    public boolean await(long nanos) throws BackendException {
+        try {
+            ended.get(nanos, TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("a migration never completes exceptionally", e);
+        }
+        await();
+        return true;
+    }
+
+    public BackendFactory target() {
+        return target;
+    }
+
+    /** Runs a task once the end was told, on the move's thread; at once where that has been. */
+    public void afterwards(Runnable task) {
+        var unused = told.thenRun(task);
+    }
+
+    private void checkGoingOn() throws BackendException {
+        if (fate.get() == Fate.CANCELED) {
+            throw new MoveCanceledException("the migration to " + target.name() + " was canceled" + canceledFor);
+        }
+        BackendException broken = parts.queue().failure();
+        if (broken != null) {
+            throw new BackendException("the store failed: " + broken.getMessage(), broken);
+        }
+    }
+
+    /** Between two pieces of the copy. */
+    private void betweenPieces(TeeQueue tee) throws BackendException {
+        checkGoingOn();
+        tee.sync();
+        if (target.durable()) {
+            parts.freeSpace().requireReserve();
+        }
+    }
+
+    /** Only a serving member compacts, and only it sets a checkpoint writer. */
+    private void awaitCompaction() throws BackendException {
+        PendingCompaction compaction = new PendingCompaction(parts.store());
+        if (parts.checkpoint() == null || compaction.finished()) {
+            return;
+        }
+        log.info("defragmentation waits for the compaction at revision {}", compaction.revision());
+        long begun = System.nanoTime();
+        while (!compaction.finished() && System.nanoTime() - begun < COMPACTION_NANOS_MAX) {
+            checkGoingOn();
+            LockSupport.parkNanos(COMPACTION_POLL_NANOS);
+        }
+    }
+
+    private void move() throws BackendException {
+        if (!target.durable() && parts.writer().factory().durable()) {
+            report.step(Step.CHECKPOINT);
+            if (parts.checkpoint() == null) {
+                throw new BackendException(target.name() + " is not durable and the member cannot write a"
+                        + " checkpoint yet");
+            }
+            parts.checkpoint().complete((bytes, bytesTotal) -> {
+                report.saved(bytes, bytesTotal);
+                return fate.get() != Fate.CANCELED;
+            });
+        }
+        if (target.name().equals(from)) {
+            awaitCompaction();
+        }
+        checkGoingOn();
+        // Deletions that are still buffered would otherwise be copied first and deleted afterwards.
+        parts.queue().flush(false);
+        StoreDirectory directory = parts.directory();
+        Marker marker = directory.marker();
+        if (marker == null) {
+            throw new BackendException("the backend marker is missing");
+        }
+        String name = marker.next(target.name());
+        // Something may be left of an attempt that failed.
+        directory.remove(name);
+        OpenEngine opened = directory.open(target, name);
+        boolean flipped = false;
+        try (TeeQueue tee = new TeeQueue(directory.disk(), directory.path(name + ".tee"), TeeQueue.MEMORY_BYTES_MAX)) {
+            move(opened, new Marker(name, configured == null ? marker.configured() : configured), tee);
+            flipped = true;
+        } finally {
+            if (!flipped) {
+                giveUp(opened);
+            }
+        }
+    }
+
+    private void move(OpenEngine to, Marker marker, TeeQueue tee) throws BackendException {
+        EngineWriter writer = parts.writer();
+        AtomicReference<@Nullable SharedSnapshot> pinned = new AtomicReference<>();
+        writer.callAtBoundary(() -> {
+            pinned.set(writer.engine().snapshot());
+            writer.teeInto(tee::add);
+        });
+        SharedSnapshot copied = pinned.get();
+        if (copied == null) {
+            throw new IllegalStateException("no snapshot");
+        }
+        try {
+            report.copying(pairs(copied));
+            new SnapshotCopy(new CopyProgress(tee)).copy(copied.stored(), to.backend);
+        } finally {
+            copied.release();
+        }
+        report.catchingUp(tee.size());
+        CatchUp written = new CatchUp(tee, to.backend);
+        written.run(batches -> {
+            report.behind(batches);
+            betweenPieces(tee);
+        });
+        checkGoingOn();
+        if (!fate.compareAndSet(Fate.OPEN, Fate.SEALED)) {
+            checkGoingOn();
+        }
+        writer.callAtBoundary(() -> parts.guard().flip(() -> flip(to, marker, written)));
+    }
+
+    private static long pairs(SharedSnapshot snapshot) throws BackendException {
+        long pairs = 0;
+        for (Bucket bucket : Bucket.values()) {
+            pairs += snapshot.stored().count(bucket);
+        }
+        return pairs;
+    }
+
+    /** The pause. On the writer thread. */
+    private void flip(OpenEngine to, Marker marker, CatchUp written) throws BackendException {
+        checkGoingOn();
+        written.finish();
+        EngineWriter writer = parts.writer();
+        SharedSnapshot newest = to.snapshot();
+        OpenEngine old = writer.engine();
+        try {
+            parts.directory().prepare(to, marker);
+        } catch (BackendException e) {
+            newest.release();
+            throw e;
+        }
+        try {
+            parts.directory().activate();
+        } catch (BackendException e) {
+            // Which of the two counts after a restart is unknown, so neither may get further than the other.
+            newest.release();
+            parts.queue().fail(e);
+            throw e;
+        }
+        writer.retire(old, () -> removeOld(old.directory));
+        writer.flipTo(to, newest);
+    }
+
+    private void removeOld(String name) {
+        try {
+            parts.directory().remove(name);
+        } catch (BackendException e) {
+            log.warn("{}; will retry at the next start", e.getMessage());
+        }
+    }
+
+    /** Leaves nothing of the new directory, unless it is unknown whether it is the one that counts. */
+    private void giveUp(OpenEngine to) throws BackendException {
+        try {
+            parts.writer().callAtBoundary(() -> parts.writer().teeInto(null));
+        } finally {
+            to.backend.close();
+        }
+        if (parts.queue().failure() == null) {
+            parts.directory().remove(to.directory);
+        }
+    }
+
+    private final class CopyProgress implements SnapshotCopy.Progress {
+        private final TeeQueue tee;
+        private boolean checking;
+
+        CopyProgress(TeeQueue tee) {
+            this.tee = tee;
+        }
+
+        @Override
+        public void copied(long keys, long bytes) throws BackendException {
+            report.copied(keys, bytes);
+            parts.limiter().acquire(bytes, () -> fate.get() == Fate.CANCELED);
+            betweenPieces(tee);
+        }
+
+        @Override
+        public void checked(long keys) throws BackendException {
+            if (!checking) {
+                checking = true;
+                report.checking();
+            }
+            report.checked(keys);
+            betweenPieces(tee);
+        }
+    }
+}

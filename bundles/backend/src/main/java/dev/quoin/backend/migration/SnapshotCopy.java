@@ -1,0 +1,165 @@
+package dev.quoin.backend.migration;
+
+import dev.quoin.api.backend.Backend;
+import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.backend.BackendSnapshot;
+import dev.quoin.api.backend.Bucket;
+import dev.quoin.api.backend.Durability;
+import dev.quoin.api.backend.WriteBatch;
+import dev.quoin.backend.checksum.RecordChecksum;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/**
+ * Copies a snapshot into an empty engine as it is stored, sums included, and then reads it back. Every record is checked
+ * against its sum on the way, so that damage is never copied.
+ */
+public final class SnapshotCopy {
+
+    /** Bytes between two syncs. One large sync at the end would stall the WAL's syncs, and so every write. */
+    static final long UNSYNCED_BYTES_MAX = 4L << 20;
+
+    /** Pairs in one batch of the target, and between two progress reports of the verification. */
+    private static final int CHUNK_PAIRS_MAX = 5_000;
+
+    private static final byte[] FIRST = {};
+
+    private final Progress progress;
+    private long unsynced;
+
+    /** Is told of each chunk; what it throws ends the copy. */
+    public interface Progress {
+
+        void copied(long keys, long bytes) throws BackendException;
+
+        void checked(long keys) throws BackendException;
+    }
+
+    public SnapshotCopy(Progress progress) {
+        this.progress = progress;
+    }
+
+    /** What is copied is durable when this returns. */
+    public void copy(BackendSnapshot from, Backend to) throws BackendException {
+        Tally read = new Tally();
+        for (Bucket bucket : Bucket.values()) {
+            copy(from, to, new Chunk(bucket, to.batchBytesMin()), read);
+        }
+        to.sync();
+        Tally found = tally(to);
+        if (!found.sameAs(read)) {
+            throw new BackendException("the copy differs from the store: " + found + " instead of " + read);
+        }
+    }
+
+    private Tally tally(Backend of) throws BackendException {
+        Tally found = new Tally();
+        long told = 0;
+        try (BackendSnapshot written = of.snapshot()) {
+            for (Bucket bucket : Bucket.values()) {
+                try (BackendSnapshot.Cursor pairs = written.scan(bucket, FIRST, null)) {
+                    while (pairs.next()) {
+                        found.add(bucket, pairs.key(), pairs.value());
+                        if (found.pairs - told >= CHUNK_PAIRS_MAX) {
+                            progress.checked(found.pairs - told);
+                            told = found.pairs;
+                        }
+                    }
+                }
+            }
+        }
+        progress.checked(found.pairs - told);
+        return found;
+    }
+
+    private void copy(BackendSnapshot from, Backend to, Chunk chunk, Tally read) throws BackendException {
+        try (BackendSnapshot.Cursor pairs = from.scan(chunk.bucket, FIRST, null)) {
+            while (pairs.next()) {
+                byte[] key = pairs.key();
+                byte[] value = pairs.value();
+                RecordChecksum.check(chunk.bucket, key, value);
+                read.add(chunk.bucket, key, value);
+                chunk.add(key, value);
+                if (chunk.full()) {
+                    write(chunk, to);
+                }
+            }
+            if (chunk.size() > 0) {
+                write(chunk, to);
+            }
+        }
+    }
+
+    private void write(Chunk chunk, Backend to) throws BackendException {
+        unsynced += chunk.bytes;
+        boolean sync = unsynced >= UNSYNCED_BYTES_MAX;
+        to.apply(chunk, sync ? Durability.SYNCED : Durability.BUFFERED);
+        unsynced = sync ? 0 : unsynced;
+        progress.copied(chunk.size(), chunk.bytes);
+        chunk.clear();
+    }
+
+    /** Number and digest of the pairs seen. */
+    private static final class Tally {
+        private final CRC32C digest = new CRC32C();
+        private long pairs;
+
+        void add(Bucket bucket, byte[] key, byte[] value) {
+            digest.update(bucket.nameBytes());
+            digest.update(key);
+            digest.update(value);
+            pairs++;
+        }
+
+        boolean sameAs(Tally other) {
+            return pairs == other.pairs && digest.getValue() == other.digest.getValue();
+        }
+
+        @Override
+        public String toString() {
+            return pairs + " pairs (digest " + Long.toHexString(digest.getValue()) + ")";
+        }
+    }
+
+    private static final class Chunk implements WriteBatch {
+        private final Bucket bucket;
+        private final int bytesMin;
+        private final List<byte[]> keys = new ArrayList<>();
+        private final List<byte[]> values = new ArrayList<>();
+        private long bytes;
+
+        Chunk(Bucket bucket, int bytesMin) {
+            this.bucket = bucket;
+            this.bytesMin = bytesMin;
+        }
+
+        void add(byte[] key, byte[] value) {
+            keys.add(key);
+            values.add(value);
+            bytes += key.length + value.length;
+        }
+
+        void clear() {
+            keys.clear();
+            values.clear();
+            bytes = 0;
+        }
+
+        boolean full() {
+            return keys.size() >= CHUNK_PAIRS_MAX || bytes >= bytesMin;
+        }
+
+        @Override
+        public int size() {
+            return keys.size();
+        }
+
+        @Override
+        public void replay(Visitor visitor) throws BackendException {
+            for (int i = 0; i < keys.size(); i++) {
+                visitor.append(bucket, keys.get(i), values.get(i));
+            }
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package dev.quoin.backend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.api.backend.Backend;
+import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.backend.BackendSnapshot;
+import dev.quoin.api.backend.Bucket;
+import dev.quoin.api.backend.Durability;
+import dev.quoin.api.backend.WriteBatch;
+import dev.quoin.backend.checksum.RecordChecksum;
+import dev.quoin.backend.migration.SnapshotCopy;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SnapshotCopyTest {
+
+    private static final int PAIRS = 64;
+    private static final int VALUE_BYTES = 1 << 10;
+
+    private static final SnapshotCopy.Progress IGNORED = new SnapshotCopy.Progress() {
+        @Override
+        public void copied(long keys, long bytes) {}
+
+        @Override
+        public void checked(long keys) {}
+    };
+
+    @TempDir
+    Path directory;
+
+    private final HeapEngine engine = new HeapEngine("heap", false);
+
+    @Test
+    void anEngineGetsAsMuchAtOnceAsItAsksFor() throws Exception {
+        try (Backend from = engine.open(directory.resolve("from"))) {
+            from.apply(new Revisions(), Durability.SYNCED);
+            assertThat(batchesOfCopy(from, 8 << 10)).isEqualTo(8);
+            assertThat(batchesOfCopy(from, 32 << 10)).isEqualTo(2);
+        }
+    }
+
+    private int batchesOfCopy(Backend from, int bytesMin) throws BackendException {
+        engine.batchBytesMin = bytesMin;
+        int before = engine.batches.get();
+        try (BackendSnapshot all = from.snapshot();
+                Backend to = engine.open(directory.resolve("to" + bytesMin))) {
+            new SnapshotCopy(IGNORED).copy(all, to);
+        }
+        return engine.batches.get() - before;
+    }
+
+    /** So many pairs of one bucket, as they are stored. */
+    private record Revisions() implements WriteBatch {
+
+        @Override
+        public int size() {
+            return PAIRS;
+        }
+
+        @Override
+        public void replay(Visitor visitor) throws BackendException {
+            for (int i = 0; i < PAIRS; i++) {
+                byte[] key = ByteBuffer.allocate(Integer.BYTES).putInt(i).array();
+                visitor.append(Bucket.KEY, key, RecordChecksum.add(Bucket.KEY, key, new byte[VALUE_BYTES]));
+            }
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package dev.quoin.operations;
+
+import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.backend.Backends;
+import dev.quoin.api.backend.InstalledBackend;
+import dev.quoin.api.backend.MoveCanceledException;
+import dev.quoin.api.backend.MoveProgress;
+import dev.quoin.api.backend.MoveRefusedException;
+import dev.quoin.api.backend.StoreMove;
+import dev.quoin.api.operations.Operation;
+import dev.quoin.api.operations.OperationException;
+import dev.quoin.api.operations.Step.Outcome;
+import dev.quoin.operations.work.RunningOperation;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Switching and defragmenting, as operations. */
+final class BackendMigrations {
+    private final MemberTracker tracker;
+    private final Predicate<String> installed;
+
+    /** @param installed whether there is a bundle of this name, running or not */
+    BackendMigrations(MemberTracker tracker, Predicate<String> installed) {
+        this.tracker = tracker;
+        this.installed = installed;
+    }
+
+    /** Refused at once where there is no such engine. */
+    void check(String engine) throws OperationException {
+        List<InstalledBackend> engines = tracker.engines();
+        if (engines.stream().noneMatch(one -> one.name().equals(engine))) {
+            String bundle = "backend." + engine;
+            if (installed.test(bundle)) {
+                throw new OperationException(
+                        "the storage engine " + engine + " is not running", "quoin bundle start " + bundle);
+            }
+            throw new OperationException(
+                    "no storage engine " + engine + " is installed",
+                    "Installed engines: "
+                            + engines.stream().map(InstalledBackend::name).collect(Collectors.joining(", "))
+                            + ". The feature storage-" + engine + " may provide it (quoin features).");
+        }
+    }
+
+    @Nullable
+    String switchTo(RunningOperation operation, String engine) throws OperationException {
+        Backends backends = present();
+        return carry(operation, progress -> backends.switchTo(engine, progress));
+    }
+
+    @Nullable
+    String defragment(RunningOperation operation) throws OperationException {
+        Backends backends = present();
+        return carry(operation, backends::defragment);
+    }
+
+    /** The move that goes on, whoever began it. */
+    Optional<Operation> underWay() {
+        Backends backends = tracker.backends();
+        StoreMove move = backends == null ? null : backends.current();
+        return move == null ? Optional.empty() : Optional.of(new ObservedMigration(move));
+    }
+
+    private Backends present() throws OperationException {
+        Backends backends = tracker.backends();
+        if (backends == null) {
+            throw new OperationException("the bundle dev.quoin.backend is not running", "quoin bundle start backend");
+        }
+        return backends;
+    }
+
+    @FunctionalInterface
+    private interface Beginning {
+        StoreMove begin(Consumer<MoveProgress> progress) throws MoveRefusedException;
+    }
+
+    private static @Nullable String carry(RunningOperation operation, Beginning beginning) throws OperationException {
+        try {
+            StoreMove move = beginning.begin(progress -> tell(operation, progress));
+            operation.cancelBy(move::cancel);
+            move.await();
+            return MigrationMessages.done(move);
+        } catch (MoveRefusedException e) {
+            throw new OperationException(String.valueOf(e.getMessage()), advice(e.reason()), e);
+        } catch (MoveCanceledException e) {
+            operation.end(Outcome.CANCELLED, MigrationMessages.givenUp(e), "");
+            return null;
+        } catch (BackendException e) {
+            throw new OperationException(MigrationMessages.givenUp(e), MigrationMessages.AFTER_FAILURE, e);
+        }
+    }
+
+    private static void tell(RunningOperation operation, MoveProgress progress) {
+        if (!progress.step().isEnd()) {
+            operation.now(MigrationMessages.doing(progress.step()), MigrationMessages.amount(progress));
+        }
+    }
+
+    private static String advice(MoveRefusedException.Reason reason) {
+        return switch (reason) {
+            case NOT_INSTALLED -> "quoin backend list shows what is installed.";
+            case ACTIVE_ALREADY -> "";
+            case BUSY -> "quoin follow shows the running operation; quoin cancel cancels it.";
+            case NO_ROOM -> "Free enough space for a second copy, or compact first (etcdctl compact).";
+            case NOT_SERVING -> "quoin status shows the cause.";
+        };
+    }
+}

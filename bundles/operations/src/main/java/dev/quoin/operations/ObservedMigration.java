@@ -1,0 +1,95 @@
+package dev.quoin.operations;
+
+import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.backend.MoveProgress;
+import dev.quoin.api.backend.StoreMove;
+import dev.quoin.api.operations.Operation;
+import dev.quoin.api.operations.Step;
+import dev.quoin.api.operations.Step.Outcome;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A move of the store that was not begun here: by a changed configuration, or by etcd's Defragment request. It tells nobody
+ * how far it has come, so each listener has a thread that looks, until the end or until the listener is forgotten.
+ */
+final class ObservedMigration implements Operation {
+    private static final Logger LOG = LoggerFactory.getLogger(ObservedMigration.class);
+    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private final StoreMove move;
+    private final Set<Consumer<Step>> listeners = ConcurrentHashMap.newKeySet();
+
+    ObservedMigration(StoreMove move) {
+        this.move = move;
+    }
+
+    @Override
+    public String name() {
+        return MigrationMessages.isRewriting(move) ? "defragment" : "switch to " + move.to();
+    }
+
+    @Override
+    public Step step() {
+        MoveProgress progress = move.progress();
+        return switch (progress.step()) {
+            case DONE -> step(progress, ending(), Outcome.DONE, "");
+            case CANCELED -> step(progress, ending(), Outcome.CANCELLED, "");
+            case FAILED -> step(progress, ending(), Outcome.FAILED, MigrationMessages.AFTER_FAILURE);
+            default -> step(progress, MigrationMessages.doing(progress.step()), Outcome.UNDER_WAY, "");
+        };
+    }
+
+    private Step step(MoveProgress progress, String text, Outcome outcome, String advice) {
+        return new Step(name(), text, outcome, advice, MigrationMessages.amount(progress), progress.millis());
+    }
+
+    /** Of a move whose last step is told: that is all it may still wait for. */
+    private String ending() {
+        try {
+            move.await();
+            return MigrationMessages.done(move);
+        } catch (BackendException e) {
+            return MigrationMessages.givenUp(e);
+        }
+    }
+
+    @Override
+    public void listen(Consumer<Step> listener) {
+        listeners.add(listener);
+        Thread thread = new Thread(() -> tell(listener), "quoin-follower");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void tell(Consumer<Step> listener) {
+        try {
+            boolean last = false;
+            while (!last && listeners.contains(listener)) {
+                Step step = step();
+                listener.accept(step);
+                last = step.isLast();
+                if (!last) {
+                    LockSupport.parkNanos(LOOK_NANOS);
+                }
+            }
+        } catch (RuntimeException e) {
+            LOG.debug("a progress listener failed", e);
+        }
+    }
+
+    @Override
+    public void forget(Consumer<Step> listener) {
+        listeners.remove(listener);
+    }
+
+    @Override
+    public boolean cancel() {
+        return move.cancel();
+    }
+}

@@ -1,0 +1,264 @@
+package dev.quoin.operations.work;
+
+import dev.quoin.api.operations.OperationException;
+import dev.quoin.operations.parts.BundleDependencies;
+import dev.quoin.operations.parts.Components;
+import dev.quoin.operations.parts.InstalledBundles;
+import dev.quoin.operations.parts.MissingParts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleException;
+import org.osgi.framework.Version;
+import org.osgi.framework.wiring.FrameworkWiring;
+
+/**
+ * Puts another version in a bundle's place. One whose classes nobody uses is stopped, replaced and started; where the member
+ * lives on it, the member ends first, in good order, and begins again. One whose classes others use is replaced together
+ * with them, by the launcher, and so is this one. Where the other version does not run, the former one runs again.
+ */
+public final class BundleUpdate {
+    /** What it works with. */
+    public record Tools(
+            BundleContext context,
+            Overrides overrides,
+            BundleDependencies needs,
+            Components components,
+            MissingParts missing,
+            MemberHold hold,
+            Readiness readiness,
+            Launcher launcher,
+            OperationThread thread,
+            Supplier<String> engine) {}
+
+    private final Tools tools;
+
+    public BundleUpdate(Tools tools) {
+        this.tools = tools;
+    }
+
+    /** Whether it may be replaced at all. */
+    public void check(Bundle target) throws OperationException {
+        String name = InstalledBundles.name(target);
+        if (name.startsWith("org.apache.felix.") || name.startsWith("org.osgi.")) {
+            throw new OperationException(
+                    name + " is part of the OSGi runtime and cannot be changed while it runs",
+                    "Replace its jar in the distribution, and restart the member.");
+        }
+    }
+
+    /** Null where it goes on elsewhere. */
+    public @Nullable String update(RunningOperation operation, Bundle target, @Nullable Path file)
+            throws OperationException {
+        if (file == null) {
+            return replace(operation, target, tools.overrides.of(target).orElse(null), null);
+        }
+        CandidateJar jar = CandidateJar.read(file, target);
+        operation.now("replacing " + target.getVersion() + " with " + jar.version());
+        Path staged = tools.overrides.stage(target, file);
+        return replace(operation, target, staged, staged);
+    }
+
+    /** Null where it goes on elsewhere. */
+    public @Nullable String revert(RunningOperation operation, Bundle target) throws OperationException {
+        if (tools.overrides.place(target) != null && tools.overrides.of(target).isEmpty()) {
+            return "already at the distribution's version";
+        }
+        return replace(operation, target, null, null);
+    }
+
+    /**
+     * @param jar what to run; null for the distribution's own
+     * @param staged the same where it is new: it is kept once it runs
+     */
+    private @Nullable String replace(
+            RunningOperation operation, Bundle target, @Nullable Path jar, @Nullable Path staged)
+            throws OperationException {
+        if (isThisOne(target) || BundleDependencies.exportsToOthers(target)) {
+            return exchange(operation, target, jar, staged);
+        }
+        tools.missing.replacing(true);
+        boolean done = false;
+        try {
+            String end = inPlace(operation, target, jar);
+            done = true;
+            settle(target, jar, staged);
+            return end;
+        } finally {
+            if (!done && staged != null) {
+                tools.overrides.discard(target, staged);
+            }
+            tools.missing.replacing(false);
+            tools.missing.look();
+        }
+    }
+
+    private void settle(Bundle target, @Nullable Path jar, @Nullable Path staged) throws OperationException {
+        if (staged != null) {
+            tools.overrides.keep(target, staged);
+        } else if (jar == null) {
+            tools.overrides.remove(target);
+        }
+    }
+
+    /**
+     * How things stood before.
+     *
+     * @param complete whether no component of the bundle waited for anything
+     * @param member whether the member lives on the bundle
+     * @param served whether the member served
+     */
+    private record State(boolean ran, boolean complete, boolean member, boolean served) {}
+
+    private String inPlace(RunningOperation operation, Bundle target, @Nullable Path jar) throws OperationException {
+        boolean ran = target.getState() == Bundle.ACTIVE;
+        boolean member = ran && tools.needs.memberLivesOn(target, tools.engine.get());
+        boolean complete = ran && tools.components.waitsFor(target).isEmpty();
+        State before = new State(ran, complete, member, tools.readiness.isReady());
+        Version version = target.getVersion();
+        Takeover takeover = member ? Takeover.begin(tools.context, tools.readiness) : null;
+        try {
+            turn(operation, target, jar, before);
+        } catch (OperationException e) {
+            goBack(operation, target, before, e);
+        } finally {
+            if (takeover != null) {
+                takeover.end();
+            }
+        }
+        return version + " was replaced by " + target.getVersion()
+                + (member && before.served ? "; the member is serving again" : "");
+    }
+
+    /** Stops, replaces and starts; waits for the member where it served before. */
+    private void turn(RunningOperation operation, Bundle target, @Nullable Path jar, State before)
+            throws OperationException {
+        boolean ran = before.ran;
+        boolean member = before.member;
+        if (member) {
+            operation.now("stopping the member");
+            tools.hold.end();
+        }
+        try {
+            if (ran) {
+                StartStop.halt(target);
+            }
+            content(target, jar);
+            if (ran) {
+                StartStop.start(target, "Build it against the installed versions (quoin bundles --all).");
+            } else {
+                resolve(target);
+            }
+        } finally {
+            if (member) {
+                operation.now("starting the member");
+                tools.readiness.expect();
+                tools.hold.begin();
+            }
+        }
+        String failure = member && before.served ? tools.readiness.await() : null;
+        if (failure != null) {
+            throw new OperationException("the member fails to start with it: " + failure, "See the member's log"
+                    + " for details.");
+        }
+        Set<String> waits = before.complete ? tools.components.stillWaitsFor(target) : Set.of();
+        if (!waits.isEmpty()) {
+            throw new OperationException(
+                    "it requires " + String.join(", ", waits) + ", which no bundle provides",
+                    "Install a provider first.");
+        }
+    }
+
+    private void goBack(RunningOperation operation, Bundle target, State before, OperationException cause)
+            throws OperationException {
+        operation.now("the update failed (" + cause.reason() + "); rolling back");
+        try {
+            turn(operation, target, tools.overrides.of(target).orElse(null), before);
+        } catch (OperationException e) {
+            if (before.member) {
+                tools.launcher.giveUp(e.reason());
+            }
+            throw new OperationException(
+                    cause.reason() + "; the rollback failed too: " + e.reason(),
+                    "Restart the member to return to the previous version.",
+                    e);
+        }
+        throw new OperationException(cause.reason() + "; rolled back to the previous version", cause.advice(), cause);
+    }
+
+    private static void content(Bundle target, @Nullable Path jar) throws OperationException {
+        try {
+            if (jar == null) {
+                target.update();
+            } else {
+                try (InputStream in = Files.newInputStream(jar)) {
+                    target.update(in);
+                }
+            }
+        } catch (BundleException | IOException e) {
+            throw new OperationException(
+                    "the framework rejects " + (jar == null ? "the distribution's jar" : jar) + ": " + e.getMessage(),
+                    "Check that it is a valid OSGi bundle.",
+                    e);
+        }
+    }
+
+    private void resolve(Bundle target) throws OperationException {
+        FrameworkWiring wiring = tools.context.getBundle(0).adapt(FrameworkWiring.class);
+        if (!wiring.resolveBundles(java.util.List.of(target))) {
+            throw new OperationException("unresolved imports", "quoin bundles --all lists what is"
+                    + " installed.");
+        }
+    }
+
+    private @Nullable String exchange(
+            RunningOperation operation, Bundle target, @Nullable Path jar, @Nullable Path staged)
+            throws OperationException {
+        Map<String, Object> request = new HashMap<>();
+        request.put("operation", operation.name());
+        request.put("bundle", target.getBundleId());
+        putIfThere(request, "jar", jar);
+        putIfThere(request, "former", tools.overrides.of(target).orElse(null));
+        putIfThere(request, "staged", staged);
+        putIfThere(request, "place", tools.overrides.place(target));
+        operation.now(
+                isThisOne(target)
+                        ? "the launcher is restarting the bundle"
+                        : "refreshing the bundle and all that import its packages");
+        Optional<CompletableFuture<String>> end = tools.launcher.exchange(request);
+        if (end.isEmpty()) {
+            throw new OperationException(
+                    InstalledBundles.name(target) + " cannot be updated by this command in a container: "
+                            + (isThisOne(target) ? "it runs the command" : "other bundles import its"
+                                    + " packages"),
+                    "Use the container's update and refresh commands.");
+        }
+        tools.missing.replacing(true);
+        tools.thread.follow(operation, end.orElseThrow().whenComplete((text, failure) -> {
+            // Where this bundle is among those, nobody asks this object any more.
+            tools.missing.replacing(false);
+            tools.missing.look();
+        }));
+        return null;
+    }
+
+    private boolean isThisOne(Bundle target) {
+        return target.equals(tools.context.getBundle());
+    }
+
+    private static void putIfThere(Map<String, Object> request, String key, @Nullable Path path) {
+        if (path != null) {
+            request.put(key, path);
+        }
+    }
+}
