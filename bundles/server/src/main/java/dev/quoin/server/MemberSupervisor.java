@@ -130,13 +130,18 @@ final class MemberSupervisor {
     private synchronized void restart() {
         if (state != State.CLOSED && state != State.QUEUED) {
             state = State.QUEUED;
-            submit(
-                    () -> {
-                        stop(NextMember.AT_ONCE);
-                        open();
-                    },
-                    0);
+            submit(this::stopAndOpen, 0);
         }
+    }
+
+    private void stopAndOpen() {
+        synchronized (this) {
+            if (state == State.CLOSED) {
+                return;
+            }
+        }
+        stop(NextMember.AT_ONCE);
+        open();
     }
 
     private synchronized void submit(Runnable task, long delayMillis) {
