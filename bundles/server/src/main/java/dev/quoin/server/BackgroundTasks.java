@@ -4,6 +4,7 @@ import dev.quoin.server.background.AutoCompaction;
 import dev.quoin.server.background.Compactor;
 import dev.quoin.server.background.DiskSpaceWatch;
 import dev.quoin.server.background.LeaseExpiry;
+import dev.quoin.server.background.V2Expiry;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.config.MemberParts;
 import dev.quoin.server.loop.Ticker;
@@ -59,6 +60,9 @@ final class BackgroundTasks implements AutoCloseable {
                         requests.reads,
                         options.cluster().leaseCheckpoint(),
                         parts.meters()));
+        ticker.every(
+                V2Expiry.INTERVAL_MILLIS,
+                new V2Expiry(state.tree(), consensus.loop(), requests.proposals, parts.clock()));
         ticker.every(PURGE_MILLIS, consensus.snapshots()::purgeSoon);
         ticker.every(VERSION_MILLIS, monitorVersion);
         requests.integrity.start(ticker);

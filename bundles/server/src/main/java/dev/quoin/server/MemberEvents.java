@@ -97,6 +97,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
                 .log(here ? "became leader" : "raft state changed");
         boolean another = soft.leader() != 0 && soft.leader() != leader;
         leader = soft.leader();
+        requests.traffic.leader(leader);
         if (!here) {
             requests.primacy.lost();
             state.keyValues().lessor().demote();
@@ -198,6 +199,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
             fatal("the cluster version is above this member's", e);
             return;
         }
+        requests.v2.open();
         versions.monitor();
         observer.ready();
     }

@@ -7,6 +7,7 @@ import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.bootstrap.Bootstrap;
 import dev.quoin.server.bootstrap.RemoteCluster;
+import dev.quoin.server.bootstrap.V2Deprecation;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.config.MemberParts;
 import dev.quoin.server.membership.EtcdRelease;
@@ -73,6 +74,7 @@ record MemberOpening(MemberOptions options, MemberParts parts, MemberEvents.Obse
         } catch (InvalidDowngradeException e) {
             throw new BootException(String.valueOf(e.getMessage()), e);
         }
+        V2Deprecation.check(options.v2Deprecation(), release.level(), stored, booted, parts.v2stores());
         return release;
     }
 }

@@ -13,6 +13,7 @@ import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MemberInquiry;
 import dev.quoin.server.membership.NoPeers;
+import dev.quoin.server.peers.AppendTraffic;
 import dev.quoin.server.peers.Peers;
 import dev.quoin.server.snapshot.Checkpoints;
 import dev.quoin.server.snapshot.ReceivedDatabases;
@@ -37,6 +38,7 @@ final class PeerPath implements AutoCloseable {
     private final MemberOptions options;
     private final MemberParts parts;
     private final Booted booted;
+    private final AppendTraffic traffic;
     private final ReplicatedState state;
     private final ReceivedDatabases databases;
     private final SnapshotInstall install;
@@ -53,7 +55,8 @@ final class PeerPath implements AutoCloseable {
         this.parts = parts;
         this.booted = booted;
         this.state = state;
-        peers = new Peers(booted.memberId(), state.membership(), removal);
+        traffic = new AppendTraffic(options.name(), booted.memberId(), parts.clock());
+        peers = new Peers(booted.memberId(), state.membership(), removal, traffic);
         MemberInquiry inquiry = new MemberInquiry(
                 access().requests(),
                 booted.clusterId(),
@@ -75,7 +78,7 @@ final class PeerPath implements AutoCloseable {
     /** What other parts need to reach members. */
     PeerAccess access() {
         PeerTransports transports = parts.peers();
-        return new PeerAccess(peers.transport(), transports == null ? new NoPeers() : transports.requests());
+        return new PeerAccess(peers.transport(), transports == null ? new NoPeers() : transports.requests(), traffic);
     }
 
     /** Connects what comes in with who takes it. Before the lanes start. */

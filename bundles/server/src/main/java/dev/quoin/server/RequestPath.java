@@ -8,6 +8,7 @@ import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.peer.PeerRequests;
 import dev.quoin.api.peer.PeerTransport;
 import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.api.server.EtcdError;
 import dev.quoin.server.apply.Headers;
 import dev.quoin.server.apply.Quota;
 import dev.quoin.server.apply.SlowRequests;
@@ -22,6 +23,7 @@ import dev.quoin.server.membership.AllowedEntries;
 import dev.quoin.server.membership.Connections;
 import dev.quoin.server.membership.Membership;
 import dev.quoin.server.membership.Reconfiguration;
+import dev.quoin.server.peers.AppendTraffic;
 import dev.quoin.server.request.CaughtUp;
 import dev.quoin.server.request.Clusters;
 import dev.quoin.server.request.Downgrades;
@@ -42,6 +44,7 @@ import dev.quoin.server.request.RequestIds;
 import dev.quoin.server.request.RequestSizes;
 import dev.quoin.server.request.Timeouts;
 import dev.quoin.server.request.Transfers;
+import dev.quoin.server.request.V2Service;
 import dev.quoin.server.request.Watches;
 import dev.quoin.server.request.Workers;
 
@@ -61,6 +64,8 @@ final class RequestPath {
     final Leases leases;
     final Watches watches;
     final Clusters clusters;
+    final V2Service v2;
+    final AppendTraffic traffic;
     final Maintenances maintenances;
     final PeerHandlers pages;
     final Integrity integrity;
@@ -73,7 +78,7 @@ final class RequestPath {
     private final RaftLoop loop;
 
     /** How this member reaches the others. */
-    record PeerAccess(PeerTransport transport, PeerRequests requests) {}
+    record PeerAccess(PeerTransport transport, PeerRequests requests, AppendTraffic traffic) {}
 
     RequestPath(
             MemberOptions options,
@@ -137,6 +142,8 @@ final class RequestPath {
                 new Integrity.Ways(loop, proposals, reads, workers, peers.requests()),
                 this::fence);
         quoinPages = new QuoinHandlers(state.hashes(), state.store(), headers.clusterId());
+        traffic = peers.traffic();
+        v2 = new V2Service(state.tree(), membership, proposals, reads, workers, loop, headers.clusterId(), traffic);
         maintenances = maintenances(parts, level, state, loop, headers, quota);
     }
 
@@ -179,6 +186,7 @@ final class RequestPath {
     /** Keeps this member from answering and from leading. */
     private void fence() {
         guard.fence();
+        v2.refuse(EtcdError.CORRUPT);
         watches.stopped();
         loop.standBack();
         transfers.away(() -> {});
@@ -192,6 +200,7 @@ final class RequestPath {
     /** Ends the streams and answers the reads that wait; nothing is proposed any more. */
     void stop() {
         proposals.close();
+        v2.refuse(EtcdError.STOPPED);
         watches.stopped();
         reads.stopped();
         leader.stopped();

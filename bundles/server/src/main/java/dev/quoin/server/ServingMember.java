@@ -5,8 +5,10 @@ import dev.quoin.api.server.KeyValueRequests;
 import dev.quoin.api.server.LeaseRequests;
 import dev.quoin.api.server.MaintenanceRequests;
 import dev.quoin.api.server.Member;
+import dev.quoin.api.server.V2Requests;
 import dev.quoin.api.server.WatchRequests;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Hands each kind of request to the member that runs, and refuses it while none does. */
@@ -51,5 +53,10 @@ interface ServingMember extends Member {
     @Override
     default MaintenanceRequests maintenance() {
         return serving(member -> member.requests.maintenances, ABSENT);
+    }
+
+    @Override
+    default Optional<V2Requests> v2() {
+        return serving(member -> member.requests.v2.ifOpen(), Optional.empty());
     }
 }

@@ -10,7 +10,8 @@ enum ErrorCode {
     NOT_A_DIRECTORY(104, "Not a directory"),
     KEY_EXISTS(105, "Key already exists"),
     ROOT_READ_ONLY(107, "Root is read only"),
-    DIRECTORY_NOT_EMPTY(108, "Directory not empty");
+    DIRECTORY_NOT_EMPTY(108, "Directory not empty"),
+    HISTORY_CLEARED(401, "The event in requested index is outdated and cleared");
 
     private final int code;
     private final String message;

@@ -1,10 +1,12 @@
 package dev.quoin.v2store;
 
 import dev.quoin.api.v2store.V2Event;
+import dev.quoin.api.v2store.V2Node;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.List;
 
 /** The newest events, oldest first. */
 final class EventHistory {
@@ -12,15 +14,20 @@ final class EventHistory {
     /** Most events kept. */
     static final int EVENTS_MAX = 1000;
 
+    /** Events hold their values: with large ones, fewer are kept. */
+    static final long BYTES_MAX = 32 << 20;
+
     private final Deque<V2Event> events = new ArrayDeque<>();
     private long lastIndex;
     private long added;
+    private long bytes;
 
     void add(V2Event event) {
-        if (events.size() == EVENTS_MAX) {
-            events.removeFirst();
-        }
         events.addLast(event);
+        bytes += Footprint.of(event);
+        while (events.size() > EVENTS_MAX || (bytes > BYTES_MAX && events.size() > 1)) {
+            bytes -= Footprint.of(events.removeFirst());
+        }
         lastIndex = event.node().modifiedIndex();
         added++;
     }
@@ -47,5 +54,29 @@ final class EventHistory {
     void continueAt(int ringBack, long newestIndex) {
         added = ringBack;
         lastIndex = newestIndex;
+    }
+
+    /** The first events, from an index on, that a watch of a clean path covers. */
+    List<V2Event> matching(String path, boolean recursive, long since, int limit) {
+        if (Long.compareUnsigned(since, lastIndex) > 0) {
+            return List.of();
+        }
+        return events.stream()
+                .filter(event -> event.index() >= since && covers(path, recursive, event))
+                .limit(limit)
+                .toList();
+    }
+
+    /** etcd's rule for the history: unlike live events, these include hidden keys. */
+    private static boolean covers(String path, boolean recursive, V2Event event) {
+        String key = event.node().key();
+        V2Node previous = event.previous();
+        boolean removesDirectory = previous != null
+                && previous.directory()
+                && (event.action().equals("delete") || event.action().equals("expire"));
+        return !event.refresh()
+                && (key.equals(path)
+                        || (recursive && key.startsWith(NodePath.child(path, "")))
+                        || (removesDirectory && path.startsWith(key)));
     }
 }

@@ -1,15 +1,34 @@
 package dev.quoin.v2store;
 
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
 /** Writes JSON with the escapes that Go uses, so that the bytes are those which etcd would write. */
 final class JsonWriter {
 
     private static final String HEX = "0123456789abcdef";
 
-    private final StringBuilder out;
+    /** Text is turned into UTF-8 in pieces of this length, so that a large tree is never held as one string. */
+    private static final int PIECE_CHARS = 64 << 10;
+
+    private final StringBuilder out = new StringBuilder();
+    private final List<byte[]> pieces = new ArrayList<>();
     private boolean afterValue;
 
-    JsonWriter(StringBuilder out) {
-        this.out = out;
+    /** All that was written. */
+    byte[] toBytes() {
+        cut();
+        ByteBuffer all = ByteBuffer.allocate(
+                Math.toIntExact(pieces.stream().mapToLong(piece -> piece.length).sum()));
+        pieces.forEach(all::put);
+        return all.array();
+    }
+
+    private void cut() {
+        pieces.add(out.toString().getBytes(StandardCharsets.UTF_8));
+        out.setLength(0);
     }
 
     JsonWriter begin(char bracket) {
@@ -57,6 +76,9 @@ final class JsonWriter {
     }
 
     private void separate() {
+        if (out.length() >= PIECE_CHARS) {
+            cut();
+        }
         if (afterValue) {
             out.append(',');
         }
@@ -75,6 +97,10 @@ final class JsonWriter {
                 default -> {
                     if (c < ' ') {
                         escape(c);
+                    } else if (Character.isLowSurrogate(c)
+                            && (i == 0 || !Character.isHighSurrogate(text.charAt(i - 1)))) {
+                        // A byte that is not UTF-8.
+                        escape((char) 0xfffd);
                     } else {
                         out.append(c);
                     }

@@ -1,5 +1,6 @@
 package dev.quoin.v2store;
 
+import com.google.gson.stream.JsonReader;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,18 +28,18 @@ final class NodeDraft {
     /** Reads a tree of any depth. */
     static TreeNode read(JsonReader json) throws IOException {
         NodeDraft root = new NodeDraft(null);
-        json.begin('{');
+        json.beginObject();
         NodeDraft current = root;
         while (current != null) {
-            boolean more = json.more();
+            boolean more = json.hasNext();
             if (more && current.inChildren) {
-                json.name();
-                json.begin('{');
+                json.nextName();
+                json.beginObject();
                 current = current.newChild();
             } else if (more) {
                 current.field(json);
             } else {
-                json.end('}');
+                json.endObject();
                 current = current.inChildren ? current.childrenEnd() : current.parent;
             }
         }
@@ -59,20 +60,20 @@ final class NodeDraft {
     }
 
     private void field(JsonReader json) throws IOException {
-        switch (json.name()) {
-            case "Path" -> path = json.text();
-            case "CreatedIndex" -> createdIndex = json.number();
-            case "ModifiedIndex" -> modifiedIndex = json.number();
-            case "ExpireTime" -> expirationNanos = Rfc3339.parse(json.text());
-            case "Value" -> value = json.text();
+        switch (json.nextName()) {
+            case "Path" -> path = json.nextString();
+            case "CreatedIndex" -> createdIndex = TreeDecoder.number(json);
+            case "ModifiedIndex" -> modifiedIndex = TreeDecoder.number(json);
+            case "ExpireTime" -> expirationNanos = Rfc3339.parse(json.nextString());
+            case "Value" -> value = json.nextString();
             case "Children" -> {
-                if (!json.skipNull()) {
-                    json.begin('{');
+                if (!TreeDecoder.skipNull(json)) {
+                    json.beginObject();
                     children = new ArrayList<>();
                     inChildren = true;
                 }
             }
-            default -> json.skip();
+            default -> json.skipValue();
         }
     }
 

@@ -29,6 +29,9 @@ final class NodePath {
 
     /** The shortest absolute path that means the same: no empty names, no dots. */
     static String clean(String path) {
+        if (path.startsWith(ROOT) && !path.endsWith("/") && !path.contains("//") && !path.contains("/.")) {
+            return path;
+        }
         Deque<String> names = new ArrayDeque<>();
         for (String name : path.split("/", -1)) {
             switch (name) {

@@ -4,6 +4,7 @@ import dev.quoin.api.v2store.V2Exception;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,10 +15,11 @@ final class NodeTree {
 
     private final TreeNode root;
     private final Expirations expirations = new Expirations();
+    private final AtomicLong bytes = new AtomicLong();
 
     NodeTree(TreeNode root) {
         this.root = root;
-        walk(root, expirations::add);
+        walk(root, this::added);
     }
 
     TreeNode root() {
@@ -65,25 +67,58 @@ final class NodeTree {
     void add(TreeNode directory, TreeNode node) {
         TreeNode replaced = directory.child(NodePath.name(node.path));
         if (replaced != null) {
-            expirations.remove(replaced);
+            removed(replaced);
         }
         if (directory.children == null) {
             throw new IllegalStateException(directory.path + " is not a directory");
         }
         directory.children.put(NodePath.name(node.path), node);
-        expirations.add(node);
+        added(node);
     }
 
     /** Takes a node out with all below it. */
     void remove(TreeNode node) {
-        walk(node, expirations::remove);
+        walk(node, this::removed);
         TreeNode parent = node.parent;
         if (parent != null && parent.children != null) {
             parent.children.remove(NodePath.name(node.path));
         }
     }
 
-    private static void walk(TreeNode from, Visitor visitor) {
+    void setValue(TreeNode node, String value) {
+        bytes.addAndGet(Footprint.of(value) - Footprint.of(node.value));
+        node.value = value;
+    }
+
+    /** Any thread. */
+    long bytes() {
+        return bytes.get();
+    }
+
+    /** The node at a clean path, or null. */
+    @Nullable
+    TreeNode lookUp(String path) {
+        TreeNode node = root;
+        for (String name : NodePath.names(path)) {
+            node = node.child(name);
+            if (node == null) {
+                return null;
+            }
+        }
+        return node;
+    }
+
+    private void added(TreeNode node) {
+        expirations.add(node);
+        bytes.addAndGet(Footprint.of(node));
+    }
+
+    private void removed(TreeNode node) {
+        expirations.remove(node);
+        bytes.addAndGet(-Footprint.of(node));
+    }
+
+    static void walk(TreeNode from, Visitor visitor) {
         Deque<TreeNode> open = new ArrayDeque<>();
         @Nullable TreeNode node = from;
         while (node != null) {
@@ -95,7 +130,7 @@ final class NodeTree {
         }
     }
 
-    private interface Visitor {
+    interface Visitor {
         void visit(TreeNode node);
     }
 }

@@ -5,8 +5,10 @@ import dev.quoin.api.v2store.V2Event;
 import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Node;
 import dev.quoin.api.v2store.V2Store;
-import java.nio.charset.StandardCharsets;
+import dev.quoin.api.v2store.V2Watch;
+import dev.quoin.api.v2store.V2Watcher;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -32,6 +34,7 @@ final class ReplicatedTree implements V2Store {
     private final NodeTree tree;
     private final EventHistory history;
     private final Statistics statistics;
+    private final WatchRegistry watches;
     private long index;
 
     ReplicatedTree(Clock clock, TreeMeters meters, SavedTree saved) {
@@ -40,6 +43,7 @@ final class ReplicatedTree implements V2Store {
         this.tree = new NodeTree(saved.root());
         this.history = saved.history();
         this.statistics = saved.statistics();
+        this.watches = new WatchRegistry(meters);
         this.index = saved.index();
     }
 
@@ -93,7 +97,7 @@ final class ReplicatedTree implements V2Store {
             String rawPath, boolean directory, String value, boolean unique, boolean replace, long expirationNanos)
             throws V2Exception {
         long next = index + 1;
-        String path = NodePath.clean(unique ? rawPath + "/" + "%020d".formatted(next) : rawPath);
+        String path = NodePath.clean(unique ? rawPath + "/" + String.format(Locale.ROOT, "%020d", next) : rawPath);
         refuseReadOnly(path);
         TreeNode parent = parent(path);
         TreeNode existing = parent.child(NodePath.name(path));
@@ -155,7 +159,7 @@ final class ReplicatedTree implements V2Store {
         V2Node previous = node.view(now());
         index++;
         if (!node.isDirectory()) {
-            node.value = refresh ? node.value : value;
+            tree.setValue(node, refresh ? node.value : value);
             node.modifiedIndex = index;
         }
         tree.expirations().change(node, expirationNanos);
@@ -208,7 +212,13 @@ final class ReplicatedTree implements V2Store {
         V2Node previous = node.view(now());
         index++;
         tree.remove(node);
-        return record(new V2Event(action, event(node, null, 0), previous, false, index));
+        V2Event event = record(new V2Event(action, event(node, null, 0), previous, false, index));
+        if (node.children != null && watches.count() > 0) {
+            for (TreeNode child : node.children.values()) {
+                NodeTree.walk(child, below -> watches.removedWith(below.path, event));
+            }
+        }
+        return event;
     }
 
     /** A node as an event shows it: with the event's index, also where the node keeps its own. */
@@ -226,6 +236,9 @@ final class ReplicatedTree implements V2Store {
 
     private V2Event record(V2Event event) {
         history.add(event);
+        if (!event.refresh()) {
+            watches.changed(event);
+        }
         return event;
     }
 
@@ -260,9 +273,61 @@ final class ReplicatedTree implements V2Store {
 
     @Override
     public byte[] statistics() {
-        StringBuilder json = new StringBuilder();
-        TreeEncoder.statistics(new JsonWriter(json), statistics);
-        return json.toString().getBytes(StandardCharsets.UTF_8);
+        statistics.set(Statistic.WATCHERS, watches.count());
+        JsonWriter json = new JsonWriter();
+        TreeEncoder.statistics(json, statistics);
+        return json.toBytes();
+    }
+
+    @Override
+    public boolean hasExpired(long nowNanos) {
+        return reading(() -> tree.expirations().due(nowNanos) != null);
+    }
+
+    @Override
+    public @Nullable V2Node peek(String path) {
+        lock.readLock().lock();
+        try {
+            TreeNode node = tree.lookUp(NodePath.clean(path));
+            return node == null ? null : node.view(now());
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    @Override
+    public long bytes() {
+        return tree.bytes();
+    }
+
+    @Override
+    public V2Watch watch(String rawPath, boolean recursive, boolean stream, long since, V2Watcher watcher)
+            throws V2Exception {
+        meters.watchRequested();
+        String path = NodePath.clean(rawPath);
+        lock.readLock().lock();
+        try {
+            long first = since == 0 ? index + 1 : since;
+            if (Long.compareUnsigned(first, history.startIndex()) < 0) {
+                String cause = "the requested history has been cleared [%d/%d]".formatted(history.startIndex(), first);
+                throw ErrorCode.HISTORY_CLEARED.at(cause, index);
+            }
+            watcher.started(index);
+            List<V2Event> past = history.matching(path, recursive, first, stream ? EventHistory.EVENTS_MAX : 1);
+            past.forEach(watcher::changed);
+            if (stream || past.isEmpty()) {
+                return watches.add(path, recursive, stream, first, watcher);
+            }
+            watcher.ended();
+            return () -> {};
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    @Override
+    public void endWatches() {
+        watches.close();
     }
 
     private V2Event counted(Counting counting, Lock held, Operation operation) throws V2Exception {
@@ -274,6 +339,9 @@ final class ReplicatedTree implements V2Store {
             return event;
         } catch (V2Exception e) {
             statistics.increment(counting.of(e));
+            if (counting.of(e) == counting.failure()) {
+                meters.failed(counting.action());
+            }
             throw e;
         } finally {
             held.unlock();

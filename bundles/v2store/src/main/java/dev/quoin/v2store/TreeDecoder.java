@@ -1,14 +1,21 @@
 package dev.quoin.v2store;
 
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import com.google.gson.stream.MalformedJsonException;
 import dev.quoin.api.v2store.V2Event;
 import dev.quoin.api.v2store.V2Node;
+import java.io.ByteArrayInputStream;
+import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the JSON of a {@code .snap} file. Unknown fields are passed over. */
+/** Reads the JSON of a {@code .snap} file. Unknown fields are ignored. */
 final class TreeDecoder {
 
     private final JsonReader json;
@@ -21,26 +28,49 @@ final class TreeDecoder {
     private long back;
     private long lastIndex;
 
-    private TreeDecoder(String text) {
-        json = new JsonReader(text);
+    private TreeDecoder(byte[] bytes) {
+        json = new JsonReader(new InputStreamReader(new ByteArrayInputStream(bytes), StandardCharsets.UTF_8));
+        json.setStrictness(Strictness.STRICT);
+        // Clients choose the depth of the tree, and neither Gson's reader nor NodeDraft recurses.
+        json.setNestingLimit(Integer.MAX_VALUE);
     }
 
     static SavedTree decode(byte[] bytes) throws IOException {
-        return new TreeDecoder(new String(bytes, StandardCharsets.UTF_8)).tree();
+        try {
+            return new TreeDecoder(bytes).tree();
+        } catch (MalformedJsonException | EOFException | IllegalStateException | NumberFormatException e) {
+            String problem = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+            throw new IOException("v2 tree is not valid JSON in etcd's format: " + problem, e);
+        }
+    }
+
+    /** An integer, unsigned or negative. */
+    static long number(JsonReader json) throws IOException {
+        String literal = json.nextString();
+        return literal.startsWith("-") ? Long.parseLong(literal) : Long.parseUnsignedLong(literal);
+    }
+
+    /** Consumes a null; false if the next value is something else. */
+    static boolean skipNull(JsonReader json) throws IOException {
+        boolean isNull = json.peek() == JsonToken.NULL;
+        if (isNull) {
+            json.nextNull();
+        }
+        return isNull;
     }
 
     private SavedTree tree() throws IOException {
-        json.begin('{');
-        while (json.more()) {
-            switch (json.name()) {
+        json.beginObject();
+        while (json.hasNext()) {
+            switch (json.nextName()) {
                 case "Root" -> root = NodeDraft.read(json);
                 case "WatcherHub" -> watcherHub();
-                case "CurrentIndex" -> index = json.number();
+                case "CurrentIndex" -> index = number(json);
                 case "Stats" -> statistics();
-                default -> json.skip();
+                default -> json.skipValue();
             }
         }
-        json.end('}');
+        json.endObject();
         if (root == null || !root.isDirectory()) {
             throw new IOException("v2 tree has no root directory");
         }
@@ -48,41 +78,41 @@ final class TreeDecoder {
     }
 
     private void statistics() throws IOException {
-        json.begin('{');
-        while (json.more()) {
-            String name = json.name();
-            long count = json.number();
+        json.beginObject();
+        while (json.hasNext()) {
+            String name = json.nextName();
+            long count = number(json);
             for (Statistic statistic : Statistic.values()) {
                 if (statistic.jsonName().equals(name)) {
                     statistics.set(statistic, count);
                 }
             }
         }
-        json.end('}');
+        json.endObject();
     }
 
     private void watcherHub() throws IOException {
-        json.begin('{');
-        while (json.more()) {
-            switch (json.name()) {
+        json.beginObject();
+        while (json.hasNext()) {
+            switch (json.nextName()) {
                 case "EventHistory", "Queue" -> watcherHub();
                 case "Events" -> events();
-                case "Size" -> size = json.number();
-                case "Front" -> front = json.number();
-                case "Back" -> back = json.number();
-                case "LastIndex" -> lastIndex = json.number();
-                default -> json.skip();
+                case "Size" -> size = number(json);
+                case "Front" -> front = number(json);
+                case "Back" -> back = number(json);
+                case "LastIndex" -> lastIndex = number(json);
+                default -> json.skipValue();
             }
         }
-        json.end('}');
+        json.endObject();
     }
 
     private void events() throws IOException {
-        json.begin('[');
-        while (json.more()) {
-            ring.add(json.skipNull() ? null : event());
+        json.beginArray();
+        while (json.hasNext()) {
+            ring.add(skipNull(json) ? null : event());
         }
-        json.end(']');
+        json.endArray();
     }
 
     private EventHistory history() throws IOException {
@@ -109,17 +139,17 @@ final class TreeDecoder {
         V2Node node = null;
         V2Node previous = null;
         boolean refresh = false;
-        json.begin('{');
-        while (json.more()) {
-            switch (json.name()) {
-                case "action" -> action = json.text();
+        json.beginObject();
+        while (json.hasNext()) {
+            switch (json.nextName()) {
+                case "action" -> action = json.nextString();
                 case "node" -> node = node();
                 case "prevNode" -> previous = node();
-                case "refresh" -> refresh = json.bool();
-                default -> json.skip();
+                case "refresh" -> refresh = json.nextBoolean();
+                default -> json.skipValue();
             }
         }
-        json.end('}');
+        json.endObject();
         if (node == null) {
             throw new IOException("v2 tree has an event without a node");
         }
@@ -135,29 +165,29 @@ final class TreeDecoder {
         List<V2Node> nodes = new ArrayList<>();
         long created = 0;
         long modified = 0;
-        json.begin('{');
-        while (json.more()) {
-            switch (json.name()) {
-                case "key" -> key = json.text();
-                case "value" -> value = json.text();
-                case "dir" -> directory = json.bool();
-                case "expiration" -> expiration = Rfc3339.parse(json.text());
-                case "ttl" -> ttl = json.number();
+        json.beginObject();
+        while (json.hasNext()) {
+            switch (json.nextName()) {
+                case "key" -> key = json.nextString();
+                case "value" -> value = json.nextString();
+                case "dir" -> directory = json.nextBoolean();
+                case "expiration" -> expiration = Rfc3339.parse(json.nextString());
+                case "ttl" -> ttl = number(json);
                 case "nodes" -> nodes(nodes);
-                case "modifiedIndex" -> modified = json.number();
-                case "createdIndex" -> created = json.number();
-                default -> json.skip();
+                case "modifiedIndex" -> modified = number(json);
+                case "createdIndex" -> created = number(json);
+                default -> json.skipValue();
             }
         }
-        json.end('}');
+        json.endObject();
         return new V2Node(key, value, directory, expiration, ttl, nodes, created, modified);
     }
 
     private void nodes(List<V2Node> target) throws IOException {
-        json.begin('[');
-        while (json.more()) {
+        json.beginArray();
+        while (json.hasNext()) {
             target.add(node());
         }
-        json.end(']');
+        json.endArray();
     }
 }

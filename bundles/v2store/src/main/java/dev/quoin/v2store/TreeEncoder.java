@@ -2,7 +2,6 @@ package dev.quoin.v2store;
 
 import dev.quoin.api.v2store.V2Event;
 import dev.quoin.api.v2store.V2Node;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -17,8 +16,7 @@ final class TreeEncoder {
     private TreeEncoder() {}
 
     static byte[] encode(SavedTree saved) {
-        StringBuilder out = new StringBuilder();
-        JsonWriter json = new JsonWriter(out);
+        JsonWriter json = new JsonWriter();
         json.begin('{').name("Root");
         nodes(json, saved.root());
         json.name("WatcherHub").begin('{').name("EventHistory").begin('{');
@@ -31,7 +29,7 @@ final class TreeEncoder {
         statistics(json, saved.statistics());
         json.name("CurrentVersion").number(VERSION);
         json.end('}');
-        return out.toString().getBytes(StandardCharsets.UTF_8);
+        return json.toBytes();
     }
 
     static void statistics(JsonWriter json, Statistics statistics) {

@@ -1,7 +1,10 @@
 package dev.quoin.v2store;
 
 import dev.quoin.api.v2store.V2Node;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -63,20 +66,34 @@ final class TreeNode {
 
     /** What clients see of the node under the path they gave, with its children and, if asked for, theirs. */
     V2Node listing(String asPath, boolean recursive, long nowNanos) {
-        return view(asPath, children(recursive, nowNanos), nowNanos);
-    }
-
-    private List<V2Node> children(boolean recursive, long nowNanos) {
-        List<V2Node> views = new ArrayList<>();
-        if (children != null) {
-            for (TreeNode child : children.values()) {
-                if (!NodePath.hidden(child.path)) {
-                    views.add(recursive ? child.listing(child.path, true, nowNanos) : child.view(nowNanos));
+        if (children == null) {
+            return view(asPath, List.of(), nowNanos);
+        }
+        Deque<Listed> open = new ArrayDeque<>();
+        open.push(new Listed(this, children.values().iterator(), new ArrayList<>()));
+        while (true) {
+            Listed top = open.element();
+            if (top.rest.hasNext()) {
+                TreeNode child = top.rest.next();
+                if (NodePath.hidden(child.path)) {
+                    continue;
                 }
+                if (recursive && child.children != null) {
+                    open.push(new Listed(child, child.children.values().iterator(), new ArrayList<>()));
+                } else {
+                    top.views.add(child.view(nowNanos));
+                }
+            } else if (open.size() == 1) {
+                return view(asPath, top.views, nowNanos);
+            } else {
+                open.pop();
+                open.element().views.add(top.directory.view(top.directory.path, top.views, nowNanos));
             }
         }
-        return views;
     }
+
+    /** A directory whose listing is being made. */
+    private record Listed(TreeNode directory, Iterator<TreeNode> rest, List<V2Node> views) {}
 
     private V2Node view(String asPath, List<V2Node> nodes, long nowNanos) {
         return new V2Node(

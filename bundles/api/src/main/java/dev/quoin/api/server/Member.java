@@ -1,6 +1,7 @@
 package dev.quoin.api.server;
 
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
+import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -58,6 +59,11 @@ public interface Member {
     /** Users, roles and tokens. */
     default AuthRequests auth() {
         return AuthRequests.STOPPED;
+    }
+
+    /** The v2 tree. Empty until the member has replayed its log: before that, v2's access rules are out of date. */
+    default Optional<V2Requests> v2() {
+        return Optional.empty();
     }
 
     /** The level whose formats and defaults apply. At {@code --compatibility-level 3.3} that is 3.4. */

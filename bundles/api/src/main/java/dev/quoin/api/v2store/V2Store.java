@@ -1,5 +1,6 @@
 package dev.quoin.api.v2store;
 
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -9,6 +10,8 @@ import org.osgi.annotation.versioning.ProviderType;
  * <p>Expiration is in nanoseconds since 1970 UTC as in etcd's requests, 0 for never; one before the year 2000 counts as
  * never when a node is made. The leader's SYNC requests carry the time, so that all members expire the same nodes at the
  * same index. {@code refresh} keeps the node's value whatever the given one is, and tells no watcher.
+ *
+ * <p>A byte of a path or value that is not valid UTF-8 is held as the unpaired surrogate U+DC00 plus that byte.
  */
 @ProviderType
 public interface V2Store {
@@ -46,7 +49,7 @@ public interface V2Store {
     /** Deletes all nodes that expire at or before a time. */
     void expire(long nowNanos);
 
-    /** Whether any node will expire: only then does the leader propose SYNC requests. */
+    /** Whether any node will expire. */
     boolean hasExpiring();
 
     /** The tree as the JSON that etcd's {@code .snap} files hold. */
@@ -54,4 +57,38 @@ public interface V2Store {
 
     /** The operation counts as the JSON of {@code /v2/stats/store}. */
     byte[] statistics();
+
+    /** Whether any node expires at or before a time: only then does the leader propose a SYNC request. */
+    default boolean hasExpired(long nowNanos) {
+        return hasExpiring();
+    }
+
+    /** A node without its children, or null. Not counted in the statistics. */
+    default @Nullable V2Node peek(String path) {
+        try {
+            return get(path, false, false).node();
+        } catch (V2Exception e) {
+            return null;
+        }
+    }
+
+    /**
+     * Watches a path, and with {@code recursive} all below it that is not hidden.
+     *
+     * @param stream whether the watch continues after its first event
+     * @param since the first index of interest, which may lie in the history; 0 for the next change
+     * @throws V2Exception if that index is older than the history
+     */
+    default V2Watch watch(String path, boolean recursive, boolean stream, long since, V2Watcher watcher)
+            throws V2Exception {
+        throw new V2Exception(300, "Raft Internal Error", "this v2 store does not support watches", index());
+    }
+
+    /** Ends all watches, now and later: the tree is no longer in use. */
+    default void endWatches() {}
+
+    /** An upper estimate of the bytes that the nodes take, on the heap or in a snapshot. */
+    default long bytes() {
+        return 0;
+    }
 }

@@ -5,7 +5,7 @@
  * in it) and by {@code v2}. One thread, the apply thread, writes.
  */
 @Export
-@Version("1.0.0")
+@Version("1.0.1")
 @NullMarked
 package dev.quoin.api.v2store;
 

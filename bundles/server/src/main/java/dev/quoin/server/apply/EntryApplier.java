@@ -210,9 +210,9 @@ public final class EntryApplier implements Applier {
         } else if (EntryForm.isV2(entry.data())) {
             membership.versions().appliedV2Entry();
             Request request = Request.parseFrom(entry.data());
-            v2.apply(txn, request);
+            V2Outcome outcome = v2.apply(txn, request);
             slow.entryBegins();
-            answers.add(() -> proposed.answer(request.getID(), Outcome.NOTHING));
+            answers.add(() -> proposed.answerV2(request.getID(), outcome));
         } else {
             applyRequest(txn, entry);
         }

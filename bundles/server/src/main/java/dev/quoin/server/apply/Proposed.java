@@ -15,4 +15,9 @@ public interface Proposed {
 
     /** Answers a membership request: with an error text, or with the empty string once it is applied. */
     void answerConfChange(long id, String refusal);
+
+    /** Answers the waiting v2 request. */
+    default void answerV2(long id, V2Outcome outcome) {
+        answer(id, Outcome.NOTHING);
+    }
 }

@@ -9,7 +9,7 @@ import dev.quoin.server.membership.Membership;
 import dev.quoin.server.membership.MembershipJson;
 import java.io.IOException;
 
-/** What v2 requests in the log do: the tree's own operations, and the cluster's two internal writes. */
+/** Applies the v2 requests in the log: the tree's own operations, and the cluster's two internal writes. */
 final class V2Applier {
 
     private final V2Store tree;
@@ -20,52 +20,34 @@ final class V2Applier {
         this.membership = membership;
     }
 
-    /** Applies a request. That it fails is part of its outcome and the same on every member. */
-    void apply(StoreTxn txn, Request request) throws IOException, UnknownEntryException {
+    /** Applies a request. A refusal is part of the outcome, and the same on every member. */
+    V2Outcome apply(StoreTxn txn, Request request) throws IOException, UnknownEntryException {
         try {
-            switch (request.getMethod()) {
-                case "POST" ->
-                    tree.create(request.getPath(), request.getDir(), request.getVal(), true, request.getExpiration());
-                case "PUT" -> put(txn, request);
-                case "DELETE" -> delete(request);
-                case "SYNC" -> tree.expire(request.getTime());
-                case "QGET", "GET" -> tree.get(request.getPath(), request.getRecursive(), request.getSorted());
-                default -> throw new UnknownEntryException("v2 " + request.getMethod());
-            }
+            return appliesMembership(txn, request)
+                    ? V2Outcome.NOTHING
+                    : new V2Outcome(V2Operations.apply(tree, request), null);
         } catch (V2Exception e) {
-            // The outcome belongs to the client that proposed it, and v2 clients are the v2 bundle's.
-            return;
+            return new V2Outcome(null, e);
         }
     }
 
-    private void put(StoreTxn txn, Request request) throws V2Exception, IOException {
-        String path = request.getPath();
-        String value = request.getVal();
-        long expiration = request.getExpiration();
-        boolean refresh = request.getRefresh();
-        boolean compares = request.getPrevIndex() > 0 || !request.getPrevValue().isEmpty();
-        if (request.hasPrevExist() && !request.getPrevExist()) {
-            tree.create(path, request.getDir(), value, false, expiration);
-        } else if (compares) {
-            tree.compareAndSwap(path, request.getPrevValue(), request.getPrevIndex(), value, expiration, refresh);
-        } else if (request.hasPrevExist()) {
-            tree.update(path, value, expiration, refresh);
-        } else if (Membership.memberOfAttributesPath(path) != 0) {
-            ClusterMember published = MembershipJson.parse(value).member();
-            membership.setAttributes(
-                    txn, Membership.memberOfAttributesPath(path), published.name(), published.clientUrls());
-        } else if (path.equals(Membership.versionPath())) {
-            membership.setClusterVersion(txn, value);
-        } else {
-            tree.set(path, request.getDir(), value, expiration, refresh);
+    private boolean appliesMembership(StoreTxn txn, Request request) throws V2Exception, IOException {
+        if (!V2Operations.isInternal(request)
+                || !request.getMethod().equals("PUT")
+                || request.hasPrevExist()
+                || V2Operations.compares(request)) {
+            return false;
         }
-    }
-
-    private void delete(Request request) throws V2Exception {
-        if (request.getPrevIndex() > 0 || !request.getPrevValue().isEmpty()) {
-            tree.compareAndDelete(request.getPath(), request.getPrevValue(), request.getPrevIndex());
-        } else {
-            tree.delete(request.getPath(), request.getDir(), request.getRecursive());
+        long member = Membership.memberOfAttributesPath(request.getPath());
+        if (member != 0) {
+            ClusterMember published = MembershipJson.parse(request.getVal()).member();
+            membership.setAttributes(txn, member, published.name(), published.clientUrls());
+            return true;
         }
+        if (request.getPath().equals(Membership.versionPath())) {
+            membership.setClusterVersion(txn, request.getVal());
+            return true;
+        }
+        return false;
     }
 }

@@ -54,6 +54,9 @@ public @interface MemberConfig {
     @AttributeDefinition(description = "mixed into the ids of a new cluster")
     String initial$_$cluster$_$token() default "etcd-cluster";
 
+    @AttributeDefinition(description = "not-yet, write-only or write-only-skip-check; empty for the level's default")
+    String v2$_$deprecation() default "";
+
     @AttributeDefinition(description = ".snap files kept; 0 for all")
     int max$_$snapshots() default 5;
 

@@ -21,6 +21,7 @@ public record MemberOptions(
         String initialCluster,
         String initialClusterState,
         String initialClusterToken,
+        String v2Deprecation,
         Raft raft,
         Storage storage,
         Limits limits,
@@ -105,6 +106,7 @@ public record MemberOptions(
                 initialCluster,
                 initialClusterState,
                 initialClusterToken,
+                v2Deprecation,
                 raft,
                 new Storage(storage.maxSnapshots(), storage.maxWals(), other.storage.quotaBytes()),
                 limits,
@@ -140,6 +142,7 @@ public record MemberOptions(
                 config.initial$_$cluster(),
                 config.initial$_$cluster$_$state(),
                 config.initial$_$cluster$_$token(),
+                config.v2$_$deprecation(),
                 new Raft(
                         config.heartbeat$_$interval(),
                         config.election$_$timeout(),

@@ -37,15 +37,17 @@ public final class Peers implements PeerReceiver, Transport, AutoCloseable {
     private final long self;
     private final Membership membership;
     private final Removal removal;
+    private final AppendTraffic traffic;
     private final DeferredTransport transport = new DeferredTransport();
     private @Nullable RaftLoop loop;
     private @Nullable SnapshotSender sender;
     private @Nullable SnapshotReceiver receiver;
 
-    public Peers(long self, Membership membership, Removal removal) {
+    public Peers(long self, Membership membership, Removal removal, AppendTraffic traffic) {
         this.self = self;
         this.membership = membership;
         this.removal = removal;
+        this.traffic = traffic;
     }
 
     /** Tells who takes what comes in. Once, before {@link #open}. */
@@ -100,6 +102,7 @@ public final class Peers implements PeerReceiver, Transport, AutoCloseable {
     public void send(List<Message> messages) {
         boolean snapshots = false;
         for (int i = 0; i < messages.size(); i++) {
+            traffic.sent(messages.get(i));
             snapshots |= messages.get(i).type() == MessageType.SNAP;
         }
         if (!snapshots) {
@@ -119,6 +122,7 @@ public final class Peers implements PeerReceiver, Transport, AutoCloseable {
 
     @Override
     public boolean received(Message message) {
+        traffic.received(message);
         // A snapshot without its database would leave the member without its keys.
         return message.type() != MessageType.SNAP && !removed(message.from()) && loop().receive(message);
     }
@@ -140,6 +144,7 @@ public final class Peers implements PeerReceiver, Transport, AutoCloseable {
 
     @Override
     public void unreachable(long id) {
+        traffic.unreachable(id);
         loop().unreachable(id);
     }
 

@@ -216,7 +216,7 @@ public final class Clusters implements ClusterRequests {
         return membership.members().stream().map(Clusters::message).toList();
     }
 
-    private static Member message(ClusterMember member) {
+    static Member message(ClusterMember member) {
         return Member.newBuilder()
                 .setID(member.id())
                 .setName(member.name())

@@ -14,6 +14,7 @@ import dev.quoin.rpc.etcdserverpb.RequestHeader;
 import dev.quoin.server.apply.AppliedIndex;
 import dev.quoin.server.apply.Outcome;
 import dev.quoin.server.apply.Proposed;
+import dev.quoin.server.apply.V2Outcome;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.membership.AllowedEntries;
 import dev.quoin.server.membership.ConfChangeRules;
@@ -152,15 +153,35 @@ public final class Proposals implements Proposed {
         loop.proposeAsLeader(request.toByteArray(), () -> answer(id, failure(EtcdError.NOT_LEADER)));
     }
 
-    /** Proposes a v2 request of the member's own; it completes when its entry is applied. */
+    /** Proposes a v2 request; it completes when its entry is applied. */
     public void propose(Request.Builder builder, Completion completion) {
         long id = ids.next();
         if (!entries.allowsV2()) {
             completion.complete(failure(EtcdError.NOT_CAPABLE));
             return;
         }
-        Pending unused = register(id, null, completion);
-        propose(id, encode(builder.setID(id)));
+        if (pending.full()) {
+            completion.complete(failure(EtcdError.TOO_MANY_REQUESTS));
+            return;
+        }
+        Pending waiting = register(id, null, completion);
+        byte[] data = encode(builder.setID(id));
+        long due = loop.committed() - APPLY_LAG_MAX;
+        if (completion instanceof V2Service.Write && applied.get() < due) {
+            delay(id, waiting, due, data);
+        } else {
+            propose(id, data);
+        }
+    }
+
+    @Override
+    public void answerV2(long id, V2Outcome outcome) {
+        Pending waiting = pending.remove(id);
+        if (waiting != null && waiting.completion instanceof V2Service.Write write) {
+            write.applied(outcome);
+        } else if (waiting != null) {
+            waiting.completion.complete(Outcome.NOTHING);
+        }
     }
 
     /** Proposes a request and hands its response, or its failure, to a reply. */
@@ -286,10 +307,10 @@ public final class Proposals implements Proposed {
     @SuppressWarnings("SelfSet") // setting a field to its default is what makes it be written
     private static byte[] encode(Request.Builder builder) {
         return builder.setMethod(builder.getMethod())
-                .setPath(builder.getPath())
-                .setVal(builder.getVal())
+                .setPathBytes(builder.getPathBytes())
+                .setValBytes(builder.getValBytes())
                 .setDir(builder.getDir())
-                .setPrevValue(builder.getPrevValue())
+                .setPrevValueBytes(builder.getPrevValueBytes())
                 .setPrevIndex(builder.getPrevIndex())
                 .setExpiration(builder.getExpiration())
                 .setWait(builder.getWait())

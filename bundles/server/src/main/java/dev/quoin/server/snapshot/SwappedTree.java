@@ -2,7 +2,11 @@ package dev.quoin.server.snapshot;
 
 import dev.quoin.api.v2store.V2Event;
 import dev.quoin.api.v2store.V2Exception;
+import dev.quoin.api.v2store.V2Node;
 import dev.quoin.api.v2store.V2Store;
+import dev.quoin.api.v2store.V2Watch;
+import dev.quoin.api.v2store.V2Watcher;
+import org.jspecify.annotations.Nullable;
 
 /** The member's v2 tree, which a snapshot from the leader replaces by another one. */
 public final class SwappedTree implements V2Store {
@@ -15,7 +19,9 @@ public final class SwappedTree implements V2Store {
 
     /** Goes over to another tree. The apply lane. */
     void swap(V2Store next) {
+        V2Store former = current;
         current = next;
+        former.endWatches();
     }
 
     @Override
@@ -80,5 +86,31 @@ public final class SwappedTree implements V2Store {
     @Override
     public byte[] statistics() {
         return current.statistics();
+    }
+
+    @Override
+    public boolean hasExpired(long nowNanos) {
+        return current.hasExpired(nowNanos);
+    }
+
+    @Override
+    public @Nullable V2Node peek(String path) {
+        return current.peek(path);
+    }
+
+    @Override
+    public V2Watch watch(String path, boolean recursive, boolean stream, long since, V2Watcher watcher)
+            throws V2Exception {
+        return current.watch(path, recursive, stream, since, watcher);
+    }
+
+    @Override
+    public void endWatches() {
+        current.endWatches();
+    }
+
+    @Override
+    public long bytes() {
+        return current.bytes();
     }
 }

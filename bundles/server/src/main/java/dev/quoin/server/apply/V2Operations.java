@@ -1,0 +1,105 @@
+package dev.quoin.server.apply;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.api.raft.Entry;
+import dev.quoin.api.raft.EntryType;
+import dev.quoin.api.v2store.V2Event;
+import dev.quoin.api.v2store.V2Exception;
+import dev.quoin.api.v2store.V2Store;
+import dev.quoin.rpc.etcdserverpb.Request;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Maps a v2 request to the operation of the tree that it stands for. */
+public final class V2Operations {
+
+    private static final ByteString CLUSTER_DIRECTORY = ByteString.copyFromUtf8("/0/");
+
+    private V2Operations() {}
+
+    /** Whether a request concerns the cluster's own directory rather than keys, users or roles. */
+    public static boolean isInternal(Request request) {
+        return request.getPathBytes().startsWith(CLUSTER_DIRECTORY);
+    }
+
+    /** Runs the operation; null for SYNC, which has no single event. */
+    static @Nullable V2Event apply(V2Store tree, Request request) throws V2Exception, UnknownEntryException {
+        String path = text(request.getPathBytes());
+        return switch (request.getMethod()) {
+            case "POST" ->
+                tree.create(path, request.getDir(), text(request.getValBytes()), true, request.getExpiration());
+            case "PUT" -> put(tree, path, request);
+            case "DELETE" ->
+                compares(request)
+                        ? tree.compareAndDelete(path, text(request.getPrevValueBytes()), request.getPrevIndex())
+                        : tree.delete(path, request.getDir(), request.getRecursive());
+            // An etcd member's quorum read: it is counted here, and answered there.
+            case "QGET", "GET" -> tree.get(path, false, false);
+            case "SYNC" -> {
+                tree.expire(request.getTime());
+                yield null;
+            }
+            default -> throw new UnknownEntryException("v2 " + request.getMethod());
+        };
+    }
+
+    /** Applies the entries' requests for keys, users and roles to a tree that no member runs on. */
+    public static void replay(V2Store tree, List<Entry> entries) throws IOException {
+        for (Entry entry : entries) {
+            if (entry.type() == EntryType.NORMAL && EntryForm.isV2(entry.data())) {
+                replay(tree, Request.parseFrom(entry.data()));
+            }
+        }
+    }
+
+    private static void replay(V2Store tree, Request request) throws IOException {
+        try {
+            if (!isInternal(request)) {
+                apply(tree, request);
+            }
+        } catch (V2Exception refused) {
+            // It changed nothing.
+        } catch (UnknownEntryException e) {
+            throw new IOException(e);
+        }
+    }
+
+    static boolean compares(Request request) {
+        return request.getPrevIndex() != 0 || !request.getPrevValueBytes().isEmpty();
+    }
+
+    private static V2Event put(V2Store tree, String path, Request request) throws V2Exception {
+        String value = text(request.getValBytes());
+        long expiration = request.getExpiration();
+        boolean refresh = request.getRefresh();
+        if (request.hasPrevExist() && !request.getPrevExist()) {
+            return tree.create(path, request.getDir(), value, false, expiration);
+        }
+        if (compares(request)) {
+            String previous = text(request.getPrevValueBytes());
+            return tree.compareAndSwap(path, previous, request.getPrevIndex(), value, expiration, refresh);
+        }
+        return request.hasPrevExist()
+                ? tree.update(path, value, expiration, refresh)
+                : tree.set(path, request.getDir(), value, expiration, refresh);
+    }
+
+    /** Decodes UTF-8 without loss: etcd tells keys apart that differ only in invalid bytes, and so must this member. */
+    public static String text(ByteString bytes) {
+        if (bytes.isValidUtf8()) {
+            return bytes.toStringUtf8();
+        }
+        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
+        ByteBuffer in = bytes.asReadOnlyByteBuffer();
+        CharBuffer out = CharBuffer.allocate(bytes.size());
+        while (decoder.decode(in, out, true).isError()) {
+            out.put((char) (0xdc00 | (in.get() & 0xff)));
+        }
+        return out.flip().toString();
+    }
+}

@@ -1,0 +1,41 @@
+package dev.quoin.server.background;
+
+import dev.quoin.api.env.Clock;
+import dev.quoin.api.v2store.V2Store;
+import dev.quoin.rpc.etcdserverpb.Request;
+import dev.quoin.server.loop.RaftLoop;
+import dev.quoin.server.request.Proposals;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * On the leader, proposes a SYNC request with its time once a node of the v2 tree is due. Runs whether or not this member
+ * serves the v2 API, because other members may.
+ */
+public final class V2Expiry implements Runnable {
+
+    /** How often, as in etcd. */
+    public static final long INTERVAL_MILLIS = 500;
+
+    private final V2Store tree;
+    private final RaftLoop loop;
+    private final Proposals proposals;
+    private final Clock clock;
+
+    public V2Expiry(V2Store tree, RaftLoop loop, Proposals proposals, Clock clock) {
+        this.tree = tree;
+        this.loop = loop;
+        this.proposals = proposals;
+        this.clock = clock;
+    }
+
+    @Override
+    public void run() {
+        if (!loop.leading()) {
+            return;
+        }
+        long now = TimeUnit.MILLISECONDS.toNanos(clock.wallMillis());
+        if (tree.hasExpired(now)) {
+            proposals.propose(Request.newBuilder().setMethod("SYNC").setTime(now), outcome -> {});
+        }
+    }
+}

@@ -1,0 +1,211 @@
+package dev.quoin.server.request;
+
+import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.api.server.RaftStatistics;
+import dev.quoin.api.server.V2Reply;
+import dev.quoin.api.server.V2Requests;
+import dev.quoin.api.v2store.V2Exception;
+import dev.quoin.api.v2store.V2Node;
+import dev.quoin.api.v2store.V2Store;
+import dev.quoin.api.v2store.V2Watch;
+import dev.quoin.api.v2store.V2Watcher;
+import dev.quoin.rpc.etcdserverpb.Member;
+import dev.quoin.rpc.etcdserverpb.Request;
+import dev.quoin.server.apply.Outcome;
+import dev.quoin.server.apply.V2Operations;
+import dev.quoin.server.apply.V2Outcome;
+import dev.quoin.server.loop.RaftLoop;
+import dev.quoin.server.membership.ClusterMember;
+import dev.quoin.server.membership.Membership;
+import dev.quoin.server.peers.AppendTraffic;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The v2 API's requests. Writes go through the log; quorum reads use a read index and add no entry. */
+public final class V2Service implements V2Requests {
+
+    private final V2Store tree;
+    private final Membership membership;
+    private final Proposals proposals;
+    private final ReadIndexes reads;
+    private final Workers workers;
+    private final RaftLoop loop;
+    private final long clusterId;
+    private final AppendTraffic traffic;
+    private volatile @Nullable EtcdError refusal;
+    private volatile boolean open;
+
+    public V2Service(
+            V2Store tree,
+            Membership membership,
+            Proposals proposals,
+            ReadIndexes reads,
+            Workers workers,
+            RaftLoop loop,
+            long clusterId,
+            AppendTraffic traffic) {
+        this.tree = tree;
+        this.membership = membership;
+        this.proposals = proposals;
+        this.reads = reads;
+        this.workers = workers;
+        this.loop = loop;
+        this.clusterId = clusterId;
+        this.traffic = traffic;
+    }
+
+    /** The member has applied its own publication, and so all that it had applied before its restart. */
+    public void open() {
+        open = true;
+    }
+
+    /** This service, once it is open. */
+    public Optional<V2Requests> ifOpen() {
+        return open ? Optional.of(this) : Optional.empty();
+    }
+
+    /** Refuses all requests from now on, and ends the watches. */
+    public void refuse(EtcdError reason) {
+        refusal = reason;
+        tree.endWatches();
+    }
+
+    @Override
+    public void execute(Request request, V2Reply reply) {
+        String path = V2Operations.text(request.getPathBytes());
+        try {
+            admit(path);
+        } catch (MemberException e) {
+            reply.failed(e);
+            return;
+        }
+        switch (request.getMethod()) {
+            case "GET" -> get(path, request, reply);
+            case "PUT", "POST", "DELETE" -> proposals.propose(request.toBuilder(), new Write(reply));
+            default -> reply.failed(new MemberException("etcdserver: unknown method"));
+        }
+    }
+
+    private void admit(String path) throws MemberException {
+        EtcdError reason = refusal;
+        if (reason != null) {
+            throw new MemberException(reason);
+        }
+        // A write to /0 would change the membership behind Raft's back.
+        if (!(path.startsWith("/1") || path.startsWith("/2")) || (path + "/").contains("/../")) {
+            throw new MemberException(EtcdError.PERMISSION_DENIED);
+        }
+    }
+
+    private void get(String path, Request request, V2Reply reply) {
+        if (!request.getQuorum()) {
+            read(path, request.getRecursive(), reply);
+            return;
+        }
+        reads.whenLinearizable(failure -> {
+            if (failure == null) {
+                read(path, request.getRecursive(), reply);
+            } else {
+                reply.failed(failure);
+            }
+        });
+    }
+
+    /** A directory may be large, so it is never listed on the caller's thread. */
+    private void read(String path, boolean recursive, V2Reply reply) {
+        V2Node node = tree.peek(path);
+        if (node == null || !node.directory()) {
+            readNow(path, recursive, reply);
+        } else if (!workers.read(() -> readNow(path, recursive, reply))) {
+            reply.failed(new MemberException(Objects.requireNonNullElse(refusal, EtcdError.TOO_MANY_REQUESTS)));
+        }
+    }
+
+    private void readNow(String path, boolean recursive, V2Reply reply) {
+        try {
+            reply.done(tree.get(path, recursive, true));
+        } catch (V2Exception e) {
+            reply.refused(e);
+        }
+    }
+
+    @Override
+    public V2Watch watch(Request request, V2Watcher watcher) throws V2Exception, MemberException {
+        String path = V2Operations.text(request.getPathBytes());
+        admit(path);
+        return tree.watch(path, request.getRecursive(), request.getStream(), request.getSince(), watcher);
+    }
+
+    @Override
+    public @Nullable String value(String path) {
+        V2Node node = tree.peek(path);
+        return node == null ? null : node.value();
+    }
+
+    @Override
+    public long treeBytes() {
+        return tree.bytes();
+    }
+
+    @Override
+    public byte[] storeStatistics() {
+        return tree.statistics();
+    }
+
+    @Override
+    public RaftStatistics raftStatistics() {
+        return traffic.statistics(
+                membership.members().stream().map(ClusterMember::id).toList());
+    }
+
+    @Override
+    public long clusterId() {
+        return clusterId;
+    }
+
+    @Override
+    public long raftTerm() {
+        return loop.term();
+    }
+
+    @Override
+    public long raftIndex() {
+        return loop.committed();
+    }
+
+    @Override
+    public long leader() {
+        return loop.leader();
+    }
+
+    @Override
+    public List<Member> members() {
+        return membership.members().stream().map(Clusters::message).toList();
+    }
+
+    @Override
+    public boolean removed(long memberId) {
+        return membership.removed(memberId);
+    }
+
+    /** A client that waits for its write. */
+    record Write(V2Reply reply) implements Proposals.Completion {
+
+        void applied(V2Outcome outcome) {
+            V2Exception refusal = outcome.refusal();
+            if (refusal != null) {
+                reply.refused(refusal);
+            } else {
+                reply.done(Objects.requireNonNull(outcome.event()));
+            }
+        }
+
+        @Override
+        public void complete(Outcome outcome) {
+            reply.failed(Objects.requireNonNull(outcome.failure()));
+        }
+    }
+}
