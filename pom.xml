@@ -40,6 +40,7 @@
     <module>bundles/peer</module>
     <module>bundles/v3</module>
     <module>bundles/v3.gateway</module>
+    <module>bundles/v2</module>
     <module>bundles/client</module>
     <module>bundles/operations</module>
     <module>bundles/shell</module>

@@ -137,6 +137,12 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>v2</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>v3.gateway</artifactId>
       <version>${project.version}</version>
       <scope>provided</scope>
@@ -267,6 +273,7 @@
                     <feature>storage-mvstore</feature>
                     <feature>commands</feature>
                     <feature>api-v3</feature>
+                    <feature>api-v2</feature>
                     <feature>quoin</feature>
                   </features>
                 </configuration>

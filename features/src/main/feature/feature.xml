@@ -90,6 +90,14 @@
     <bundle start-level="30">mvn:dev.quoin/v3/${project.version}</bundle>
   </feature>
 
+  <!-- The v2 HTTP API; it is served where enable-v2 is set. -->
+  <feature name="api-v2" version="${project.version}">
+    <feature>server</feature>
+    <bundle start-level="10">mvn:at.favre.lib/bytes/${bytes.version}</bundle>
+    <bundle start-level="10">mvn:at.favre.lib/bcrypt/${bcrypt.version}</bundle>
+    <bundle start-level="30">mvn:dev.quoin/v2/${project.version}</bundle>
+  </feature>
+
   <!-- The v3 API as JSON over HTTP, in front of a member's or a proxy's gRPC channel. -->
   <feature name="gateway" version="${project.version}">
     <feature>runtime</feature>
@@ -110,6 +118,7 @@
     <feature>cluster</feature>
     <feature>auth</feature>
     <feature>api-v3</feature>
+    <feature>api-v2</feature>
     <feature>gateway</feature>
     <feature>commands</feature>
   </feature>

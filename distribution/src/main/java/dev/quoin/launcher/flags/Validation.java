@@ -32,6 +32,14 @@ final class Validation {
         leaseCheckpoints();
         compactionHashes();
         tlsVersions();
+        v2Api();
+    }
+
+    private void v2Api() throws Refusal {
+        String stage = settings.text("v2-deprecation");
+        if (settings.isOn("enable-v2") && settings.isExplicit("v2-deprecation") && !stage.equals("not-yet")) {
+            throw refusal("--enable-v2 and --v2-deprecation=" + stage + " are mutually exclusive");
+        }
     }
 
     private void logging() throws Refusal {

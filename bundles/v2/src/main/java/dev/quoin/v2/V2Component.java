@@ -1,0 +1,70 @@
+package dev.quoin.v2;
+
+import dev.quoin.api.endpoint.HttpHandler;
+import dev.quoin.api.endpoint.HttpRequest;
+import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.metrics.Meters;
+import dev.quoin.api.metrics.RelayedMeters;
+import dev.quoin.api.server.Member;
+import dev.quoin.v2.cluster.LogLevelHandler;
+import org.jspecify.annotations.Nullable;
+import org.osgi.service.cm.ConfigurationAdmin;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+
+/** Puts the v2 API on the client listeners. It stays there, and answers 503, while the member is away. */
+@Component(
+        configurationPid = {V2Config.ENDPOINT_PID, V2Config.MEMBER_PID},
+        property = {
+            HttpHandler.PATHS + "=/v2/",
+            HttpHandler.PATHS + "=/config/local/log",
+            HttpHandler.LISTENERS + "=client"
+        })
+public final class V2Component implements HttpHandler {
+
+    private final RelayedMeters meters = new RelayedMeters();
+    private final V2Routes routes;
+    private volatile V2Settings settings;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+    private volatile @Nullable Member member;
+
+    @Activate
+    public V2Component(@Reference ConfigurationAdmin configurations, V2Config config) {
+        settings = V2Settings.of(config);
+        routes = new V2Routes(meters, new LogLevelHandler(configurations));
+    }
+
+    @Modified
+    void modified(V2Config config) {
+        settings = V2Settings.of(config);
+    }
+
+    @Deactivate
+    void stop() {
+        routes.close();
+    }
+
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    void bindMeters(Meters bound) {
+        meters.bind(bound);
+    }
+
+    void unbindMeters(Meters bound) {
+        meters.unbind(bound);
+    }
+
+    @Override
+    public void handle(HttpRequest request, HttpResponder responder) {
+        routes.handle(member, settings, request, responder);
+    }
+}

@@ -1,0 +1,120 @@
+package dev.quoin.v2.http;
+
+import dev.quoin.api.endpoint.HttpRequest;
+import dev.quoin.api.endpoint.HttpResponder;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One request, the headers gathered for its response, and the memory that it holds. Used by one thread at a time. */
+public final class Exchange {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
+    private static final long ENDED = -1;
+
+    private final HttpRequest request;
+    private final HttpResponder responder;
+    private final MemoryBudget budget;
+    private final Map<String, String> headers = new LinkedHashMap<>();
+    private long reserved;
+
+    public Exchange(HttpRequest request, HttpResponder responder, MemoryBudget budget) {
+        this.request = request;
+        this.responder = responder;
+        this.budget = budget;
+    }
+
+    public HttpRequest request() {
+        return request;
+    }
+
+    public HttpResponder responder() {
+        return responder;
+    }
+
+    public Exchange header(String name, String value) {
+        headers.put(name, value);
+        return this;
+    }
+
+    public Exchange clusterId(long id) {
+        return header("X-Etcd-Cluster-Id", Long.toHexString(id));
+    }
+
+    public Exchange json() {
+        return header("Content-Type", "application/json");
+    }
+
+    /** Takes bytes of the budget until {@link #releaseAll}; false if they do not fit. Any thread. */
+    public synchronized boolean reserve(long bytes) {
+        if (reserved == ENDED || !budget.take(bytes)) {
+            return false;
+        }
+        reserved += bytes;
+        return true;
+    }
+
+    /** Returns some of the reserved bytes. Any thread. */
+    public synchronized void release(long bytes) {
+        if (reserved != ENDED) {
+            reserved -= bytes;
+            budget.give(bytes);
+        }
+    }
+
+    /** Returns all reserved bytes, for good. Any thread. */
+    public synchronized void releaseAll() {
+        if (reserved > 0) {
+            budget.give(reserved);
+        }
+        reserved = ENDED;
+    }
+
+    public void respond(int status, byte[] body) {
+        releaseAll();
+        responder.respond(status, headers, body);
+    }
+
+    public void respond(int status) {
+        respond(status, new byte[0]);
+    }
+
+    /** Begins a response of unknown length; the caller calls {@link #releaseAll} at its end. */
+    public HttpResponder.HttpBody stream(int status) {
+        return responder.stream(status, headers);
+    }
+
+    /** Whether the request has one of these methods; answers 405 if not. */
+    public boolean allows(String... methods) {
+        for (String method : methods) {
+            if (method.equals(request.method())) {
+                return true;
+            }
+        }
+        header("Allow", String.join(",", methods)).plainError(405, "Method Not Allowed");
+        return false;
+    }
+
+    public void notFound() {
+        plainError(404, "404 page not found");
+    }
+
+    /** An error in the form of Go's {@code http.Error}. */
+    public void plainError(int status, String text) {
+        header("Content-Type", "text/plain; charset=utf-8").header("X-Content-Type-Options", "nosniff");
+        respond(status, (text + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Answers {@code {"message": ...}}. As in etcd, the reason of an unexpected failure is only logged. */
+    public void fail(Throwable failure) {
+        Throwable cause = HttpError.unwrap(failure);
+        HttpError error = cause instanceof HttpError known ? known : new HttpError(500, "Internal Server Error");
+        if (!(cause instanceof HttpError)) {
+            LOG.atWarn().addKeyValue("internal-server-error", cause.toString()).log("v2 response error");
+        }
+        JsonOutput body = new JsonOutput().begin('{').field("message", error.text());
+        json().respond(error.status(), body.end('}').take());
+    }
+}

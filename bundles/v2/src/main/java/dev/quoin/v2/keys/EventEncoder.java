@@ -1,0 +1,128 @@
+package dev.quoin.v2.keys;
+
+import dev.quoin.api.v2store.V2Event;
+import dev.quoin.api.v2store.V2Node;
+import dev.quoin.v2.http.JsonOutput;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Turns an event into etcd's JSON piece by piece, so that a large listing is never held as text. Does not recurse. */
+final class EventEncoder {
+
+    /** A piece ends with the first node that takes it past this length. */
+    static final int PIECE_CHARS = 64 << 10;
+
+    private static final int NODE_BYTES = 100;
+
+    private final JsonOutput json = new JsonOutput();
+    private final Deque<Open> open = new ArrayDeque<>();
+    private @Nullable V2Node previous;
+    private boolean done;
+
+    /** A node whose children are being written. */
+    private record Open(V2Node node, Iterator<V2Node> rest) {}
+
+    EventEncoder(V2Event event, boolean withNodes) {
+        json.begin('{').field("action", event.action());
+        if (withNodes) {
+            previous = event.previous();
+            json.name("node");
+            begin(event.node());
+        }
+    }
+
+    /** The whole event at once. */
+    static byte[] encode(V2Event event) {
+        return new EventEncoder(event, true).next(Integer.MAX_VALUE);
+    }
+
+    /** The memory that an event holds while it is sent: its nodes and the largest piece. */
+    static long bytesHeld(V2Event event) {
+        long nodes = 0;
+        long longest = 0;
+        Deque<V2Node> rest = new ArrayDeque<>(List.of(event.node()));
+        while (!rest.isEmpty()) {
+            V2Node node = rest.pop();
+            nodes++;
+            longest = Math.max(longest, Objects.requireNonNullElse(node.value(), "").length());
+            rest.addAll(node.nodes());
+        }
+        return nodes * NODE_BYTES + 2 * (PIECE_CHARS + longest);
+    }
+
+    static String withoutRoot(String path) {
+        return path.startsWith(KeyRequest.ROOT) ? path.substring(KeyRequest.ROOT.length()) : path;
+    }
+
+    boolean done() {
+        return done;
+    }
+
+    byte[] next(int chars) {
+        while (!done && json.length() < chars) {
+            step();
+        }
+        return json.take();
+    }
+
+    private void step() {
+        Open top = open.peek();
+        V2Node before = previous;
+        if (top != null && top.rest.hasNext()) {
+            begin(top.rest.next());
+        } else if (top != null) {
+            open.pop();
+            json.end(']');
+            end(top.node);
+        } else if (before != null) {
+            previous = null;
+            json.name("prevNode");
+            begin(before);
+        } else {
+            json.end('}').newline();
+            done = true;
+        }
+    }
+
+    private void begin(V2Node node) {
+        json.begin('{');
+        String key = withoutRoot(node.key());
+        if (!key.isEmpty()) {
+            json.field("key", key);
+        }
+        String value = node.value();
+        if (value != null) {
+            json.field("value", value);
+        }
+        if (node.directory()) {
+            json.name("dir").literal("true");
+        }
+        if (node.expirationNanos() != 0) {
+            json.field("expiration", Instant.EPOCH.plusNanos(node.expirationNanos()));
+        }
+        if (node.ttlSeconds() != 0) {
+            json.name("ttl").literal(Long.toString(node.ttlSeconds()));
+        }
+        if (node.nodes().isEmpty()) {
+            end(node);
+        } else {
+            json.name("nodes").begin('[');
+            open.push(new Open(node, node.nodes().iterator()));
+        }
+    }
+
+    private void end(V2Node node) {
+        if (node.modifiedIndex() != 0) {
+            json.field("modifiedIndex", node.modifiedIndex());
+        }
+        if (node.createdIndex() != 0) {
+            json.field("createdIndex", node.createdIndex());
+        }
+        json.end('}');
+    }
+}

@@ -1,0 +1,162 @@
+package dev.quoin.v2.keys;
+
+import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.api.v2store.V2Event;
+import dev.quoin.api.v2store.V2Exception;
+import dev.quoin.api.v2store.V2Watch;
+import dev.quoin.api.v2store.V2Watcher;
+import dev.quoin.rpc.etcdserverpb.Request;
+import dev.quoin.v2.http.Exchange;
+import dev.quoin.v2.http.HttpError;
+import dev.quoin.v2.http.MemoryBudget;
+import dev.quoin.v2.store.KeyStore;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The clients that wait for a change. Each holds a connection and some memory, and no thread. Any thread. */
+final class Waiters implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Waiters.class);
+
+    /** The heap that a connection and its watch take. */
+    static final int WAITER_BYTES = 4 << 10;
+
+    /** A stream whose client is this far behind is disconnected; it can resume with {@code waitIndex}. */
+    static final int BACKLOG_BYTES_MAX = 8 << 20;
+
+    private final Set<Waiter> waiting = ConcurrentHashMap.newKeySet();
+    private volatile @Nullable Encoded latest;
+    private volatile boolean closed;
+
+    /** An event and its JSON, made once for all its waiters. */
+    @SuppressWarnings("ArrayRecordComponent") // the bytes are handed through, never compared
+    private record Encoded(V2Event event, byte[] json) {}
+
+    /**
+     * Lets a client wait.
+     *
+     * @param headers sets the response's headers, given the index at which the wait begins
+     */
+    void add(Exchange exchange, KeyStore store, Request request, LongConsumer headers)
+            throws V2Exception, MemberException, HttpError {
+        if (!exchange.reserve(WAITER_BYTES + 4L * request.getSerializedSize())) {
+            throw new HttpError(503, MemoryBudget.EXHAUSTED);
+        }
+        Waiter waiter = new Waiter(exchange, request.getStream(), headers);
+        waiter.registered(store.watch(request, waiter));
+        exchange.responder().onDisconnect(waiter::ended);
+        if (closed) {
+            waiter.ended();
+        }
+    }
+
+    /** Ends all responses without an event, on which etcd's clients ask again. */
+    @Override
+    public void close() {
+        closed = true;
+        waiting.forEach(Waiter::ended);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // all watchers of a change get the same object
+    private byte[] encode(V2Event event) {
+        Encoded known = latest;
+        if (known == null || known.event != event) {
+            known = new Encoded(event, EventEncoder.encode(event));
+            latest = known;
+        }
+        return known.json;
+    }
+
+    /** Called on the member's apply thread, which must survive whatever happens to a connection. */
+    private final class Waiter implements V2Watcher {
+        private final Exchange exchange;
+        private final boolean stream;
+        private final LongConsumer headers;
+        private final AtomicBoolean over = new AtomicBoolean();
+        private final AtomicLong backlog = new AtomicLong();
+        private volatile HttpResponder.@Nullable HttpBody body;
+        private volatile @Nullable V2Watch watch;
+
+        Waiter(Exchange exchange, boolean stream, LongConsumer headers) {
+            this.exchange = exchange;
+            this.stream = stream;
+            this.headers = headers;
+        }
+
+        void registered(V2Watch registration) {
+            watch = registration;
+            if (over.get()) {
+                registration.cancel();
+            }
+        }
+
+        @Override
+        public void started(long index) {
+            headers.accept(index);
+            HttpResponder.HttpBody out = exchange.stream(200);
+            body = out;
+            waiting.add(this);
+            if (over.get()) {
+                waiting.remove(this);
+                out.end();
+            }
+        }
+
+        @Override
+        public void changed(V2Event event) {
+            HttpResponder.HttpBody out = body;
+            if (out == null || over.get()) {
+                return;
+            }
+            try {
+                byte[] json = encode(event);
+                if (!out.write(json) && stream) {
+                    behind(out, json.length);
+                }
+            } catch (RuntimeException e) {
+                LOG.debug("failed to send a v2 event", e);
+                ended();
+            }
+        }
+
+        private void behind(HttpResponder.HttpBody out, int bytes) {
+            if (backlog.get() > BACKLOG_BYTES_MAX || !exchange.reserve(bytes)) {
+                exchange.responder().abort();
+                ended();
+            } else if (backlog.getAndAdd(bytes) == 0) {
+                out.onWritable(() -> exchange.release(backlog.getAndSet(0)));
+            }
+        }
+
+        @Override
+        public void ended() {
+            if (!over.compareAndSet(false, true)) {
+                return;
+            }
+            waiting.remove(this);
+            exchange.releaseAll();
+            V2Watch registration = watch;
+            HttpResponder.HttpBody out = body;
+            if (out == null) {
+                return;
+            }
+            try {
+                out.execute(() -> {
+                    if (registration != null) {
+                        registration.cancel();
+                    }
+                    out.end();
+                });
+            } catch (RuntimeException e) {
+                LOG.debug("failed to end a v2 watch response", e);
+            }
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package dev.quoin.v2.store;
+
+import dev.quoin.api.server.MemberException;
+import dev.quoin.api.v2store.V2Event;
+import dev.quoin.api.v2store.V2Exception;
+import dev.quoin.api.v2store.V2Watch;
+import dev.quoin.api.v2store.V2Watcher;
+import dev.quoin.rpc.etcdserverpb.Request;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Holds the nodes of the v2 API. No method blocks. Futures fail with {@code V2Exception} if the operation is refused,
+ * {@code MemberException} if the member could not run it, and {@code HttpError} past a limit.
+ */
+public interface KeyStore {
+
+    /** Runs a GET, PUT, POST or DELETE. */
+    CompletableFuture<V2Event> execute(Request request);
+
+    /** The value of a key as this member has it. */
+    CompletableFuture<Optional<String>> value(String path);
+
+    /** Fails if a watch's index is too old, for a store that cannot tell so at once in {@link #watch}. */
+    default CompletableFuture<Void> checkHistory(Request request) {
+        return CompletableFuture.allOf();
+    }
+
+    /** Waits for changes. The watch must not be cancelled from within a call of the watcher. */
+    V2Watch watch(Request request, V2Watcher watcher) throws V2Exception, MemberException;
+}

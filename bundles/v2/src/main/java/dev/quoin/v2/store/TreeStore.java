@@ -1,0 +1,109 @@
+package dev.quoin.v2.store;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.api.server.V2Reply;
+import dev.quoin.api.server.V2Requests;
+import dev.quoin.api.v2store.V2Event;
+import dev.quoin.api.v2store.V2Exception;
+import dev.quoin.api.v2store.V2Watch;
+import dev.quoin.api.v2store.V2Watcher;
+import dev.quoin.rpc.etcdserverpb.Request;
+import dev.quoin.v2.http.HttpError;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The member's v2 tree, with the limits that keep it within the heap. They apply before a write is proposed. */
+public final class TreeStore implements KeyStore {
+
+    /** Names in a path. Every node holds its whole path, so memory grows with the square of the depth. */
+    static final int DEPTH_MAX = 1000;
+
+    private static final int NODE_BYTES = 200;
+
+    private final V2Requests member;
+    private final long quotaBytes;
+    private final AtomicLong proposedBytes;
+
+    /** @param proposedBytes what the writes in flight may add to the tree; shared by all requests */
+    public TreeStore(V2Requests member, long quotaBytes, AtomicLong proposedBytes) {
+        this.member = member;
+        this.quotaBytes = quotaBytes;
+        this.proposedBytes = proposedBytes;
+    }
+
+    @Override
+    public CompletableFuture<V2Event> execute(Request request) {
+        boolean adds = (request.getMethod().equals("PUT") && !request.getRefresh())
+                || request.getMethod().equals("POST");
+        if (!adds) {
+            return run(request, 0);
+        }
+        ByteString path = request.getPathBytes();
+        int depth = depth(path);
+        if (depth > DEPTH_MAX) {
+            return CompletableFuture.failedFuture(new V2Exception(
+                    209, "Invalid field", "the key has " + depth + " levels, the limit is " + DEPTH_MAX, 0));
+        }
+        long bytes = Math.max(1, depth) * (NODE_BYTES + 2L * path.size())
+                + request.getValBytes().size();
+        if (member.treeBytes() + proposedBytes.addAndGet(bytes) > quotaBytes && !replacesAsMuch(request)) {
+            proposedBytes.addAndGet(-bytes);
+            return CompletableFuture.failedFuture(new HttpError(
+                    413,
+                    "v2 store quota of " + quotaBytes + " bytes exceeded; delete keys, or raise --v2-quota-bytes"
+                            + " and QUOIN_HEAP on all members"));
+        }
+        return run(request, bytes);
+    }
+
+    /** Locks and heartbeats keep working in a full tree. */
+    private boolean replacesAsMuch(Request request) {
+        String present = request.getMethod().equals("PUT") ? member.value(request.getPath()) : null;
+        return present != null && present.length() >= request.getVal().length();
+    }
+
+    /** Levels below the root directory of the keys. */
+    private static int depth(ByteString path) {
+        int depth = 0;
+        for (int i = 1; i < path.size(); i++) {
+            depth += path.byteAt(i) == '/' ? 1 : 0;
+        }
+        return depth;
+    }
+
+    private CompletableFuture<V2Event> run(Request request, long bytes) {
+        CompletableFuture<V2Event> result = new CompletableFuture<>();
+        member.execute(request, new V2Reply() {
+            @Override
+            public void done(V2Event event) {
+                proposedBytes.addAndGet(-bytes);
+                result.complete(event);
+            }
+
+            @Override
+            public void refused(V2Exception error) {
+                proposedBytes.addAndGet(-bytes);
+                result.completeExceptionally(error);
+            }
+
+            @Override
+            public void failed(MemberException failure) {
+                proposedBytes.addAndGet(-bytes);
+                result.completeExceptionally(failure);
+            }
+        });
+        return result;
+    }
+
+    @Override
+    public CompletableFuture<Optional<String>> value(String path) {
+        return CompletableFuture.completedFuture(Optional.ofNullable(member.value(path)));
+    }
+
+    @Override
+    public V2Watch watch(Request request, V2Watcher watcher) throws V2Exception, MemberException {
+        return member.watch(request, watcher);
+    }
+}

@@ -1,0 +1,138 @@
+package dev.quoin.v2.v2v3;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.api.server.Caller;
+import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.Member;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.api.v2store.V2Event;
+import dev.quoin.api.v2store.V2Exception;
+import dev.quoin.api.v2store.V2Node;
+import dev.quoin.api.v2store.V2Watch;
+import dev.quoin.api.v2store.V2Watcher;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import dev.quoin.rpc.etcdserverpb.RangeResponse;
+import dev.quoin.rpc.etcdserverpb.Request;
+import dev.quoin.rpc.etcdserverpb.TxnRequest;
+import dev.quoin.rpc.etcdserverpb.TxnResponse;
+import dev.quoin.rpc.mvccpb.KeyValue;
+import dev.quoin.v2.http.HttpError;
+import dev.quoin.v2.store.FutureReply;
+import dev.quoin.v2.store.KeyStore;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps the v2 nodes in the v3 key space. Its v3 requests carry no credentials: as in etcd, they are refused while v3
+ * authentication is on.
+ */
+public final class V3Store implements KeyStore {
+
+    private final Member member;
+    private final KeyLayout layout;
+
+    public V3Store(Member member, String prefix) {
+        this.member = member;
+        this.layout = new KeyLayout(ByteString.copyFromUtf8(prefix));
+    }
+
+    @Override
+    public CompletableFuture<V2Event> execute(Request request) {
+        if (request.getMethod().equals("GET")) {
+            return get(KeyLayout.path(request), request.getRecursive());
+        }
+        return new V3Write(layout, request, this::txn).run();
+    }
+
+    @Override
+    public CompletableFuture<Optional<String>> value(String path) {
+        String bytes = ByteString.copyFromUtf8(path).toString(StandardCharsets.ISO_8859_1);
+        return range(RangeRequest.newBuilder().setKey(layout.file(bytes)))
+                .thenApply(found -> found.getKvsList().stream()
+                        .findFirst()
+                        .map(stored -> stored.getValue().toStringUtf8()));
+    }
+
+    @Override
+    public CompletableFuture<Void> checkHistory(Request request) {
+        long since = request.getSince();
+        long index = KeyLayout.index(member.header().getRevision());
+        if (since <= 0 || since > index) {
+            return CompletableFuture.allOf();
+        }
+        RangeRequest.Builder probe =
+                RangeRequest.newBuilder().setKey(layout.action()).setRevision(since + 1);
+        return CompletableFuture.allOf(range(probe).exceptionallyCompose(failure -> {
+            boolean compacted =
+                    EtcdError.COMPACTED.text().equals(HttpError.unwrap(failure).getMessage());
+            String cause = "the requested history has been compacted [" + since + "]";
+            return CompletableFuture.failedFuture(
+                    compacted
+                            ? new V2Exception(401, "The event in requested index is outdated and cleared", cause, index)
+                            : failure);
+        }));
+    }
+
+    @Override
+    public V2Watch watch(Request request, V2Watcher watcher) throws MemberException {
+        return new V3Watch(layout, request, watcher).open(member);
+    }
+
+    private CompletableFuture<V2Event> get(String path, boolean recursive) {
+        TxnRequest.Builder both = TxnRequest.newBuilder()
+                .addSuccess(Ops.get(layout.directory(path)))
+                .addSuccess(Ops.get(layout.file(path)));
+        return txn(both).thenCompose(response -> {
+            KeyValue directory = Ops.found(response, 0);
+            KeyValue file = Ops.found(response, 1);
+            long index = Ops.index(response);
+            if (directory != null || KeyLayout.isRoot(path)) {
+                V2Node top = directory == null
+                        ? new V2Node(path, null, true, 0, 0, List.of(), 0, 0)
+                        : layout.node(directory);
+                return level(path, 1, recursive, response.getHeader().getRevision())
+                        .thenApply(children -> new V2Event("get", with(top, children), null, false, index));
+            }
+            return file == null
+                    ? Ops.Refusal.KEY_NOT_FOUND.at(path, index)
+                    : CompletableFuture.completedFuture(new V2Event("get", layout.node(file), null, false, index));
+        });
+    }
+
+    /** The nodes so many levels below a directory, by their parents' keys; with their own children if recursive. */
+    private CompletableFuture<Map<String, List<V2Node>>> level(String path, int levels, boolean recursive, long revision) {
+        ByteString prefix = layout.below(path, levels);
+        return range(RangeRequest.newBuilder()
+                        .setKey(prefix)
+                        .setRangeEnd(KeyLayout.end(prefix))
+                        .setRevision(revision))
+                .thenCompose(found -> {
+                    CompletableFuture<Map<String, List<V2Node>>> deeper = recursive && found.getKvsCount() > 0
+                            ? level(path, levels + 1, true, revision)
+                            : CompletableFuture.completedFuture(Map.of());
+                    return deeper.thenApply(children -> found.getKvsList().stream()
+                            .map(stored -> with(layout.node(stored), children))
+                            .sorted(Comparator.comparing(V2Node::key))
+                            .collect(Collectors.groupingBy(node -> KeyLayout.parent(node.key()))));
+                });
+    }
+
+    private static V2Node with(V2Node node, Map<String, List<V2Node>> childrenByParent) {
+        List<V2Node> children = childrenByParent.getOrDefault(node.key(), List.of());
+        return new V2Node(
+                node.key(), node.value(), node.directory(), 0, 0, children, node.createdIndex(), node.modifiedIndex());
+    }
+
+    private CompletableFuture<RangeResponse> range(RangeRequest.Builder request) {
+        return FutureReply.of(reply -> member.keyValues().range(Caller.ANONYMOUS, request.build(), reply));
+    }
+
+    private CompletableFuture<TxnResponse> txn(TxnRequest.Builder request) {
+        return FutureReply.of(reply -> member.keyValues().txn(Caller.ANONYMOUS, request.build(), reply));
+    }
+}
