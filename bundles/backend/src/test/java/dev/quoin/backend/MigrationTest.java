@@ -167,7 +167,7 @@ class MigrationTest extends ThreeEngines {
             refused(
                     () -> moves.switchTo("rocks", MigrationTest::nobody),
                     Reason.NOT_INSTALLED,
-                    "installed are [memory, other, xodus]");
+                    "installed engines: [memory, other, xodus]");
             refused(() -> moves.switchTo("xodus", MigrationTest::nobody), Reason.ACTIVE_ALREADY, "on xodus already");
             AtomicInteger busy = new AtomicInteger();
             moves.switchTo("other", progress -> {
@@ -187,7 +187,7 @@ class MigrationTest extends ThreeEngines {
             refused(
                     () -> moves.switchTo("xodus", MigrationTest::nobody),
                     Reason.NOT_INSTALLED,
-                    "installed are [memory, other]");
+                    "installed engines: [memory, other]");
         }
     }
 
@@ -196,7 +196,7 @@ class MigrationTest extends ThreeEngines {
         ActiveStore active = active(withRoom(200L << 20), "");
         try (StateStore store = active.open(root)) {
             BackendOperations moves = moves(active);
-            refused(() -> moves.switchTo("other", MigrationTest::nobody), Reason.NO_ROOM, "the disk has 200 MiB left");
+            refused(() -> moves.switchTo("other", MigrationTest::nobody), Reason.NO_ROOM, "the disk has only 200 MiB");
             refused(() -> moves.defragment(MigrationTest::nobody), Reason.NO_ROOM, "free some space first");
             assertThat(store.engine()).isEqualTo("xodus");
         }
@@ -407,7 +407,7 @@ class MigrationTest extends ThreeEngines {
         });
         assertThatThrownBy(move::await)
                 .isInstanceOf(MoveCanceledException.class)
-                .hasMessage("the move to other was canceled, since the member stops");
+                .hasMessage("the migration to other was canceled because the member is stopping");
         closer.get().join();
         try (StateStore reopened = active.open(root)) {
             assertThat(reopened.engine()).isEqualTo("xodus");

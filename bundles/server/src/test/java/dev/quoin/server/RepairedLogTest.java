@@ -136,7 +136,7 @@ final class RepairedLogTest {
                     assertNothingIsMissing(opened.booted(), record);
                     repaired++;
                 } catch (BootException | IOException e) {
-                    assertThat(e.getMessage()).contains("would help");
+                    assertThat(e.getMessage()).containsPattern("add(ing)? it again");
                     refused++;
                 }
             }

@@ -25,8 +25,8 @@ final class TablesTest {
                         """);
         assertThat(Tables.backends(List.of(new InstalledBackend("xodus", true, true, 10, 5))))
                 .isEqualTo("""
-                        NAME   ACTIVE  KEPT ON DISK  BYTES  IN USE
-                        xodus  yes     yes           10     5
+                        NAME   ACTIVE  DURABLE  BYTES  IN USE
+                        xodus  yes     yes      10     5
                         """);
     }
 
@@ -36,7 +36,7 @@ final class TablesTest {
                 "m", "", "/data", false, "wal is not running", MemberState.Figures.NONE, "", List.of("wal"));
         assertThat(Tables.status(away)).isEqualTo("""
                         MEMBER          m
-                        state           does not serve: wal is not running
+                        state           not serving: wal is not running
                         data directory  /data
                         """);
     }

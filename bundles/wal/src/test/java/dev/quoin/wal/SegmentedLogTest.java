@@ -163,7 +163,7 @@ class SegmentedLogTest {
         assertThat(fixture.reopened(mark).entries()).containsExactly(entry(1, 3, "c"));
         assertThatThrownBy(() -> fixture.reopened(new SnapshotMark(1, 1, null)))
                 .isInstanceOf(WalException.class)
-                .hasMessageContaining("no mark");
+                .hasMessageContaining("no snapshot record");
         assertThatThrownBy(() -> fixture.reopened(new SnapshotMark(2, 9, null)))
                 .isInstanceOf(WalException.class)
                 .hasMessageContaining("term");

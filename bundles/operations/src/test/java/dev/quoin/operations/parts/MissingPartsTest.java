@@ -18,7 +18,7 @@ final class MissingPartsTest {
         found = List.of("dev.quoin.api.wal.WriteAheadLogs");
         missing.look();
         assertThat(missing.reason())
-                .isEqualTo("dev.quoin.api.wal.WriteAheadLogs is not running (no installed feature offers it)");
+                .isEqualTo("dev.quoin.api.wal.WriteAheadLogs is not running (no installed feature provides it)");
     }
 
     @Test
@@ -26,7 +26,7 @@ final class MissingPartsTest {
         failure = "storage engine nope is not installed";
         missing.look();
         assertThat(missing.missing()).isEmpty();
-        assertThat(missing.reason()).isEqualTo("the member gave up: storage engine nope is not installed");
+        assertThat(missing.reason()).isEqualTo("the member failed: storage engine nope is not installed");
         found = List.of("dev.quoin.wal");
         missing.look();
         assertThat(missing.reason()).startsWith("dev.quoin.wal is not running");

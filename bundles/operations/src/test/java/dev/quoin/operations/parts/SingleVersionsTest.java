@@ -64,7 +64,7 @@ final class SingleVersionsTest {
         Bundle second = install("dev.quoin.v3", "1.1.0");
         assertThatThrownBy(second::start)
                 .isInstanceOf(BundleException.class)
-                .hasStackTraceContaining("dev.quoin.v3 1.1.0 is refused beside 1.0.0")
+                .hasStackTraceContaining("dev.quoin.v3 1.1.0 cannot be installed beside 1.0.0")
                 .hasStackTraceContaining("quoin bundle update v3 FILE");
         assertThat(first.getState()).isEqualTo(Bundle.ACTIVE);
         assertThat(second.getState()).isEqualTo(Bundle.INSTALLED);

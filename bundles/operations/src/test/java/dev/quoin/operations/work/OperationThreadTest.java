@@ -36,7 +36,7 @@ final class OperationThreadTest {
         Operation first = thread.begin("first", operation -> gate.join());
         assertThatThrownBy(() -> thread.begin("second", operation -> ""))
                 .isInstanceOf(OperationException.class)
-                .hasMessage("busy: first is under way");
+                .hasMessage("busy: first is in progress");
         gate.complete("ready");
         assertThat(end(first).text()).isEqualTo("ready");
         assertThat(end(thread.begin("second", operation -> "too")).outcome()).isEqualTo(Outcome.DONE);

@@ -104,7 +104,7 @@ class ScrubTest {
         round();
         assertThat(scrub.damage()).contains("sum up to something else");
         assertThat(fencing.fenced()).isTrue();
-        assertThat(fencing.reason()).contains("damaged");
+        assertThat(fencing.reason()).contains("corrupt");
         assertThat(meters.gauge("quoin_server_scrub_damaged")).isEqualTo(1);
     }
 
