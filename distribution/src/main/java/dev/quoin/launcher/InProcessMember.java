@@ -63,7 +63,7 @@ public final class InProcessMember implements AutoCloseable {
         this.logs = logs;
         this.activators = activators;
         Properties logging = new Properties();
-        plan.logging().to(logging);
+        plan.loggingTo(logging);
         Map<String, String> properties = new HashMap<>(facts);
         logging.stringPropertyNames().forEach(name -> properties.put(name, logging.getProperty(name)));
         framework = ServerFramework.create(home, cache, properties);

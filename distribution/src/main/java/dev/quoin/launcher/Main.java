@@ -30,7 +30,7 @@ public final class Main {
             System.out.flush();
             System.exit(launch.status());
         }
-        plan.orElseThrow().logging().to(System.getProperties());
+        plan.orElseThrow().loggingTo(System.getProperties());
         System.setProperty("java.util.logging.config.class", JulLines.Configuration.class.getName());
         System.setProperty("io.netty.jfr.enabled", "false");
         run(plan.orElseThrow(), Path.of(System.getProperty("quoin.home", ".")).toAbsolutePath());

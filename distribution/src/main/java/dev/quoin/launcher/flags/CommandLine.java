@@ -66,7 +66,7 @@ final class CommandLine {
             if (helpAsked) {
                 return 0;
             }
-            throw new Refusal(Form.USAGE, "flag provided but not defined: -" + name);
+            throw new Refusal(Form.USAGE, "flag provided but not defined: -" + name + RenamedFlags.hint(name));
         }
         if (flag.kind().isBoolean()) {
             give(flag, value == null ? "true" : value);

@@ -69,6 +69,10 @@ final class Completion {
     }
 
     void complete() {
+        if (settings.level() == Level.V3_3 && settings.list("cors").isEmpty()) {
+            // An empty list allows no origin in 3.3, and all from 3.4 on. No browser sends this origin.
+            settings.replace("cors", List.of("none"));
+        }
         if (settings.isExplicit("log-output")) {
             log.write(LogLevel.WARN, "--log-output is the old name of --log-outputs", "flag", "--log-output");
             if (!settings.isExplicit("log-outputs")) {

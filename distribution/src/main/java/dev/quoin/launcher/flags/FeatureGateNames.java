@@ -9,9 +9,11 @@ final class FeatureGateNames {
             "AllAlpha",
             "AllBeta",
             "CompactHashCheck",
+            "FastLeaseKeepAlive",
             "InitialCorruptCheck",
             "LeaseCheckpoint",
             "LeaseCheckpointPersist",
+            "PriorityRequest",
             "SetMemberLocalAddr",
             "StopGRPCServiceOnDefrag",
             "TxnModeWriteWithSharedBuffer");

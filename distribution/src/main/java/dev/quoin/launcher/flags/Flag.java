@@ -43,7 +43,8 @@ record Flag(
     }
 
     boolean knownAt(Level level) {
-        return first.compareTo(level) <= 0 && level.compareTo(last) <= 0;
+        // Level 3.3 also accepts the flags of 3.4.
+        return (first.compareTo(level) <= 0 || first == Level.V3_4) && level.compareTo(last) <= 0;
     }
 
     /** The text of the default; at a level that does not know the flag, that of the nearest one. */

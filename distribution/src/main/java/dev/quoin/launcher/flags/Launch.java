@@ -9,12 +9,24 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 
 /** From arguments and variables to a checked configuration, or to an answer and an exit status. */
 public final class Launch {
     /** Everything that a framework is started with; {@code logging} is what its own log goes by. */
     public record Plan(
-            Settings settings, Map<String, Map<String, Object>> configurations, LogSettings logging, LaunchLog log) {}
+            Settings settings,
+            Map<String, Map<String, Object>> configurations,
+            LogSettings logging,
+            String loggerLevels,
+            LaunchLog log) {
+
+        /** Writes the properties that the framework's log reads. */
+        public void loggingTo(Properties properties) {
+            logging.to(properties);
+            properties.setProperty(LogSettings.LOGGER_LEVELS, loggerLevels);
+        }
+    }
 
     private static final List<String> COMMANDS = List.of("gateway", "grpc-proxy");
 
@@ -98,6 +110,7 @@ public final class Launch {
 
     private Plan checked() throws Refusal, IOException {
         Completion completion = new Completion(settings, log);
+        new CaFiles(settings).refuseAtLaterLevels();
         completion.drop();
         new Normalization(settings, log).apply();
         if (settings.text("config-file").isEmpty()) {
@@ -106,13 +119,27 @@ public final class Launch {
         completion.complete();
         new Validation(settings).check();
         completion.refuseWhatIsToCome();
-        LogSettings choice = LogChoice.of(settings);
-        openLog(choice);
+        PackageLogLevels packages = packageLevels();
+        LogSettings chosen = LogChoice.of(settings);
+        LogSettings choice = packages.others().map(chosen::withLevel).orElse(chosen);
+        openLog(packages.launcher().map(choice::withLevel).orElse(choice));
         new Completion(settings, log).nameMember();
+        new CaFiles(settings).translate();
         new InitialCluster(settings).check(Path.of(settings.text("data-dir")));
         TlsFiles.ofPeers(settings, log).check();
         TlsFiles.ofClients(settings, log).check();
-        return new Plan(settings, new Configurations(settings).build(), choice, log);
+        return new Plan(settings, new Configurations(settings).build(), choice, packages.loggerLevels(), log);
+    }
+
+    private PackageLogLevels packageLevels() {
+        try {
+            return PackageLogLevels.parse(settings.text("log-package-levels"));
+        } catch (FlagValueException e) {
+            log.write(
+                    LogLevel.WARN,
+                    "couldn't parse log level string: " + e.getMessage() + ", continuing with default levels");
+            return PackageLogLevels.NONE;
+        }
     }
 
     private void openLog(LogSettings choice) throws Refusal {

@@ -38,10 +38,9 @@ public final class LaunchLog {
         String logger = settings.isExplicit("logger")
                 ? settings.text("logger")
                 : variables.getOrDefault("ETCD_LOGGER", "capnslog");
-        boolean classic = level.equals(Level.V3_4.toString()) && !logger.equals("zap");
-        LineForm form = classic
-                ? LineForm.CAPNSLOG
-                : level.equals(Level.V3_4.toString()) ? LineForm.JSON_MILLIS : LineForm.JSON;
+        boolean old = Level.named(level).filter(Level::hasCapnslog).isPresent();
+        boolean classic = old && !logger.equals("zap");
+        LineForm form = classic ? LineForm.CAPNSLOG : old ? LineForm.JSON_MILLIS : LineForm.JSON;
         return new LaunchLog(opener.open(new LogSettings(LogLevel.INFO, form, List.of("stderr"))), classic);
     }
 

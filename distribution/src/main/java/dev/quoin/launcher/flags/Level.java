@@ -5,6 +5,7 @@ import java.util.Optional;
 
 /** The etcd versions to behave as. */
 public enum Level {
+    V3_3("3.3", "3.3.15"),
     V3_4("3.4", "3.4.23"),
     V3_5("3.5", "3.5.33"),
     V3_6("3.6", "3.6.14"),
@@ -24,6 +25,11 @@ public enum Level {
     /** The version that {@code --version} prints. */
     public String announced() {
         return announced;
+    }
+
+    /** Whether this release logs with capnslog unless {@code --logger=zap} is given. */
+    boolean hasCapnslog() {
+        return compareTo(V3_4) <= 0;
     }
 
     @Override

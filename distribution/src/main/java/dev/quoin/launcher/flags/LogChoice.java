@@ -18,7 +18,7 @@ final class LogChoice {
     }
 
     private static LineForm form(Settings settings) {
-        if (settings.level() == Level.V3_4) {
+        if (settings.level().hasCapnslog()) {
             return settings.text("logger").equals("zap") ? LineForm.JSON_MILLIS : LineForm.CAPNSLOG;
         }
         return settings.text("log-format").equals("console") ? LineForm.CONSOLE : LineForm.JSON;

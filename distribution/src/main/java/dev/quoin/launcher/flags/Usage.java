@@ -81,9 +81,11 @@ final class Usage {
 
     private static String defaults(Flag flag) {
         return flag.defaults().entrySet().stream()
-                .map(entry -> entry.getKey() == Level.V3_4
-                        ? entry.getValue()
-                        : "from " + entry.getKey() + " " + entry.getValue())
+                .map(entry -> switch (entry.getKey()) {
+                    case V3_3 -> "at 3.3 " + (entry.getValue().isEmpty() ? "none" : entry.getValue());
+                    case V3_4 -> entry.getValue();
+                    default -> "from " + entry.getKey() + " " + entry.getValue();
+                })
                 .collect(Collectors.joining(", "));
     }
 

@@ -44,7 +44,7 @@ final class Validation {
 
     private void logging() throws Refusal {
         String logger = settings.text("logger");
-        if (logger.equals("capnslog") && settings.isLevelChosen() && settings.level() != Level.V3_4) {
+        if (logger.equals("capnslog") && settings.isLevelChosen() && !settings.level().hasCapnslog()) {
             throw refusal("--logger=capnslog is removed in v3.5");
         }
         if (!logger.equals("zap") && !logger.equals("capnslog")) {

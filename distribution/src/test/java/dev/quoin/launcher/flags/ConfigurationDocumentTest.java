@@ -63,6 +63,9 @@ class ConfigurationDocumentTest {
 
     private static String defaultText(Map.Entry<Level, String> entry) {
         String text = entry.getValue().isEmpty() ? "" : "`" + entry.getValue() + "`";
+        if (entry.getKey() == Level.V3_3) {
+            return (text.isEmpty() ? "none" : text) + " at 3.3";
+        }
         return entry.getKey() == Level.V3_4 ? text : text + " from " + entry.getKey();
     }
 }

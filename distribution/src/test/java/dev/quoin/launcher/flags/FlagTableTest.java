@@ -22,7 +22,7 @@ class FlagTableTest {
     @Test
     void sendsEveryFlagAtWorkSomewhereUnlessTheLauncherUsesIt() {
         for (Flag flag : table.all()) {
-            boolean launchers = flag.group().equals("Logging") || flag.group().equals("General");
+            boolean launchers = flag.group().equals("Logging") || flag.group().equals("General") || flag.last() == Level.V3_3;
             if (flag.status() == Flag.Status.WORK && !launchers) {
                 assertThat(flag.places()).describedAs(flag.name()).isNotEmpty();
             }

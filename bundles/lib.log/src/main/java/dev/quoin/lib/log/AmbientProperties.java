@@ -12,6 +12,10 @@ final class AmbientProperties {
         properties = given;
     }
 
+    static LoggerLevels loggerLevels() {
+        return new LoggerLevels(properties.getProperty(LogSettings.LOGGER_LEVELS, ""));
+    }
+
     static LogSettings settings() {
         return LogSettings.from(properties);
     }

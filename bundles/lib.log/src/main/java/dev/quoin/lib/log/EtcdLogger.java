@@ -20,12 +20,14 @@ final class EtcdLogger extends LegacyAbstractLogger implements LoggingEventAware
     private final transient EtcdLog log;
     private final boolean ours;
     private final String caller;
+    private final @Nullable LogLevel ownLevel;
 
     EtcdLogger(String loggerName, EtcdLog log) {
         this.name = loggerName;
         this.log = log;
         this.ours = EtcdLog.isOurs(loggerName);
         this.caller = callerOf(loggerName);
+        this.ownLevel = AmbientProperties.loggerLevels().of(loggerName);
     }
 
     /** {@code dev.quoin.server.Bootstrap} becomes {@code server/Bootstrap}; other names stay as they are. */
@@ -64,7 +66,7 @@ final class EtcdLogger extends LegacyAbstractLogger implements LoggingEventAware
     }
 
     private boolean isEnabled(LogLevel level) {
-        return log.threshold(ours).compareTo(level) <= 0;
+        return (ownLevel == null ? log.threshold(ours) : ownLevel).compareTo(level) <= 0;
     }
 
     @Override

@@ -22,6 +22,9 @@ public record LogSettings(LogLevel level, LineForm form, List<String> outputs) {
     /** System property: outputs, separated by commas. */
     public static final String OUTPUTS = "dev.quoin.log.outputs";
 
+    /** System property: levels of single loggers or packages, such as {@code dev.quoin.wal=debug,dev.quoin.peer=error}. */
+    public static final String LOGGER_LEVELS = "dev.quoin.log.loggers";
+
     /** What holds where nothing is set: etcd's defaults. */
     public static final LogSettings DEFAULT = new LogSettings(LogLevel.INFO, LineForm.JSON, List.of("default"));
 
@@ -42,6 +45,11 @@ public record LogSettings(LogLevel level, LineForm form, List<String> outputs) {
                 .orElse(DEFAULT.form);
         String outputs = properties.getProperty(OUTPUTS, "");
         return new LogSettings(level, lineForm, outputs.isBlank() ? DEFAULT.outputs : List.of(outputs.split(",")));
+    }
+
+    /** The same with another level. */
+    public LogSettings withLevel(LogLevel other) {
+        return new LogSettings(other, form, outputs);
     }
 
     /** Writes the three properties, for the provider in the framework to read. */

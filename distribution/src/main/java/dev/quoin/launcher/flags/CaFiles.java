@@ -1,0 +1,70 @@
+package dev.quoin.launcher.flags;
+
+import dev.quoin.launcher.flags.Refusal.Form;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/**
+ * etcd 3.3's {@code --ca-file} and {@code --peer-ca-file}. They mean what {@code --trusted-ca-file} means from 3.4 on: trust
+ * these authorities and require a certificate.
+ */
+final class CaFiles {
+
+    private final Settings settings;
+
+    CaFiles(Settings settings) {
+        this.settings = settings;
+    }
+
+    /** Ignoring one of these flags at a later level would switch off the check of certificates. */
+    void refuseAtLaterLevels() throws Refusal {
+        for (String prefix : new String[] {"", "peer-"}) {
+            if (settings.isLevelChosen()
+                    && settings.level() != Level.V3_3
+                    && !settings.text(prefix + "ca-file").isEmpty()) {
+                throw new Refusal(
+                        Form.VERIFY,
+                        "--" + prefix + "ca-file was removed in etcd 3.4; use --" + prefix + "trusted-ca-file");
+            }
+        }
+    }
+
+    /** Rewrites the flags in the terms of 3.4. The data directory must be known. */
+    void translate() throws Refusal {
+        translate("", "client");
+        translate("peer-", "peer");
+        // In 3.3 --trusted-ca-file alone asks nothing of clients.
+        if (settings.level() == Level.V3_3
+                && settings.text("ca-file").isEmpty()
+                && !settings.isOn("client-cert-auth")) {
+            settings.replace("trusted-ca-file", "");
+        }
+    }
+
+    private void translate(String prefix, String side) throws Refusal {
+        String ca = settings.text(prefix + "ca-file");
+        String trusted = settings.text(prefix + "trusted-ca-file");
+        if (!ca.isEmpty()) {
+            boolean one = trusted.isEmpty() || trusted.equals(ca);
+            settings.replace(prefix + "trusted-ca-file", one ? ca : merged(side, ca, trusted));
+        }
+    }
+
+    /** 3.3 trusts both files. */
+    private String merged(String side, String first, String second) throws Refusal {
+        Path directory = Path.of(settings.text("data-dir"), "fixtures");
+        Path file = directory.resolve(side + "-ca.pem");
+        try {
+            String both = Files.readString(Path.of(first), StandardCharsets.ISO_8859_1) + "\n"
+                    + Files.readString(Path.of(second), StandardCharsets.ISO_8859_1);
+            Files.createDirectories(
+                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            return Files.writeString(file, both, StandardCharsets.ISO_8859_1).toString();
+        } catch (IOException e) {
+            throw new Refusal(Form.FATAL, "cannot combine " + first + " and " + second + " in " + file + ": " + e);
+        }
+    }
+}
