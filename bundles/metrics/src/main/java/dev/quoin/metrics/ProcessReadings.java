@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -51,6 +52,27 @@ final class ProcessReadings {
                 this::startSeconds);
         registry.gauge("os_fd_used", "Open file descriptors.", this::openFiles);
         registry.gauge("os_fd_limit", "Limit of open file descriptors.", () -> limit("Max open files"));
+        if (Files.isReadable(proc.resolve("self/net/netstat"))) {
+            registry.counter(
+                    "process_network_receive_bytes_total",
+                    "Bytes received in the network namespace of this process.",
+                    () -> network("InOctets"));
+            registry.counter(
+                    "process_network_transmit_bytes_total",
+                    "Bytes sent in the network namespace of this process.",
+                    () -> network("OutOctets"));
+        }
+    }
+
+    /** The file has a line of names, then a line of values. */
+    private double network(String name) {
+        List<List<String>> lines = read("self/net/netstat")
+                .lines()
+                .filter(line -> line.startsWith("IpExt:"))
+                .map(line -> List.of(line.split(" ", -1)))
+                .toList();
+        int column = lines.size() == 2 ? lines.get(0).indexOf(name) : -1;
+        return column < 0 ? 0 : Double.parseDouble(lines.get(1).get(column));
     }
 
     private double cpuSeconds() {

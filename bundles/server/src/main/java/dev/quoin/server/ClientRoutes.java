@@ -51,7 +51,7 @@ public final class ClientRoutes implements HttpHandler {
     public ClientRoutes() {
         Supplier<Optional<Health>> source = this::health;
         health = new HealthHandler(source, meters);
-        ready = new ReadyHandler(source, this::absence);
+        ready = new ReadyHandler(source, this::absence, meters);
         version = new VersionHandler(source);
     }
 

@@ -27,6 +27,7 @@ import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.config.MemberParts;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.loop.TickAdvance;
+import dev.quoin.server.membership.ClusterMeters;
 import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.MemberVersions;
@@ -58,6 +59,7 @@ final class EtcdServer implements AutoCloseable {
     private final FetchedDatabase fetched;
     private final MemberEvents.Observer observer;
     private final Quota quota;
+    private final ClusterMeters clusterMeters;
     private final ActiveBackend backend;
     final LogRefill refill;
 
@@ -133,6 +135,8 @@ final class EtcdServer implements AutoCloseable {
                 parts.meters());
         this.background = new BackgroundTasks(options, parts, state, consensus, requests);
         new MemberMeters(parts.meters()).register(this, quota);
+        new MemberMeters(parts.meters()).register(options.cluster().gates(), level);
+        this.clusterMeters = new ClusterMeters(parts.meters(), state.membership(), booted.memberId());
     }
 
     /**
@@ -161,6 +165,7 @@ final class EtcdServer implements AutoCloseable {
             requests.ticker.every(options.cluster().downgradeCheckMillis(), events::monitorDowngrade);
         }
         requests.ticker.every(LOOK_MILLIS, this::lookForDatabase);
+        requests.ticker.every(LOOK_MILLIS, clusterMeters);
         requests.ticker.every(LogRefill.INTERVAL_MILLIS, refill);
     }
 

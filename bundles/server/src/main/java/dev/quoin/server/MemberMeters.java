@@ -1,7 +1,9 @@
 package dev.quoin.server;
 
 import dev.quoin.api.metrics.Meters;
+import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.server.apply.Quota;
+import dev.quoin.server.config.FeatureGates;
 import dev.quoin.server.membership.MemberIds;
 
 /** What is read off a member, under etcd's names. */
@@ -51,19 +53,27 @@ final class MemberMeters {
                 "Which version is running. 1 for 'server_version' label with current version.",
                 () -> 1,
                 "server_version",
-                member.level.announced());
-        meters.gauge(
-                "etcd_cluster_version",
-                "Which version is running. 1 for 'cluster_version' label with current cluster version",
-                () -> member.state.membership().clusterVersion().startsWith(member.level.minor()) ? 1 : 0,
-                "cluster_version",
-                member.level.minor());
+                member.announcedVersion());
         meters.gauge(
                 "etcd_server_id",
                 "Server or member ID in hexadecimal format. 1 for 'server_id' label with current ID.",
                 () -> 1,
                 "server_id",
                 MemberIds.hex(member.headers.memberId()));
+    }
+
+    /** The feature gates of etcd 3.6 and later. */
+    void register(FeatureGates gates, CompatibilityLevel level) {
+        for (FeatureGates.Gate gate : gates.known(level)) {
+            meters.gauge(
+                    "etcd_server_feature_enabled",
+                    "1 if the feature gate is on, 0 if it is off.",
+                    () -> gate.on() ? 1 : 0,
+                    "name",
+                    gate.name(),
+                    "stage",
+                    gate.stage());
+        }
     }
 
     private void registerPeers(EtcdServer member) {

@@ -1,10 +1,13 @@
 package dev.quoin.v3;
 
+import dev.quoin.api.metrics.Meters;
+import dev.quoin.api.metrics.RelayedMeters;
 import dev.quoin.rpc.grpc.etcdserverpb.WatchGrpc;
 import dev.quoin.v3.call.EventLoops;
 import dev.quoin.v3.call.LeaderMonitor;
 import dev.quoin.v3.call.MemberSlot;
 import dev.quoin.v3.call.Service;
+import dev.quoin.v3.watch.SendMeters;
 import dev.quoin.v3.watch.WatchHandler;
 import dev.quoin.v3.watch.WatchLoop;
 import dev.quoin.v3.watch.WatchSettings;
@@ -14,6 +17,8 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 
 /** The gRPC service Watch. */
 @Component(service = BindableService.class, configurationPid = EdgeConfig.PID)
@@ -21,6 +26,7 @@ public final class WatchService implements BindableService {
 
     private final MemberSlot slot;
     private final EventLoops<WatchLoop> loops;
+    private final RelayedMeters meters = new RelayedMeters();
     private volatile long electionMillis;
     private volatile WatchSettings settings;
 
@@ -33,8 +39,18 @@ public final class WatchService implements BindableService {
         this.slot = slot;
         this.electionMillis = electionMillis;
         this.settings = settings;
-        this.loops =
-                new EventLoops<>(loop -> new WatchLoop(loop, new LeaderMonitor(slot, loop, () -> this.electionMillis)));
+        SendMeters sends = new SendMeters(meters);
+        this.loops = new EventLoops<>(
+                loop -> new WatchLoop(loop, new LeaderMonitor(slot, loop, () -> this.electionMillis), sends));
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void bindMeters(Meters bound) {
+        meters.bind(bound);
+    }
+
+    void unbindMeters(Meters bound) {
+        meters.unbind(bound);
     }
 
     @Modified

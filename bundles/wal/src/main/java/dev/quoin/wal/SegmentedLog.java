@@ -136,10 +136,11 @@ final class SegmentedLog implements WriteAheadLog {
     }
 
     private void syncWritten() throws IOException {
+        long writing = context.clock().nanos();
         writer.flush();
-        context.meter().wrote(writer.appendedBytes() - meteredBytes);
-        meteredBytes = writer.appendedBytes();
         long start = context.clock().nanos();
+        context.meter().wrote(writer.appendedBytes() - meteredBytes, start - writing);
+        meteredBytes = writer.appendedBytes();
         writer.sync();
         synced(start);
     }

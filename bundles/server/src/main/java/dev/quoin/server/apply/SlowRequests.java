@@ -6,6 +6,7 @@ import dev.quoin.api.env.Clock;
 import dev.quoin.api.metrics.Counter;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import java.time.Duration;
 import java.util.Arrays;
@@ -33,12 +34,18 @@ public final class SlowRequests {
     private final Duration expected;
     private final long expectedNanos;
     private final Counter slow;
+    private final DurationsByType applies;
+    private final DurationsByType requests;
+    private final DurationsByType ranges;
     private long entryBegan;
 
     public SlowRequests(Clock clock, Meters meters, long expectedMillis) {
         this.clock = clock;
         this.expected = Duration.ofMillis(expectedMillis);
         this.expectedNanos = expected.toNanos();
+        this.applies = DurationsByType.applies(meters);
+        this.requests = DurationsByType.requests(meters);
+        this.ranges = DurationsByType.ranges(meters);
         this.slow = meters.counter(
                 "etcd_server_slow_apply_total",
                 "The total number of slow apply requests (likely overloaded from slow disk).");
@@ -59,6 +66,7 @@ public final class SlowRequests {
         long now = clock.nanos();
         long took = now - entryBegan;
         entryBegan = now;
+        applies.observe(request, outcome.failure() == null, took);
         if (took > expectedNanos) {
             warn(took, "", request, () -> size(outcome), outcome.failure());
         }
@@ -84,6 +92,7 @@ public final class SlowRequests {
      */
     public void read(long began, Message request, long[] keys, long bytes, @Nullable Throwable failure) {
         long took = clock.nanos() - began;
+        observeRead(request, failure == null, took);
         if (took > expectedNanos) {
             warn(took, READ_ONLY, request, () -> failure == null ? summary(request, keys, bytes) : "", failure);
         }
@@ -94,6 +103,13 @@ public final class SlowRequests {
                 .mapToObj(count -> "range_response_count:" + count)
                 .collect(Collectors.joining(" "));
         return (request instanceof TxnRequest ? "responses:<" + counts + ">" : counts) + " size:" + bytes;
+    }
+
+    private void observeRead(Message request, boolean success, long took) {
+        if (request instanceof RangeRequest) {
+            ranges.observe("Range", success, took);
+        }
+        requests.observe(request instanceof RangeRequest ? "Range" : "ReadonlyTxn", success, took);
     }
 
     private void warn(

@@ -1,14 +1,47 @@
 package dev.quoin.server.config;
 
+import dev.quoin.api.server.CompatibilityLevel;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /** etcd's {@code --feature-gates}: features by name, on or off. The launcher refuses what is not of this form. */
-record FeatureGates(Map<String, Boolean> gates) {
+public record FeatureGates(Map<String, Boolean> gates) {
 
     private static final Set<String> ON = Set.of("1", "t", "T", "TRUE", "true", "True");
     private static final String ALL_ALPHA = "AllAlpha";
+    private static final List<String> ALPHA = List.of(
+            ALL_ALPHA,
+            "CompactHashCheck",
+            "InitialCorruptCheck",
+            "LeaseCheckpoint",
+            "LeaseCheckpointPersist",
+            "SetMemberLocalAddr",
+            "StopGRPCServiceOnDefrag");
+
+    /** A gate with etcd's stage, {@code ALPHA} or {@code BETA}. */
+    public record Gate(String name, String stage, boolean on) {}
+
+    /** The gates of a level; none below 3.6. */
+    public List<Gate> known(CompatibilityLevel level) {
+        List<Gate> known = new ArrayList<>();
+        if (level.atLeast(CompatibilityLevel.V3_6)) {
+            ALPHA.forEach(name -> known.add(new Gate(name, "ALPHA", on(name, false))));
+            known.add(new Gate("AllBeta", "BETA", gates.getOrDefault("AllBeta", false)));
+            known.add(beta("TxnModeWriteWithSharedBuffer"));
+        }
+        if (level.atLeast(CompatibilityLevel.V3_7)) {
+            known.add(new Gate("PriorityRequest", "ALPHA", on("PriorityRequest", false)));
+            known.add(beta("FastLeaseKeepAlive"));
+        }
+        return known;
+    }
+
+    private Gate beta(String name) {
+        return new Gate(name, "BETA", gates.getOrDefault(name, gates.getOrDefault("AllBeta", true)));
+    }
 
     static FeatureGates parse(String text) {
         Map<String, Boolean> gates = new HashMap<>();

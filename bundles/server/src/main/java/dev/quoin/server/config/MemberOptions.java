@@ -76,7 +76,8 @@ public record MemberOptions(
             boolean initialCorruptCheck,
             boolean forceNewCluster,
             long corruptCheckMillis,
-            long downgradeCheckMillis) {}
+            long downgradeCheckMillis,
+            FeatureGates gates) {}
 
     /**
      * What looks after the data.
@@ -166,7 +167,8 @@ public record MemberOptions(
                         gates.on("InitialCorruptCheck", config.experimental$_$initial$_$corrupt$_$check()),
                         config.force$_$new$_$cluster(),
                         config.corrupt$_$check$_$time(),
-                        config.downgrade$_$check$_$time()),
+                        config.downgrade$_$check$_$time(),
+                        gates),
                 new Integrity(
                         gates.on("CompactHashCheck", config.experimental$_$compact$_$hash$_$check$_$enabled()),
                         config.compact$_$hash$_$check$_$time(),

@@ -2,11 +2,13 @@ package dev.quoin.server.http;
 
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.metrics.Meters;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -29,13 +31,12 @@ public final class ReadyHandler {
 
     private final Supplier<Optional<Health>> health;
     private final Supplier<String> absence;
-
-    public ReadyHandler(Supplier<Optional<Health>> health) {
-        this(health, () -> "");
-    }
+    private final Meters meters;
+    private final Map<String, Boolean> results = new ConcurrentHashMap<>();
 
     /** {@code absence} tells which bundles the member or its clients lack, or the empty string. */
-    public ReadyHandler(Supplier<Optional<Health>> health, Supplier<String> absence) {
+    public ReadyHandler(Supplier<Optional<Health>> health, Supplier<String> absence, Meters meters) {
+        this.meters = meters;
         this.health = health;
         this.absence = absence;
     }
@@ -62,7 +63,34 @@ public final class ReadyHandler {
         String warning =
                 checks.contains(REPLICAS) ? present.map(Health::difference).orElse("") : "";
         boolean verbose = request.query().containsKey("verbose") || !warning.isEmpty();
-        run(present, checks, errors -> respond(checks, errors, warning, verbose, responder));
+        run(present, checks, errors -> {
+            checks.forEach(check -> count(path[1], check, !errors.containsKey(check)));
+            respond(checks, errors, warning, verbose, responder);
+        });
+    }
+
+    private void count(String type, String check, boolean passed) {
+        String key = type + "/" + check;
+        if (results.put(key, passed) == null) {
+            meters.gauge(
+                    "etcd_server_healthcheck",
+                    "1 if the check passed the last time it ran, 0 if it failed.",
+                    () -> results.getOrDefault(key, false) ? 1 : 0,
+                    "name",
+                    check,
+                    "type",
+                    type);
+        }
+        meters.counter(
+                        "etcd_server_healthchecks_total",
+                        "Runs of each check, by result.",
+                        "name",
+                        check,
+                        "status",
+                        passed ? "success" : "error",
+                        "type",
+                        type)
+                .increment();
     }
 
     private static List<String> ready(boolean from35) {

@@ -12,6 +12,7 @@ import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.Request;
 import dev.quoin.rpc.etcdserverpb.RequestHeader;
 import dev.quoin.server.apply.AppliedIndex;
+import dev.quoin.server.apply.DurationsByType;
 import dev.quoin.server.apply.Outcome;
 import dev.quoin.server.apply.Proposed;
 import dev.quoin.server.apply.V2Outcome;
@@ -49,6 +50,7 @@ public final class Proposals implements Proposed {
     private final AllowedEntries entries;
     private final Timeouts timeouts;
     private final Counter failed;
+    private final DurationsByType durations;
     private final PendingRequests pending = new PendingRequests();
     private final ConcurrentLinkedQueue<Held> held = new ConcurrentLinkedQueue<>();
     private final AtomicInteger delayed = new AtomicInteger();
@@ -81,6 +83,7 @@ public final class Proposals implements Proposed {
         this.sizes = sizes;
         this.entries = entries;
         this.timeouts = timeouts;
+        this.durations = DurationsByType.requests(meters);
         this.failed =
                 meters.counter("etcd_server_proposals_failed_total", "The total number of failed proposals seen.");
         meters.gauge(
@@ -208,6 +211,9 @@ public final class Proposals implements Proposed {
     public void answer(long id, Outcome outcome) {
         Pending waiting = pending.remove(id);
         if (waiting != null) {
+            if (waiting.request != null) {
+                durations.observe(waiting.request, outcome.failure() == null, clock.nanos() - waiting.startNanos);
+            }
             waiting.completion.complete(outcome);
         } else if (outcome.unread() != null) {
             outcome.unread().close();

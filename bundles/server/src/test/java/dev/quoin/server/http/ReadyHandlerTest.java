@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +25,7 @@ class ReadyHandlerTest {
     private final Told member = new Told();
     private Optional<Health> present = Optional.of(member);
     private String absence = "";
-    private final ReadyHandler page = new ReadyHandler(() -> present, () -> absence);
+    private final ReadyHandler page = new ReadyHandler(() -> present, () -> absence, Meters.NONE);
 
     @Test
     void aMemberThatIsWellSaysNoMoreThanThatUnlessAskedFor() {

@@ -42,6 +42,14 @@ final class PendingBatches {
         boolean hasEvents() {
             return !events.isEmpty() && !events.get(0).events().isEmpty();
         }
+
+        int eventCount() {
+            int count = 0;
+            for (WatchEvents part : events) {
+                count += part.events().size();
+            }
+            return count;
+        }
     }
 
     private final ArrayDeque<Batch> queue = new ArrayDeque<>();

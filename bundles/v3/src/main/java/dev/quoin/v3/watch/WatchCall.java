@@ -242,7 +242,9 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
             if (batch == null) {
                 break;
             }
+            long began = System.nanoTime();
             write(batch, present);
+            shared.meters.sent(batch.eventCount(), System.nanoTime() - began);
         }
         if (pending.takeResume()) {
             open.resume();
@@ -281,7 +283,9 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
     }
 
     private void send(WatchResponse.Builder response) {
+        long began = System.nanoTime();
         call.sendMessage(Frames.of(response.build()));
+        shared.meters.sentControl(System.nanoTime() - began);
     }
 
     /** A client that does not read its answers is not read either. */

@@ -8,9 +8,11 @@ public final class WatchLoop {
 
     final EventLoop loop;
     final LeaderMonitor leader;
+    final SendMeters meters;
     final Frames frames = new Frames();
 
-    public WatchLoop(EventLoop loop, LeaderMonitor leader) {
+    public WatchLoop(EventLoop loop, LeaderMonitor leader, SendMeters meters) {
+        this.meters = meters;
         this.loop = loop;
         this.leader = leader;
     }

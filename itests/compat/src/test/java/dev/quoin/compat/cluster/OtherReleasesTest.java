@@ -1,0 +1,229 @@
+package dev.quoin.compat.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.compat.Release;
+import dev.quoin.compat.Seeds;
+import dev.quoin.compat.Server.Kind;
+import dev.quoin.rpc.etcdserverpb.DowngradeRequest;
+import dev.quoin.rpc.etcdserverpb.DowngradeRequest.DowngradeAction;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Mixed clusters, upgrades and downgrades with etcd 3.3 and 3.5 to 3.7. Those that need these releases run with {@code
+ * -Dfull} or {@code -Dreleases}; {@code -Dscenarios=REGEX} selects some of them.
+ */
+class OtherReleasesTest {
+
+    private static final Release V3_3 = new Release(3);
+    private static final Release V3_4 = new Release(4);
+    private static final Release V3_5 = new Release(5);
+    private static final Release V3_6 = new Release(6);
+    private static final Release V3_7 = new Release(7);
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path directory;
+
+    private interface Scenario {
+        void run(ReleaseCluster cluster) throws IOException, InterruptedException;
+    }
+
+    @Test
+    void aMemberRestartsAtTheLowerLevelOnlyAfterADowngradeIsEnabled() throws IOException {
+        try (ReleaseCluster cluster = new ReleaseCluster(directory)) {
+            ReleaseMember member = cluster.bootstrap(V3_7, List.of(Kind.QUOIN), "--downgrade-check-time=100ms")
+                    .get(0);
+            cluster.verify();
+            member.stop();
+            member.start(Kind.QUOIN, V3_6);
+            Await.until("the refusal", member::exited);
+            assertThat(member.log()).contains("invalid downgrade", "--compatibility-level=3.7");
+
+            cluster.restart(member, Kind.QUOIN, V3_7);
+            downgrade(cluster, List.of(member), V3_6);
+            assertThat(member.status().getVersion()).startsWith("3.6.");
+        }
+    }
+
+    @TestFactory
+    Stream<DynamicTest> besideTheRealReleases() {
+        List<DynamicTest> tests = new ArrayList<>();
+        List<Release> releases = new ArrayList<>(Release.tested());
+        releases.remove(Release.INSTALLED);
+        if (Seeds.full() && System.getProperty("releases") == null) {
+            releases.add(V3_3);
+        }
+        for (Release release : releases) {
+            tests.add(test(release + " bootstraps with Quoin", cluster -> bootstrapTogether(cluster, release)));
+            for (Kind founder : Kind.values()) {
+                tests.add(test(release + " founded by " + founder, cluster -> join(cluster, release, founder)));
+                if (release.minor() >= 6) {
+                    tests.add(test(
+                            release + " downgraded by " + founder, cluster -> downgrade(cluster, release, founder)));
+                }
+            }
+            switch (release.minor()) {
+                case 3 -> tests.add(test("3.3 raised with its v2 data", OtherReleasesTest::raiseFrom33));
+                case 5 -> tests.add(test("3.5 downgraded to etcd 3.4", OtherReleasesTest::downgradeTo34));
+                case 7 -> tests.add(test("3.7 after levels 3.5 and 3.6", OtherReleasesTest::raiseTo37));
+                default -> {}
+            }
+            if (release.minor() >= 6) {
+                tests.add(test(release + " reads the snapshot", cluster -> snapshot(cluster, release)));
+            }
+        }
+        Pattern chosen = Pattern.compile(System.getProperty("scenarios", ""));
+        return tests.stream().filter(test -> chosen.matcher(test.getDisplayName()).find());
+    }
+
+    private DynamicTest test(String name, Scenario scenario) {
+        return DynamicTest.dynamicTest(name, () -> {
+            Path own = Files.createDirectory(directory.resolve(name.replace(' ', '-')));
+            try (ReleaseCluster cluster = new ReleaseCluster(own)) {
+                scenario.run(cluster);
+            } catch (IOException | AssertionError e) {
+                throw new AssertionError(name + ": " + e.getMessage(), e);
+            }
+        });
+    }
+
+    /** Quoin starts first, so that it publishes itself while the cluster version is undecided. */
+    private static void bootstrapTogether(ReleaseCluster cluster, Release release) throws IOException {
+        for (ReleaseMember member : cluster.bootstrap(release, List.of(Kind.QUOIN, Kind.ETCD, Kind.ETCD))) {
+            cluster.lead(member);
+            cluster.verify();
+        }
+    }
+
+    /** The other kind joins, from a snapshot where the release has a flag for that; then they swap directories. */
+    private static void join(ReleaseCluster cluster, Release release, Kind founder) throws IOException {
+        Kind other = founder == Kind.ETCD ? Kind.QUOIN : Kind.ETCD;
+        String[] flags =
+                switch (release.minor()) {
+                    case 3 -> new String[] {"--snapshot-count=5"};
+                    case 5 -> new String[] {"--snapshot-count=5", "--experimental-snapshot-catchup-entries=2"};
+                    default -> new String[] {"--snapshot-count=5", "--snapshot-catchup-entries=2"};
+                };
+        ReleaseMember first = cluster.bootstrap(release, List.of(founder), flags).get(0);
+        for (int i = 0; i < 20; i++) {
+            cluster.verify();
+        }
+        ReleaseMember second = cluster.join(other, release, flags);
+        cluster.lead(second);
+        cluster.verify();
+        cluster.restart(first, other, release);
+        cluster.restart(second, founder, release);
+    }
+
+    private static void downgrade(ReleaseCluster cluster, Release release, Kind leader) throws IOException {
+        List<ReleaseMember> members = cluster.bootstrap(release, List.of(Kind.QUOIN, Kind.ETCD));
+        cluster.lead(members.get(leader == Kind.QUOIN ? 0 : 1));
+        cluster.verify();
+        Release lower = new Release(release.minor() - 1);
+        downgrade(cluster, members, lower);
+        cluster.lead(members.get(0));
+        cluster.join(Kind.ETCD, lower);
+        cluster.restart(members.get(0), Kind.ETCD, lower);
+    }
+
+    /** The procedure of {@code upgrades.md}. */
+    private static void downgrade(ReleaseCluster cluster, List<ReleaseMember> members, Release target)
+            throws IOException {
+        ReleaseMember first = members.get(0);
+        DowngradeRequest enable = DowngradeRequest.newBuilder()
+                .setAction(DowngradeAction.ENABLE)
+                .setVersion(target.toString())
+                .build();
+        cluster.await(
+                "the downgrade is enabled",
+                () -> downgrading(first)
+                        || first.client().maintenance().downgrade(enable).hasHeader());
+        if (target.minor() >= 5) {
+            cluster.awaitPage("/version", "\"storage\":\"" + target + ".0\"");
+            assertThat(first.status().getDowngradeInfo().getTargetVersion()).isEqualTo(target + ".0");
+        }
+        for (ReleaseMember member : members) {
+            cluster.restart(member, member.kind(), target);
+        }
+        cluster.awaitVersion(target);
+        cluster.await("the end of the downgrade", () -> first.printed("downgrade ended"));
+    }
+
+    private static boolean downgrading(ReleaseMember member) {
+        return member.status().getDowngradeInfo().getEnabled();
+    }
+
+    private static void downgradeTo34(ReleaseCluster cluster) throws IOException {
+        List<ReleaseMember> members = cluster.bootstrap(V3_5, List.of(Kind.QUOIN, Kind.QUOIN));
+        cluster.verify();
+        downgrade(cluster, members, V3_4);
+        cluster.join(Kind.ETCD, V3_4);
+        cluster.restart(members.get(0), Kind.ETCD, V3_4);
+    }
+
+    /** The log of a cluster that began at 3.5 holds v2 entries, which etcd 3.7 must never see. */
+    private static void raiseTo37(ReleaseCluster cluster) throws IOException {
+        ReleaseMember member = cluster.bootstrap(V3_5, List.of(Kind.QUOIN)).get(0);
+        for (Release release : List.of(V3_6, V3_7)) {
+            cluster.restart(member, Kind.QUOIN, release);
+            cluster.awaitVersion(release);
+        }
+        cluster.join(Kind.ETCD, V3_7);
+        cluster.restart(member, Kind.ETCD, V3_7);
+    }
+
+    private static void raiseFrom33(ReleaseCluster cluster) throws IOException {
+        ReleaseMember first = cluster.bootstrap(V3_3, List.of(Kind.ETCD)).get(0);
+        cluster.await("a v2 write", () -> first.putV2("pear", "green").contains("green"));
+        ReleaseMember second = cluster.join(Kind.QUOIN, V3_3);
+        cluster.await("a v2 write", () -> second.putV2("plum", "blue").contains("blue"));
+        cluster.awaitPage("/v2/keys/plum", "blue");
+
+        first.stop();
+        first.startAtDefaultLevel();
+        cluster.verify();
+        cluster.awaitPage("/version", "{\"etcdserver\":\"3.3.15\",\"etcdcluster\":\"3.3.0\"}");
+        cluster.awaitPage("/v2/keys/pear", "green");
+
+        first.addFlags("--enable-v2");
+        second.addFlags("--enable-v2");
+        for (Release release : List.of(V3_4, V3_5)) {
+            cluster.restart(first, Kind.QUOIN, release);
+            cluster.restart(second, Kind.QUOIN, release);
+            cluster.awaitVersion(release);
+            cluster.awaitPage("/v2/keys/pear", "green");
+            cluster.awaitPage("/v2/keys/plum", "blue");
+        }
+    }
+
+    private static void snapshot(ReleaseCluster cluster, Release release) throws IOException, InterruptedException {
+        ReleaseMember member = cluster.bootstrap(release, List.of(Kind.QUOIN)).get(0);
+        cluster.verify();
+        String file = member.data() + ".db";
+        assertThat(run(release.etcdctl(), "--endpoints=" + member.endpoint(), "snapshot", "save", file))
+                .contains("Server version " + release + ".0");
+        assertThat(run(release.program("etcdutl"), "snapshot", "status", "-w", "json", file))
+                .contains("\"version\":\"" + release + ".0\"");
+    }
+
+    private static String run(Path program, String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(program.toString()));
+        command.addAll(List.of(arguments));
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        return output;
+    }
+}
