@@ -27,7 +27,7 @@ class ConfigurationsTest {
                 .containsEntry("grpc-keepalive-interval", 5_400_000L)
                 .containsEntry("client-cert-auth", true)
                 .containsEntry("max-concurrent-streams", 4_294_967_295L)
-                .containsEntry("cors", new String[] {"*"})
+                .containsEntry("host-whitelist", new String[] {"*"})
                 .doesNotContainKey("name");
         assertThat(launched.configuration(Configurations.MEMBER))
                 .containsEntry("quota-backend-bytes", -1L)

@@ -142,8 +142,8 @@ public final class Maintenances implements MaintenanceRequests {
             response.addErrors(EtcdError.NO_LEADER.text());
         }
         for (AlarmMember alarm : state.alarms().get(AlarmType.NONE)) {
-            response.addErrors(
-                    "memberID:" + Long.toUnsignedString(alarm.getMemberID()) + " alarm:" + Alarms.name(alarm) + " ");
+            String text = "memberID:" + Long.toUnsignedString(alarm.getMemberID()) + " alarm:" + Alarms.name(alarm);
+            response.addErrors(state.level().atLeast(CompatibilityLevel.V3_7) ? text : text + " ");
         }
         reply.done(response.build());
     }

@@ -58,6 +58,8 @@ final class Normal {
         Message compared = withLostTime(masked(message), nanos);
         String line = TextFormat.printer().emittingSingleLine(true).printToString(compared);
         String out = MEMBER_NUMBER.matcher(line).replaceAll("memberID:MEMBER");
+        // Go's protobuf library puts one or two spaces between fields, depending on the build.
+        out = out.replace("MEMBER  alarm:", "MEMBER alarm:");
         return runs(ADDRESS.matcher(out).replaceAll("ADDRESS"));
     }
 
