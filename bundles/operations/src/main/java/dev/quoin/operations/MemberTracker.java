@@ -76,7 +76,7 @@ final class MemberTracker {
             return Figures.NONE;
         }
         CompletableFuture<StatusResponse> answer = new CompletableFuture<>();
-        present.maintenance().status(Caller.ANONYMOUS, StatusRequest.getDefaultInstance(), new Reply<>() {
+        present.maintenance().status(Caller.LOCAL, StatusRequest.getDefaultInstance(), new Reply<>() {
             @Override
             public void done(StatusResponse response) {
                 answer.complete(response);

@@ -1,5 +1,6 @@
 package dev.quoin.server;
 
+import dev.quoin.api.auth.AuthStores;
 import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.Disk;
@@ -43,7 +44,10 @@ public final class AssembledParts {
             @Reference Clock clock,
             @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
                     @Nullable
-                    PeerTransports peers) {
+                    PeerTransports peers,
+            @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+                    @Nullable
+                    AuthStores auth) {
         parts = new MemberParts(
                 rafts,
                 logs,
@@ -57,7 +61,8 @@ public final class AssembledParts {
                 meters,
                 peers,
                 new ThreadExecutors(),
-                new Random());
+                new Random(),
+                auth);
     }
 
     /** Metrics come and go without disturbing the member. */

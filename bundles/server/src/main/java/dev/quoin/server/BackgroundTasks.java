@@ -1,5 +1,6 @@
 package dev.quoin.server;
 
+import dev.quoin.api.server.Caller;
 import dev.quoin.server.background.AutoCompaction;
 import dev.quoin.server.background.Compactor;
 import dev.quoin.server.background.DiskSpaceWatch;
@@ -14,6 +15,7 @@ final class BackgroundTasks implements AutoCloseable {
 
     private static final long SWEEP_MILLIS = 100;
     private static final long PURGE_MILLIS = 30_000;
+    private static final long KEY_RELOAD_MILLIS = 1_000;
     private static final long VERSION_MILLIS = 4_000;
 
     private final MemberOptions options;
@@ -59,11 +61,13 @@ final class BackgroundTasks implements AutoCloseable {
                         requests.proposals,
                         requests.reads,
                         options.cluster().leaseCheckpoint(),
+                        () -> requests.guard.entry(Caller.LOCAL),
                         parts.meters()));
         ticker.every(
                 V2Expiry.INTERVAL_MILLIS,
                 new V2Expiry(state.tree(), consensus.loop(), requests.proposals, parts.clock()));
         ticker.every(PURGE_MILLIS, consensus.snapshots()::purgeSoon);
+        ticker.every(KEY_RELOAD_MILLIS, requests.gate::reloadKeys);
         ticker.every(VERSION_MILLIS, monitorVersion);
         requests.integrity.start(ticker);
         ticker.every(

@@ -5,6 +5,7 @@ import dev.quoin.api.peer.PeerTransport;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.server.RequestPath.PeerAccess;
+import dev.quoin.server.apply.AuthApplier;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.apply.EntryApplier;
 import dev.quoin.server.apply.Headers;
@@ -75,7 +76,7 @@ final class EtcdServer implements AutoCloseable {
         LevelSettings settings = new LevelSettings(options, level);
         this.options = options;
         this.backend = parts.backend();
-        this.state = ReplicatedState.open(booted, parts.keyValues(), settings.keyValues());
+        this.state = ReplicatedState.open(booted, parts, settings.keyValues(), options.auth());
         state.membership().versions().setOwn(release);
         RemoteCluster joined = booted.remote();
         if (joined != null) {
@@ -247,6 +248,7 @@ final class EtcdServer implements AutoCloseable {
     private EntryApplier applier(
             MemberParts parts, Booted booted, RequestApplier requestApplier, SlowRequests slow, PeerTransport transport)
             throws IOException {
+        requestApplier.authorizeWith(new AuthApplier(state.authorizer(), this::header));
         EntryApplier.State applied = new EntryApplier.State(
                 state.store(),
                 state.tree(),

@@ -72,7 +72,8 @@ final class PeerPath implements AutoCloseable {
                 checkpoints,
                 state.store(),
                 state.tree(),
-                state.keyValues());
+                state.keyValues(),
+                state.authorizer().store());
     }
 
     /** What other parts need to reach members. */

@@ -1,5 +1,8 @@
 package dev.quoin.server;
 
+import dev.quoin.api.auth.AuthOptions;
+import dev.quoin.api.auth.AuthStore;
+import dev.quoin.api.auth.AuthStores;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.mvcc.MvccOptions;
 import dev.quoin.api.mvcc.MvccStores;
@@ -7,9 +10,11 @@ import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.server.apply.Alarms;
 import dev.quoin.server.apply.AppliedHashes;
 import dev.quoin.server.apply.AppliedIndex;
+import dev.quoin.server.auth.AbsentAuthStore;
+import dev.quoin.server.auth.Authorizer;
 import dev.quoin.server.bootstrap.Booted;
+import dev.quoin.server.config.MemberParts;
 import dev.quoin.server.membership.Membership;
-import dev.quoin.server.snapshot.Authentication;
 import dev.quoin.server.snapshot.SwappedKeyValues;
 import dev.quoin.server.snapshot.SwappedStore;
 import dev.quoin.server.snapshot.SwappedTree;
@@ -24,14 +29,29 @@ record ReplicatedState(
         SwappedKeyValues keyValues,
         Membership membership,
         Alarms alarms,
+        Authorizer authorizer,
         AppliedIndex applied,
         AppliedHashes hashes)
         implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicatedState.class);
 
-    static ReplicatedState open(Booted booted, MvccStores stores, MvccOptions options) throws IOException {
-        Authentication.refuseEnabled(booted.store());
+    static ReplicatedState open(Booted booted, MemberParts parts, MvccOptions options, AuthOptions flags)
+            throws IOException {
+        AuthStores installed = parts.auth();
+        AuthStore auth =
+                installed == null ? AbsentAuthStore.open(booted.store()) : installed.open(booted.store(), flags);
+        try {
+            return open(booted, parts.keyValues(), options, auth, flags.clientCertAuth());
+        } catch (IOException | RuntimeException e) {
+            auth.close();
+            throw e;
+        }
+    }
+
+    private static ReplicatedState open(
+            Booted booted, MvccStores stores, MvccOptions options, AuthStore auth, boolean clientCertAuth)
+            throws IOException {
         SwappedTree tree = new SwappedTree(booted.tree());
         Membership membership = new Membership(tree);
         membership.recoverStored(booted.store());
@@ -44,6 +64,7 @@ record ReplicatedState(
                 keyValues,
                 membership,
                 alarms,
+                new Authorizer(auth, keyValues.lessor(), clientCertAuth, membership::appliesFrom),
                 new AppliedIndex(booted.snapshot().index()),
                 new AppliedHashes(keyValues));
     }
@@ -64,6 +85,7 @@ record ReplicatedState(
     }
 
     void close(StoreEnd end) {
+        authorizer.store().close();
         keyValues.close();
         try {
             end.of(store);

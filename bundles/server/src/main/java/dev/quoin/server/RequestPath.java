@@ -7,14 +7,27 @@ import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.peer.PeerRequests;
 import dev.quoin.api.peer.PeerTransport;
+import dev.quoin.api.server.ClusterRequests;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.KeyValueRequests;
+import dev.quoin.api.server.LeaseRequests;
+import dev.quoin.api.server.MaintenanceRequests;
+import dev.quoin.api.server.WatchRequests;
+import dev.quoin.server.access.AuthCalls;
+import dev.quoin.server.access.AuthorizedCluster;
+import dev.quoin.server.access.AuthorizedKeyValues;
+import dev.quoin.server.access.AuthorizedLeases;
+import dev.quoin.server.access.AuthorizedMaintenance;
+import dev.quoin.server.access.AuthorizedWatches;
+import dev.quoin.server.access.Gate;
 import dev.quoin.server.apply.Headers;
 import dev.quoin.server.apply.Quota;
 import dev.quoin.server.apply.SlowRequests;
 import dev.quoin.server.apply.TxnApplier;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.config.MemberParts;
+import dev.quoin.server.http.PeerAuthorization;
 import dev.quoin.server.http.PeerHandlers;
 import dev.quoin.server.http.QuoinHandlers;
 import dev.quoin.server.loop.RaftLoop;
@@ -60,17 +73,20 @@ final class RequestPath {
     final LessorTerm primacy = new LessorTerm();
     final NoSpaceAlarm noSpace;
     final Transfers transfers;
-    final KeyValues keyValues;
-    final Leases leases;
-    final Watches watches;
-    final Clusters clusters;
     final V2Service v2;
     final AppendTraffic traffic;
-    final Maintenances maintenances;
+    final KeyValueRequests keyValues;
+    final LeaseRequests leases;
+    final WatchRequests watches;
+    final ClusterRequests clusters;
+    final MaintenanceRequests maintenances;
+    final AuthCalls auth;
+    final Gate gate;
+    private final Watches streams;
     final PeerHandlers pages;
     final Integrity integrity;
 
-    private final Guard guard;
+    final Guard guard;
     final Workers workers;
     private final LeaderCalls leader;
     private final QuoinHandlers quoinPages;
@@ -99,7 +115,7 @@ final class RequestPath {
         RequestIds ids = new RequestIds(headers.memberId(), clock.wallMillis());
         long timeoutMillis = options.requestTimeoutMillis();
         long electionMillis = options.raft().electionMillis();
-        guard = new Guard(() -> membership.learner(headers.memberId()), level);
+        guard = new Guard(() -> membership.learner(headers.memberId()), level, state.authorizer()::identity);
         workers = new Workers(parts.lanes());
         ticker = new Ticker(parts.lanes());
         connections = new Connections(headers.memberId(), peers.transport(), clock);
@@ -116,21 +132,28 @@ final class RequestPath {
                 timeouts,
                 meters);
         reads = new ReadIndexes(loop, state.applied(), ids, clock, timeoutMillis, meters);
+        gate = new Gate(state.authorizer(), reads, state.applied()::get, parts.lanes(), meters);
+        auth = new AuthCalls(
+                state.authorizer(), gate, guard, proposals, reads, () -> headers.at(store.revision()), level, parts.lanes());
         noSpace = new NoSpaceAlarm(headers.memberId(), state.alarms(), proposals);
         leader = new LeaderCalls(loop, membership, peers.requests(), ticker, clock, timeoutMillis, electionMillis);
         transfers = new Transfers(
                 loop, membership, connections, ticker, clock, options.raft().heartbeatMillis(), timeoutMillis);
         QuotaCheck room = new QuotaCheck(quota, noSpace);
-        keyValues = new KeyValues(store, proposals, reads, guard, headers, txns, room, workers, slow);
+        keyValues = new AuthorizedKeyValues(
+                gate, new KeyValues(store, proposals, reads, guard, headers, txns, room, workers, slow));
         CaughtUp caughtUp = new CaughtUp(loop, state.applied(), ticker);
         Renewals renewals = new Renewals(store.lessor(), primacy, reads);
         LeaseCalls calls = new LeaseCalls(store.lessor(), leader, renewals);
-        leases = new Leases(store, proposals, caughtUp, calls, guard, headers, room, ids, workers);
-        watches = new Watches(store, guard);
+        leases = new AuthorizedLeases(
+                gate, new Leases(store, proposals, caughtUp, calls, guard, headers, room, ids, workers));
+        streams = new Watches(store, guard);
+        watches = new AuthorizedWatches(gate, streams);
         Reconfiguration rules = new Reconfiguration(options.cluster().strictReconfigCheck(), membership, connections);
         Promotions promotions = new Promotions(loop, membership, rules, proposals, leader, meters);
-        clusters = new Clusters(
+        Clusters cluster = new Clusters(
                 membership, rules, promotions, proposals, reads, guard, headers, () -> clock.wallMillis() / 1_000);
+        clusters = new AuthorizedCluster(gate, cluster);
         pages = new PeerHandlers(
                 membership, promotions, store, caughtUp, renewals, reads, workers, level, headers.clusterId());
         integrity = new Integrity(
@@ -144,7 +167,7 @@ final class RequestPath {
         quoinPages = new QuoinHandlers(state.hashes(), state.store(), headers.clusterId());
         traffic = peers.traffic();
         v2 = new V2Service(state.tree(), membership, proposals, reads, workers, loop, headers.clusterId(), traffic);
-        maintenances = maintenances(parts, level, state, loop, headers, quota);
+        maintenances = new AuthorizedMaintenance(gate, maintenances(parts, level, state, loop, headers, quota), level);
     }
 
     private Maintenances maintenances(
@@ -179,7 +202,7 @@ final class RequestPath {
         if (request.path().startsWith(QuoinHandlers.PATH)) {
             quoinPages.handle(request, responder);
         } else {
-            pages.handle(request, responder);
+            PeerAuthorization.check(auth, request, responder, () -> pages.handle(request, responder));
         }
     }
 
@@ -187,7 +210,7 @@ final class RequestPath {
     private void fence() {
         guard.fence();
         v2.refuse(EtcdError.CORRUPT);
-        watches.stopped();
+        streams.stopped();
         loop.standBack();
         transfers.away(() -> {});
     }
@@ -201,7 +224,7 @@ final class RequestPath {
     void stop() {
         proposals.close();
         v2.refuse(EtcdError.STOPPED);
-        watches.stopped();
+        streams.stopped();
         reads.stopped();
         leader.stopped();
         transfers.stopped();
@@ -210,6 +233,8 @@ final class RequestPath {
     /** Answers what is still under way as unknown. After the lanes have ended. */
     void close() {
         proposals.stopped();
+        auth.close();
+        gate.close();
         workers.close();
     }
 }

@@ -1,5 +1,6 @@
 package dev.quoin.server;
 
+import dev.quoin.api.server.AuthRequests;
 import dev.quoin.api.server.ClusterRequests;
 import dev.quoin.api.server.KeyValueRequests;
 import dev.quoin.api.server.LeaseRequests;
@@ -48,6 +49,11 @@ interface ServingMember extends Member {
     @Override
     default ClusterRequests cluster() {
         return serving(member -> member.requests.clusters, ABSENT);
+    }
+
+    @Override
+    default AuthRequests auth() {
+        return serving(member -> member.requests.auth, AuthRequests.STOPPED);
     }
 
     @Override

@@ -340,7 +340,7 @@ class AppliedEntriesTest {
         }
     }
 
-    /** Authentication is not part of this version: to pass over such an entry is to diverge. */
+    /** A member that skipped an entry which it cannot apply would diverge. */
     @ParameterizedTest
     @ValueSource(
             strings = {

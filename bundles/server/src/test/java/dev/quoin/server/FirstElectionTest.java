@@ -88,7 +88,8 @@ final class FirstElectionTest {
                 usual.meters(),
                 usual.peers(),
                 new StandingTimers(new ThreadExecutors(), timers),
-                usual.random());
+                usual.random(),
+                null);
         EtcdServer member = new MemberOpening(Flags.options(settings), parts, new Witness()).open(() -> false);
         member.start();
         return member;

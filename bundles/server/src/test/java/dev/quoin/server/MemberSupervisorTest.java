@@ -27,7 +27,7 @@ final class MemberSupervisorTest {
     private final CountDownLatch letGo = new CountDownLatch(1);
 
     private final MemberParts parts =
-            new MemberParts(null, null, null, null, null, null, null, slowDisk(), null, null, null, null, null);
+            new MemberParts(null, null, null, null, null, null, null, slowDisk(), null, null, null, null, null, null);
 
     private Disk slowDisk() {
         return proxy(Disk.class, method -> {

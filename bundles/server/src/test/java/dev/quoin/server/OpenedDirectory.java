@@ -41,7 +41,8 @@ record OpenedDirectory(Booted booted) implements AutoCloseable {
                 new CountedMeters(),
                 null,
                 null,
-                new Random(0));
+                new Random(0),
+                null);
         Checkpoints checkpoints = new Checkpoints(options.directory(), disk, parts.images());
         return new OpenedDirectory(new Bootstrap(options, parts, checkpoints).boot());
     }

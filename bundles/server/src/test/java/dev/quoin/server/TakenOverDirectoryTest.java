@@ -144,7 +144,7 @@ final class TakenOverDirectoryTest {
         assertHolds(backend);
     }
 
-    /** Whoever asked this version would be let in. */
+    /** Without the auth bundle everybody would be let in. */
     @Test
     void isRefusedWhereAuthenticationIsEnabledAndLeftAsItWas() throws Exception {
         enableAuthentication(newest);
@@ -155,7 +155,7 @@ final class TakenOverDirectoryTest {
             assertThatThrownBy(() -> open(backend).close())
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("authentication is enabled")
-                    .hasMessageContaining("etcdctl auth disable");
+                    .hasMessageContaining("add the feature auth");
             assertThat(disk.bytes(DATABASE)).isEqualTo(before);
         }
     }

@@ -99,7 +99,8 @@ final class WiredMember implements AutoCloseable {
                 meters,
                 network.transports(),
                 new ThreadExecutors(),
-                new Random(SEED + disk.hashCode()));
+                new Random(SEED + disk.hashCode()),
+                null);
     }
 
     private MemberEvents.Observer observer() {

@@ -37,7 +37,7 @@ final class MemberTracker {
     String members() throws OperationException {
         Member present = present();
         MemberListResponse response = asked(
-                reply -> present.cluster().list(Caller.ANONYMOUS, MemberListRequest.getDefaultInstance(), reply),
+                reply -> present.cluster().list(Caller.LOCAL, MemberListRequest.getDefaultInstance(), reply),
                 LIST_SECONDS_MAX);
         TextTable table = new TextTable("ID", "NAME", "PEER URLS", "CLIENT URLS", "LEARNER");
         response.getMembersList()
@@ -53,7 +53,7 @@ final class MemberTracker {
     String snapshot(Path file) throws OperationException, IOException {
         Member present = present();
         return asked(
-                reply -> present.maintenance().snapshot(Caller.ANONYMOUS, new SnapshotFile(file, reply)),
+                reply -> present.maintenance().snapshot(Caller.LOCAL, new SnapshotFile(file, reply)),
                 SNAPSHOT_SECONDS_MAX);
     }
 

@@ -95,7 +95,8 @@ public final class OpenedMember {
                 Meters.NONE,
                 around.peers(),
                 around.lanes(),
-                around.random());
+                around.random(),
+                null);
         MemberEvents.Observer observer = new MemberEvents.Observer() {
             @Override
             public void ready() {

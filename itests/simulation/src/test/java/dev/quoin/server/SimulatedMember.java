@@ -63,7 +63,8 @@ public final class SimulatedMember implements AutoCloseable {
                 Meters.NONE,
                 null,
                 new ThreadExecutors(),
-                new Random());
+                new Random(),
+                null);
         member = new MemberOpening(options(snapshotCount), parts, observer()).open(() -> false);
     }
 

@@ -7,13 +7,15 @@ import dev.quoin.operations.parts.BundleDependencies;
 import dev.quoin.operations.parts.BundleStates;
 import dev.quoin.operations.parts.InstalledBundles;
 import dev.quoin.operations.parts.MissingParts;
+import java.util.Set;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
 
 /** Starts and stops bundles. */
 public final class StartStop {
-    /** Losing it silently changes what the member is: it would begin again alone. */
-    private static final String PEER = InstalledBundles.PREFIX + "peer";
+    /** The member could start without these, but alone or without its users. It waits for them instead. */
+    private static final Set<String> AWAITED =
+            Set.of(InstalledBundles.PREFIX + "peer", InstalledBundles.PREFIX + "auth");
 
     private final BundleStates states;
     private final MissingParts missing;
@@ -78,7 +80,7 @@ public final class StartStop {
         if (bundle.getState() != Bundle.ACTIVE) {
             return "already stopped";
         }
-        if (name.equals(PEER)) {
+        if (AWAITED.contains(name)) {
             hold.end();
             missing.withhold(name);
         }

@@ -236,7 +236,13 @@ public final class EntryApplier implements Applier {
         if (stored || (!awaited && request.hasRange())) {
             return;
         }
-        Outcome outcome = requests.apply(txn, request, awaited);
+        Outcome ofAuth = requests.applyAuth(txn, request, entry.index());
+        Outcome withheld = awaited && ofAuth == null ? requests.withheld(request) : null;
+        if (withheld != null) {
+            answers.add(() -> proposed.answer(id, withheld));
+            awaited = false;
+        }
+        Outcome outcome = ofAuth != null ? ofAuth : requests.apply(txn, request, awaited);
         slow.applied(request, outcome);
         if (awaited) {
             answers.add(() -> answer(id, outcome));

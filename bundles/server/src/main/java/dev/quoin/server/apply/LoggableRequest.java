@@ -17,7 +17,8 @@ import java.util.Set;
  */
 final class LoggableRequest {
 
-    private static final Set<String> SIZE_ONLY = Set.of("value", "password", "hashedPassword");
+    private static final Set<String> SIZE_ONLY = Set.of("value");
+    private static final Set<String> SECRET = Set.of("password", "hashedPassword", "simple_token");
 
     private final StringBuilder text = new StringBuilder();
 
@@ -70,6 +71,9 @@ final class LoggableRequest {
     }
 
     private void field(FieldDescriptor field, Object value) {
+        if (SECRET.contains(field.getName())) {
+            return;
+        }
         if (SIZE_ONLY.contains(field.getName())) {
             text.append(field.getName()).append("_size:").append(size(value)).append(' ');
             return;

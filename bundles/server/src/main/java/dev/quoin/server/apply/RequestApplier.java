@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** What each v3 request in the log does to the state. The same on every member, whatever its settings. */
 public final class RequestApplier {
@@ -46,6 +47,7 @@ public final class RequestApplier {
     private record Row(Predicate<InternalRaftRequest> kind, Handler handler) {}
 
     private final List<Row> rows = new ArrayList<>();
+    private @Nullable AuthApplier auth;
     private final MvccStore store;
     private final Alarms alarms;
     private final Quota quota;
@@ -76,6 +78,23 @@ public final class RequestApplier {
     /** Adds a kind of entry. Call it before the first entry is applied. */
     public void register(Predicate<InternalRaftRequest> kind, Handler handler) {
         rows.add(new Row(kind, handler));
+    }
+
+    /** Has every entry authorized, and adds those of the Auth service. Call it before the first entry is applied. */
+    public void authorizeWith(AuthApplier applier) {
+        auth = applier;
+    }
+
+    /** See {@link AuthApplier#apply}. */
+    @Nullable
+    Outcome applyAuth(StoreTxn txn, InternalRaftRequest request, long index) {
+        return auth == null ? null : auth.apply(txn, request, index);
+    }
+
+    /** See {@link AuthApplier#withheld}. */
+    @Nullable
+    Outcome withheld(InternalRaftRequest request) {
+        return auth == null ? null : auth.withheld(request);
     }
 
     /** Applies a request; one of a kind that has no row stops the member. */

@@ -12,6 +12,7 @@ import dev.quoin.server.request.LessorTerm;
 import dev.quoin.server.request.Proposals;
 import dev.quoin.server.request.ReadIndexes;
 import java.util.List;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,9 +32,11 @@ public final class LeaseExpiry implements Runnable {
     private final ReadIndexes reads;
     private final boolean checkpoints;
     private final Counter expired;
+    private final Supplier<InternalRaftRequest.Builder> rootEntry;
 
     /**
      * @param checkpoints whether the remaining time of long leases is checkpointed
+     * @param rootEntry starts an entry that may delete any key while authentication is enabled
      */
     public LeaseExpiry(
             Lessor lessor,
@@ -41,7 +44,9 @@ public final class LeaseExpiry implements Runnable {
             Proposals proposals,
             ReadIndexes reads,
             boolean checkpoints,
+            Supplier<InternalRaftRequest.Builder> rootEntry,
             Meters meters) {
+        this.rootEntry = rootEntry;
         this.lessor = lessor;
         this.primacy = primacy;
         this.proposals = proposals;
@@ -76,7 +81,7 @@ public final class LeaseExpiry implements Runnable {
 
     private void revoke(long id) {
         LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(id).build();
-        proposals.proposeAsLeader(InternalRaftRequest.newBuilder().setLeaseRevoke(revoke), outcome -> {
+        proposals.proposeAsLeader(rootEntry.get().setLeaseRevoke(revoke), outcome -> {
             if (outcome.failure() == null) {
                 expired.increment();
             }

@@ -6,6 +6,7 @@ import dev.quoin.api.env.Disk;
 import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.server.apply.ConsistentIndex;
+import dev.quoin.server.auth.AbsentAuthStore;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.MemberParts;
 import dev.quoin.server.snapshot.Checkpoints;
@@ -31,11 +32,13 @@ final class EtcdDatabase {
     private final DatabaseImages images;
     private final Path snap;
     private final Path file;
+    private final boolean authInstalled;
 
     EtcdDatabase(DataDirectory directory, MemberParts parts) {
         this.disk = parts.disk();
         this.images = parts.images();
         this.snap = directory.snap();
+        this.authInstalled = parts.auth() != null;
         this.file = directory.etcdDatabase();
     }
 
@@ -52,6 +55,9 @@ final class EtcdDatabase {
     void takeOver(StateStore store, long snapshotIndex, Checkpoints checkpoints) throws IOException, BootException {
         LOG.atInfo().addKeyValue("path", file).log("taking over an etcd's database");
         try (BackendSnapshot image = images.read(file)) {
+            if (!authInstalled) {
+                AbsentAuthStore.refuseEnabled(image);
+            }
             ImageImport.copy(image, store);
         } catch (DamagedImageException e) {
             throw new BootException(e.getMessage() + HELP, e);

@@ -75,6 +75,21 @@ public @interface MemberConfig {
     @AttributeDefinition(description = "milliseconds after which a whole request is worth a warning, from level 3.5 on")
     long warning$_$unary$_$request$_$duration() default 300;
 
+    @AttributeDefinition(description = "simple, or jwt with its options")
+    String auth$_$token() default "simple";
+
+    @AttributeDefinition(description = "seconds for which an unused simple token is valid")
+    long auth$_$token$_$ttl() default 300;
+
+    @AttributeDefinition(description = "cost of hashing a password, 4 to 31")
+    long bcrypt$_$cost() default 10;
+
+    @AttributeDefinition(description = "whether the common name of a client certificate counts as a user name")
+    boolean client$_$cert$_$auth() default false;
+
+    @AttributeDefinition(description = "file that records changes and refusals; empty for none")
+    String auth$_$audit$_$log() default "";
+
     @AttributeDefinition(description = "periodic or revision")
     String auto$_$compaction$_$mode() default "periodic";
 

@@ -1,5 +1,6 @@
 package dev.quoin.server.config;
 
+import dev.quoin.api.auth.AuthOptions;
 import dev.quoin.api.peer.LocalPeer;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.server.membership.EtcdRelease;
@@ -28,6 +29,7 @@ public record MemberOptions(
         Compaction compaction,
         Cluster cluster,
         Integrity integrity,
+        AuthOptions auth,
         Streams streams) {
 
     /**
@@ -118,6 +120,7 @@ public record MemberOptions(
                         compaction.sleepMillis()),
                 cluster,
                 integrity,
+                auth,
                 streams);
     }
 
@@ -176,6 +179,12 @@ public record MemberOptions(
                                 "LeaseCheckpointPersist",
                                 config.experimental$_$enable$_$lease$_$checkpoint$_$persist()),
                         new ScrubSettings(config.scrub$_$rate(), config.scrub$_$interval())),
+                new AuthOptions(
+                        config.auth$_$token(),
+                        config.auth$_$token$_$ttl(),
+                        config.bcrypt$_$cost(),
+                        config.client$_$cert$_$auth(),
+                        config.auth$_$audit$_$log()),
                 new Streams(
                         Math.max(LocalPeer.STREAM_MILLIS, config.raft$_$read$_$timeout()),
                         Math.max(LocalPeer.STREAM_MILLIS, config.raft$_$write$_$timeout())));

@@ -1,5 +1,6 @@
 package dev.quoin.server.config;
 
+import dev.quoin.api.auth.AuthStores;
 import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.Disk;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param peers the way to other members; null where it is not installed, which a cluster of one can do without
  * @param lanes what runs by itself
  * @param random draws election timeouts; used by one thread
+ * @param auth users and tokens; null where the bundle is not installed
  */
 public record MemberParts(
         Rafts rafts,
@@ -35,11 +37,13 @@ public record MemberParts(
         Meters meters,
         @Nullable PeerTransports peers,
         MemberExecutors lanes,
-        RandomGenerator random) {
+        RandomGenerator random,
+        @Nullable AuthStores auth) {
 
     /** The same with another way to open key-value states. */
     public MemberParts with(MvccStores others) {
         return new MemberParts(
-                rafts, logs, snapshots, images, backend, others, v2stores, disk, clock, meters, peers, lanes, random);
+                rafts, logs, snapshots, images, backend, others, v2stores, disk, clock, meters, peers, lanes, random,
+                auth);
     }
 }

@@ -51,7 +51,7 @@ final class MembersHandler {
             refuse(responder, 404, "member " + id + " not found in cluster");
             return;
         }
-        promotions.promote(parsed.getAsLong(), (members, failure) -> {
+        promotions.promote(parsed.getAsLong(), PeerAuthorization.token(request), (members, failure) -> {
             if (failure == null) {
                 answer(responder, members);
             } else {

@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest.AlarmAction;
+import dev.quoin.rpc.etcdserverpb.AuthUserAddRequest;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 
 /**
@@ -103,15 +104,25 @@ public final class AllowedEntries {
                     InternalRaftRequest.AUTH_ROLE_REVOKE_PERMISSION_FIELD_NUMBER -> 0;
             case InternalRaftRequest.ALARM_FIELD_NUMBER -> since(request.getAlarm());
             // Without the plain password 3.4 stores an empty one, and "" then authenticates.
-            case InternalRaftRequest.AUTH_USER_ADD_FIELD_NUMBER ->
-                request.getAuthUserAdd().getHashedPassword().isEmpty() ? 0 : 5;
+            case InternalRaftRequest.AUTH_USER_ADD_FIELD_NUMBER -> {
+                AuthUserAddRequest add = request.getAuthUserAdd();
+                // So does 3.3 for a user without a password.
+                yield Math.max(since(add.getPassword(), add.getHashedPassword()), add.getOptions().getNoPassword() ? 4 : 0);
+            }
             case InternalRaftRequest.AUTH_USER_CHANGE_PASSWORD_FIELD_NUMBER ->
-                request.getAuthUserChangePassword().getHashedPassword().isEmpty() ? 0 : 5;
+                since(
+                        request.getAuthUserChangePassword().getPassword(),
+                        request.getAuthUserChangePassword().getHashedPassword());
             case InternalRaftRequest.LEASE_CHECKPOINT_FIELD_NUMBER -> 4;
             case InternalRaftRequest.AUTH_STATUS_FIELD_NUMBER, InternalRaftRequest.DOWNGRADE_INFO_SET_FIELD_NUMBER -> 5;
             case InternalRaftRequest.DOWNGRADE_VERSION_TEST_FIELD_NUMBER -> 6;
             default -> NEVER;
         };
+    }
+
+    /** 3.4 ignores a hash that comes with the password. */
+    private static int since(String password, String hashedPassword) {
+        return password.isEmpty() && !hashedPassword.isEmpty() ? 5 : 0;
     }
 
     /** Members of etcd end on two kinds of alarms that are raised, and again at each start. */

@@ -165,7 +165,7 @@ public final class Clusters implements ClusterRequests {
         if (refused(caller, reply)) {
             return;
         }
-        promotions.promote(request.getID(), (members, failure) -> {
+        promotions.promote(request.getID(), caller.token(), (members, failure) -> {
             if (failure != null) {
                 reply.failed(failure);
             } else {

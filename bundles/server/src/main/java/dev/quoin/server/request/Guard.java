@@ -1,15 +1,19 @@
 package dev.quoin.server.request;
 
+import dev.quoin.api.auth.Identity;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
+import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import dev.quoin.rpc.etcdserverpb.RequestHeader;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one place where it is decided whether a request may go on: whether the member still serves, and who asks for what.
- * Without an auth bundle everybody may do everything, as in an etcd whose authentication is off. Alarms do not count
- * here: what they forbid is refused where entries are applied, so that reads go on as in etcd.
+ * Decides whether this member can serve a request in its present state, and starts the log entries of its callers.
+ * Permissions have been checked before, in the package {@code access}. Alarms do not count here: what they forbid is refused
+ * where entries are applied, so that reads go on as in etcd.
  */
 public final class Guard {
 
@@ -26,6 +30,7 @@ public final class Guard {
 
     private final BooleanSupplier learner;
     private final EtcdError learnerRefusal;
+    private final Function<Caller, Identity> identities;
     private volatile boolean stopped;
     private volatile boolean fenced;
 
@@ -33,6 +38,11 @@ public final class Guard {
      * @param learner whether this member is a learner now
      */
     public Guard(BooleanSupplier learner, CompatibilityLevel level) {
+        this(learner, level, caller -> Identity.NONE);
+    }
+
+    public Guard(BooleanSupplier learner, CompatibilityLevel level, Function<Caller, Identity> identities) {
+        this.identities = identities;
         this.learner = learner;
         this.learnerRefusal =
                 level.atLeast(CompatibilityLevel.V3_6) ? EtcdError.NOT_FOR_LEARNER_FROM_3_6 : EtcdError.NOT_FOR_LEARNER;
@@ -48,6 +58,16 @@ public final class Guard {
         }
         boolean own = action == Action.SERIALIZABLE_READ || action == Action.STATUS;
         return !own && learner.getAsBoolean() ? learnerRefusal : null;
+    }
+
+    /** An empty log entry whose header names the caller, for the check that every member makes when it is applied. */
+    public InternalRaftRequest.Builder entry(Caller caller) {
+        Identity identity = identities.apply(caller);
+        InternalRaftRequest.Builder entry = InternalRaftRequest.newBuilder();
+        if (identity.revision() != 0) {
+            entry.setHeader(RequestHeader.newBuilder().setUsername(identity.user()).setAuthRevision(identity.revision()));
+        }
+        return entry;
     }
 
     /** Refuses what reads or writes data from now on: the data here is wrong. */

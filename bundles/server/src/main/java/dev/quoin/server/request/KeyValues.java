@@ -93,13 +93,13 @@ public final class KeyValues implements KeyValueRequests {
         if (quota.refused(request, reply)) {
             return;
         }
-        write(InternalRaftRequest.newBuilder().setPut(request), PutResponse.class, reply);
+        write(guard.entry(caller).setPut(request), PutResponse.class, reply);
     }
 
     @Override
     public void deleteRange(Caller caller, DeleteRangeRequest request, Reply<DeleteRangeResponse> reply) {
         if (!refused(caller, Action.WRITE, reply)) {
-            write(InternalRaftRequest.newBuilder().setDeleteRange(request), DeleteRangeResponse.class, reply);
+            write(guard.entry(caller).setDeleteRange(request), DeleteRangeResponse.class, reply);
         }
     }
 
@@ -128,7 +128,7 @@ public final class KeyValues implements KeyValueRequests {
             reply.failed(Workers.failure(e));
             return;
         }
-        write(InternalRaftRequest.newBuilder().setTxn(request), TxnResponse.class, reply);
+        write(guard.entry(caller).setTxn(request), TxnResponse.class, reply);
     }
 
     @Override
@@ -136,7 +136,7 @@ public final class KeyValues implements KeyValueRequests {
         if (refused(caller, Action.WRITE, reply)) {
             return;
         }
-        proposals.propose(InternalRaftRequest.newBuilder().setCompaction(request), outcome -> {
+        proposals.propose(guard.entry(caller).setCompaction(request), outcome -> {
             CompletionStage<Void> physical = outcome.physical();
             if (!request.getPhysical() || physical == null) {
                 Proposals.deliver(outcome, CompactionResponse.class, reply);

@@ -7,7 +7,6 @@ import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.LeaseRequests;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
-import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantResponse;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveRequest;
@@ -67,14 +66,14 @@ public final class Leases implements LeaseRequests {
         LeaseGrantRequest withId = request.getID() != 0
                 ? request
                 : request.toBuilder().setID(ids.next() & Long.MAX_VALUE).build();
-        proposals.propose(InternalRaftRequest.newBuilder().setLeaseGrant(withId), LeaseGrantResponse.class, reply);
+        proposals.propose(guard.entry(caller).setLeaseGrant(withId), LeaseGrantResponse.class, reply);
     }
 
     @Override
     public void revoke(Caller caller, LeaseRevokeRequest request, Reply<LeaseRevokeResponse> reply) {
         if (!refused(caller, reply)) {
             proposals.propose(
-                    InternalRaftRequest.newBuilder().setLeaseRevoke(request), LeaseRevokeResponse.class, reply);
+                    guard.entry(caller).setLeaseRevoke(request), LeaseRevokeResponse.class, reply);
         }
     }
 

@@ -32,7 +32,6 @@ import dev.quoin.rpc.etcdserverpb.HashKVRequest;
 import dev.quoin.rpc.etcdserverpb.HashKVResponse;
 import dev.quoin.rpc.etcdserverpb.HashRequest;
 import dev.quoin.rpc.etcdserverpb.HashResponse;
-import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.MoveLeaderRequest;
 import dev.quoin.rpc.etcdserverpb.MoveLeaderResponse;
 import dev.quoin.rpc.etcdserverpb.StatusRequest;
@@ -107,7 +106,7 @@ public final class Maintenances implements MaintenanceRequests {
         }
         boolean withHeader = state.level().atLeast(CompatibilityLevel.V3_5);
         proposals.propose(
-                InternalRaftRequest.newBuilder().setAlarm(request),
+                guard.entry(caller).setAlarm(request),
                 AlarmResponse.class,
                 withHeader ? reply : new WithoutHeader(reply));
     }

@@ -29,6 +29,7 @@ public final class Promotions {
 
     private static final double READY = 0.9;
     private static final int OK = 200;
+    private static final int FORBIDDEN = 403;
     private static final int NOT_FOUND = 404;
     private static final int PRECONDITION_FAILED = 412;
 
@@ -64,9 +65,11 @@ public final class Promotions {
                 "The total number of successful learner promotions while this member is leader.");
     }
 
-    /** Promotes a learner, here or at the leader. Any thread. */
-    public void promote(long id, Completion completion) {
-        Question question = new Question("/members/promote/" + Long.toUnsignedString(id), Map.of(), new byte[0]);
+    /** Promotes a learner, here or at the leader, which checks the client's token again. Any thread. */
+    public void promote(long id, String token, Completion completion) {
+        boolean forwarded = !token.isEmpty() && token.chars().allMatch(c -> c >= ' ' && c <= '~');
+        Map<String, String> headers = forwarded ? Map.of("Authorization", token) : Map.of();
+        Question question = new Question("/members/promote/" + Long.toUnsignedString(id), headers, new byte[0]);
         leader.ask(question, new LeaderCalls.Caller() {
             @Override
             public Runnable here() {
@@ -137,6 +140,11 @@ public final class Promotions {
         String body = new String(response.body(), StandardCharsets.UTF_8);
         if (response.status() == OK) {
             return promoted(body, completion);
+        }
+        if (response.status() == FORBIDDEN) {
+            // A client certificate cannot be forwarded.
+            String advice = "the leader needs a token of root; send this request to the leader, or use a password";
+            return () -> completion.complete(List.of(), new MemberException(EtcdError.PERMISSION_DENIED, advice));
         }
         if (response.status() == NOT_FOUND) {
             return refused(EtcdError.MEMBER_NOT_FOUND, completion);

@@ -10,7 +10,6 @@ import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.Request;
-import dev.quoin.rpc.etcdserverpb.RequestHeader;
 import dev.quoin.server.apply.AppliedIndex;
 import dev.quoin.server.apply.DurationsByType;
 import dev.quoin.server.apply.Outcome;
@@ -90,7 +89,7 @@ public final class Proposals implements Proposed {
                 "etcd_server_proposals_pending", "The current number of pending proposals to commit.", pending::size);
     }
 
-    /** Proposes a v3 request; the builder holds everything but the header. */
+    /** Proposes a v3 request; the builder holds everything but the id. */
     public void propose(InternalRaftRequest.Builder builder, Completion completion) {
         if (closed) {
             completion.complete(failure(EtcdError.STOPPED));
@@ -102,7 +101,7 @@ public final class Proposals implements Proposed {
         }
         long id = ids.next();
         InternalRaftRequest request =
-                builder.setHeader(RequestHeader.newBuilder().setID(id)).build();
+                builder.setHeader(builder.getHeader().toBuilder().setID(id)).build();
         if (sizes.refuses(request)) {
             completion.complete(failure(EtcdError.REQUEST_TOO_LARGE));
             return;
@@ -147,7 +146,7 @@ public final class Proposals implements Proposed {
     public void proposeAsLeader(InternalRaftRequest.Builder builder, Completion completion) {
         long id = ids.next();
         InternalRaftRequest request =
-                builder.setHeader(RequestHeader.newBuilder().setID(id)).build();
+                builder.setHeader(builder.getHeader().toBuilder().setID(id)).build();
         if (!entries.allows(request)) {
             completion.complete(failure(EtcdError.NOT_CAPABLE));
             return;

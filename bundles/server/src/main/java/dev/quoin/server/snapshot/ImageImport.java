@@ -69,7 +69,6 @@ public final class ImageImport {
     }
 
     private static void begin(BackendSnapshot image, StateStore store) throws IOException {
-        Authentication.refuseEnabled(image);
         StoreTxn begin = store.begin();
         begin.put(Bucket.LOCAL, NOTE, NOTHING);
         begin.end();

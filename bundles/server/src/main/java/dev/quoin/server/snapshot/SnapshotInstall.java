@@ -1,5 +1,6 @@
 package dev.quoin.server.snapshot;
 
+import dev.quoin.api.auth.AuthStore;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.CopiedFiles;
@@ -39,6 +40,7 @@ public final class SnapshotInstall implements AutoCloseable {
     private final SwappedStore store;
     private final SwappedTree tree;
     private final SwappedKeyValues keyValues;
+    private final AuthStore auth;
     private final MemberExecutors.Timer timer;
     private volatile boolean underWay;
     private final List<State> former = new ArrayList<>();
@@ -54,7 +56,9 @@ public final class SnapshotInstall implements AutoCloseable {
             Checkpoints checkpoints,
             SwappedStore store,
             SwappedTree tree,
-            SwappedKeyValues keyValues) {
+            SwappedKeyValues keyValues,
+            AuthStore auth) {
+        this.auth = auth;
         this.directory = directory;
         this.parts = parts;
         this.options = options;
@@ -79,6 +83,8 @@ public final class SnapshotInstall implements AutoCloseable {
                 .log("applying snapshot");
         State next = open(snapshot.index());
         try {
+            // First, so that the new keys are never read with the old permissions.
+            auth.reload(next.store());
             parts.backend().activate(next.store());
         } catch (IOException | RuntimeException e) {
             next.keyValues().close();

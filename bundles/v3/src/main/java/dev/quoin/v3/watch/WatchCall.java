@@ -43,10 +43,6 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
     /** Bytes that may wait in the transport before the stream holds back. */
     private static final int READY_BYTES = 256 * 1024;
 
-    /** Here, and only here, etcd sends an error as Go prints it. */
-    private static final String NOT_PERMITTED =
-            "rpc error: code = PermissionDenied desc = " + EtcdError.PERMISSION_DENIED.text();
-
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
     /** A watcher of this stream, and whether it allows pieces. */
@@ -154,13 +150,30 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
     }
 
     private void create(WatchStream open, Member present, WatchCreateRequest request) {
-        ResponseHeader header = present.header();
         if (request.getStartRevision() < 0 && present.level().atLeast(CompatibilityLevel.V3_5)) {
-            refuse(header, EtcdError.COMPACTED.text());
+            refuse(present.header(), EtcdError.COMPACTED.text());
             return;
         }
-        if (!present.watches().mayWatch(caller, request)) {
-            refuse(header, NOT_PERMITTED);
+        // No further request is read until this one is decided, so that answers keep their order.
+        asked = true;
+        present.watches().authorize(caller, request, new WatchPermit(shared.loop, refusal -> {
+            asked = false;
+            if (!ended) {
+                authorized(open, present.header(), request, refusal);
+                readOn();
+            }
+        }));
+    }
+
+    private void authorized(
+            WatchStream open, ResponseHeader header, WatchCreateRequest request, @Nullable MemberException refusal) {
+        if (refusal != null) {
+            String reason = WatchPermit.cancelReason(refusal);
+            if (reason == null) {
+                end(Statuses.of(refusal));
+            } else {
+                refuse(header, reason);
+            }
             return;
         }
         try {

@@ -1,0 +1,256 @@
+package dev.quoin.server.access;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import dev.quoin.api.auth.Login;
+import dev.quoin.api.server.AuthRequests;
+import dev.quoin.api.server.Caller;
+import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.api.server.Reply;
+import dev.quoin.rpc.etcdserverpb.AuthStatusRequest;
+import dev.quoin.rpc.etcdserverpb.AuthenticateRequest;
+import dev.quoin.rpc.etcdserverpb.AuthenticateResponse;
+import dev.quoin.rpc.etcdserverpb.InternalAuthenticateRequest;
+import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import dev.quoin.rpc.etcdserverpb.ResponseHeader;
+import dev.quoin.server.access.Call.Kind;
+import dev.quoin.server.auth.AbsentAuthStore;
+import dev.quoin.server.auth.Authorizer;
+import dev.quoin.server.auth.Requirement;
+import dev.quoin.server.loop.MemberExecutors;
+import dev.quoin.server.request.Guard;
+import dev.quoin.server.request.Proposals;
+import dev.quoin.server.request.ReadIndexes;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The Auth requests. bcrypt runs on a pool of its own, which takes at most half of the processors. */
+public final class AuthCalls implements AuthRequests, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(AuthCalls.class);
+    private static final int PASSWORDS_WAITING_MAX = 5_000;
+
+    /** How often a login starts over because users or roles changed while it was under way. */
+    private static final int LOGIN_ATTEMPTS_MAX = 20;
+
+    private final Authorizer authorizer;
+    private final Gate gate;
+    private final Guard guard;
+    private final Proposals proposals;
+    private final ReadIndexes reads;
+    private final Supplier<ResponseHeader> header;
+    private final AuthQueries queries;
+    private final AuthEntries entries;
+    private final MemberExecutors.Pool bcrypt;
+    private volatile boolean closed;
+
+    /** A step of a request that may block. */
+    @FunctionalInterface
+    private interface Step {
+        void run() throws MemberException;
+    }
+
+    public AuthCalls(
+            Authorizer authorizer,
+            Gate gate,
+            Guard guard,
+            Proposals proposals,
+            ReadIndexes reads,
+            Supplier<ResponseHeader> header,
+            CompatibilityLevel level,
+            MemberExecutors executors) {
+        this.authorizer = authorizer;
+        this.gate = gate;
+        this.guard = guard;
+        this.proposals = proposals;
+        this.reads = reads;
+        this.header = header;
+        this.queries = new AuthQueries(level);
+        this.entries = new AuthEntries(authorizer, level);
+        int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+        this.bcrypt = executors.pool("quoin-bcrypt", threads, PASSWORDS_WAITING_MAX);
+    }
+
+    @Override
+    public boolean enabled() {
+        return authorizer.store().state().enabled();
+    }
+
+    @Override
+    public void requireRoot(Caller caller, String action, Reply<String> reply) {
+        Call call = new Call(caller, action, null, Kind.LOCAL_ACTION, Requirement.ROOT);
+        gate.admit(call, reply, checked -> checked.done(authorizer.identity(caller).user()));
+    }
+
+    @Override
+    public void authenticate(AuthenticateRequest request, Reply<AuthenticateResponse> reply) {
+        if (!refused(reply)) {
+            Reply<AuthenticateResponse> recorded = new RecordedLogin(request.getName(), reply);
+            afterReadIndex(recorded, () -> {
+                if (!enabled()) {
+                    throw new MemberException(EtcdError.AUTH_NOT_ENABLED);
+                }
+                login(request, recorded, 1);
+            });
+        }
+    }
+
+    private void login(AuthenticateRequest request, Reply<AuthenticateResponse> reply, int attempt) {
+        withBcrypt(reply, () -> {
+            Login login = authorizer.store().login(request.getName(), request.getPassword());
+            InternalRaftRequest.Builder entry = InternalRaftRequest.newBuilder()
+                    .setAuthenticate(InternalAuthenticateRequest.newBuilder()
+                            .setName(request.getName())
+                            .setSimpleToken(login.tokenPrefix()));
+            propose(entry, reply, applied -> {
+                if (authorizer.store().state().revision() == login.revision()) {
+                    boolean signed = !login.signedToken().isEmpty();
+                    reply.done(signed ? applied.toBuilder().setToken(login.signedToken()).build() : applied);
+                } else if (attempt < LOGIN_ATTEMPTS_MAX) {
+                    login(request, reply, attempt + 1);
+                } else {
+                    reply.failed(new MemberException(EtcdError.AUTH_OLD_REVISION));
+                }
+            });
+        });
+    }
+
+    @Override
+    public <T extends Message> void manage(Caller caller, Message request, T response, Reply<T> reply) {
+        FieldDescriptor field = AuthEntries.field(request);
+        String method = request.getDescriptorForType().getName().replaceAll("^Auth(?=User|Role)|Request$", "");
+        if (refused(reply)) {
+            return;
+        }
+        if (!authorizer.installed() && !(request instanceof AuthStatusRequest)) {
+            reply.failed(AbsentAuthStore.notInstalled());
+            return;
+        }
+        Requirement query = queries.requirement(request);
+        if (query != null) {
+            gate.admit(
+                    new Call(caller, method, request, Kind.READ, query),
+                    reply,
+                    checked -> afterReadIndex(checked, () -> {
+                        Message answer = queries.answer(authorizer.store().state(), request, header.get());
+                        checked.done(as(response, answer));
+                    }));
+            return;
+        }
+        Call call = new Call(caller, method, request, Kind.WRITE, Requirement.ROOT);
+        gate.admit(call, reply, checked -> {
+            Step change = () -> {
+                Message prepared = entries.prepare(request);
+                propose(
+                        guard.entry(caller).setField(field, prepared),
+                        checked,
+                        applied -> checked.done(as(response, withHeader(response, applied.getHeader()))));
+            };
+            if (AuthEntries.hasPassword(request)) {
+                withBcrypt(checked, change);
+            } else {
+                run(change, checked);
+            }
+        });
+    }
+
+    private static Message withHeader(Message response, ResponseHeader header) {
+        FieldDescriptor field = response.getDescriptorForType().findFieldByName("header");
+        return response.toBuilder().setField(field, header).build();
+    }
+
+    @SuppressWarnings("unchecked") // checked against the class of the prototype
+    private static <T extends Message> T as(T prototype, Message message) {
+        return (T) prototype.getClass().cast(message);
+    }
+
+    private void propose(InternalRaftRequest.Builder entry, Reply<?> reply, Consumer<AuthenticateResponse> applied) {
+        proposals.propose(entry, outcome -> {
+            MemberException failure = outcome.failure();
+            if (failure == null) {
+                applied.accept((AuthenticateResponse) Objects.requireNonNull(outcome.response()));
+            } else {
+                reply.failed(failure);
+            }
+        });
+    }
+
+    private void afterReadIndex(Reply<?> reply, Step step) {
+        reads.whenLinearizable(failure -> {
+            if (failure == null) {
+                run(step, reply);
+            } else {
+                reply.failed(failure);
+            }
+        });
+    }
+
+    private void withBcrypt(Reply<?> reply, Step step) {
+        boolean taken = bcrypt.execute(() -> {
+            if (closed) {
+                reply.failed(new MemberException(EtcdError.STOPPED));
+            } else if (reply.nanosLeft() <= 0) {
+                reply.failed(new MemberException(EtcdError.DEADLINE_EXCEEDED));
+            } else {
+                run(step, reply);
+            }
+        });
+        if (!taken) {
+            reply.failed(new MemberException(closed ? EtcdError.STOPPED : EtcdError.TOO_MANY_REQUESTS));
+        }
+    }
+
+    private static void run(Step step, Reply<?> reply) {
+        try {
+            step.run();
+        } catch (MemberException e) {
+            reply.failed(e);
+        }
+    }
+
+    private boolean refused(Reply<?> reply) {
+        EtcdError refusal = guard.refusal(Caller.ANONYMOUS, Guard.Action.ADMINISTER);
+        if (refusal != null) {
+            reply.failed(new MemberException(refusal));
+        }
+        return refusal != null;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        bcrypt.close();
+    }
+
+    /** Writes a login's outcome to the audit log, and a wrong password to the member's log too. */
+    private final class RecordedLogin extends FilteredReply<AuthenticateResponse> {
+        private final String user;
+
+        RecordedLogin(String user, Reply<AuthenticateResponse> reply) {
+            super(reply);
+            this.user = user.substring(0, Math.min(user.length(), AuthEntries.NAME_BYTES_MAX));
+        }
+
+        @Override
+        @Nullable
+        MemberException succeeded(@Nullable AuthenticateResponse response) {
+            gate.audit(user, "Authenticate", null, "");
+            return null;
+        }
+
+        @Override
+        MemberException failure(MemberException failure) {
+            if (failure.text().equals(EtcdError.AUTH_FAILED.text())) {
+                gate.countRefusal();
+                LOG.atWarn().addKeyValue("user", user).log("invalid authentication was requested");
+            }
+            gate.audit(user, "Authenticate", null, failure.text());
+            return failure;
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package dev.quoin.server.access;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.rpc.authpb.Permission;
+import dev.quoin.rpc.etcdserverpb.AuthRoleAddRequest;
+import dev.quoin.rpc.etcdserverpb.AuthRoleGrantPermissionRequest;
+import dev.quoin.rpc.etcdserverpb.AuthUserAddRequest;
+import dev.quoin.rpc.etcdserverpb.AuthUserChangePasswordRequest;
+import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import dev.quoin.server.auth.Authorizer;
+import java.util.List;
+
+/** Turns a request that changes users or roles into what goes into the log. */
+final class AuthEntries {
+    /** Names are database keys; etcd stops on one beyond 32 KiB. */
+    static final int NAME_BYTES_MAX = 4_096;
+
+    /** A role is one database value, which every storage engine must be able to hold. */
+    static final int ROLE_BYTES_MAX = 2 << 20;
+
+    private static final int PASSWORD_BYTES_MAX = 72;
+    private static final int PERMISSION_OVERHEAD_BYTES = 4;
+
+    private final Authorizer authorizer;
+    private final CompatibilityLevel level;
+
+    AuthEntries(Authorizer authorizer, CompatibilityLevel level) {
+        this.authorizer = authorizer;
+        this.level = level;
+    }
+
+    /** The field of a log entry that holds such a request. */
+    static FieldDescriptor field(Message request) {
+        for (FieldDescriptor field : InternalRaftRequest.getDescriptor().getFields()) {
+            if (field.getName().startsWith("auth_") && field.getMessageType().equals(request.getDescriptorForType())) {
+                return field;
+            }
+        }
+        throw new IllegalArgumentException(request.getDescriptorForType().getName() + " is not an Auth request");
+    }
+
+    /** Whether {@link #prepare} may run bcrypt. */
+    static boolean hasPassword(Message request) {
+        return request instanceof AuthUserAddRequest || request instanceof AuthUserChangePasswordRequest;
+    }
+
+    /** Refuses what must not reach the log, and hashes passwords. */
+    Message prepare(Message request) throws MemberException {
+        if (request instanceof AuthUserAddRequest add) {
+            checkName(add.getNameBytes());
+            AuthUserAddRequest.Builder entry = add.toBuilder().clearPassword().clearHashedPassword();
+            if (!add.getOptions().getNoPassword()) {
+                entry.setPassword(plain(add.getPassword())).setHashedPassword(hashed(add.getPassword()));
+            }
+            return entry.build();
+        } else if (request instanceof AuthUserChangePasswordRequest change && !change.getPassword().isEmpty()) {
+            return change.toBuilder()
+                    .setPassword(plain(change.getPassword()))
+                    .setHashedPassword(hashed(change.getPassword()))
+                    .build();
+        } else if (request instanceof AuthRoleAddRequest add) {
+            checkName(add.getNameBytes());
+        } else if (request instanceof AuthRoleGrantPermissionRequest grant) {
+            checkGrant(grant);
+        }
+        return request;
+    }
+
+    /** etcd 3.4 members hash the password themselves, so a cluster of that version needs it in the entry. */
+    private String plain(String password) {
+        return authorizer.rules() == CompatibilityLevel.V3_4 ? password : "";
+    }
+
+    private String hashed(String password) throws MemberException {
+        if (password.getBytes(UTF_8).length > PASSWORD_BYTES_MAX && level.atLeast(CompatibilityLevel.V3_5)) {
+            throw new MemberException("bcrypt: password length exceeds 72 bytes");
+        }
+        // A hash beside an empty password is not proposed to 3.4, see AllowedEntries.
+        boolean omitted = password.isEmpty() && authorizer.rules() == CompatibilityLevel.V3_4;
+        return omitted ? "" : authorizer.store().hash(password);
+    }
+
+    private static void checkName(ByteString name) throws MemberException {
+        if (name.size() > NAME_BYTES_MAX) {
+            throw new MemberException(EtcdError.REQUEST_TOO_LARGE, "a name has at most " + NAME_BYTES_MAX + " bytes");
+        }
+    }
+
+    private void checkGrant(AuthRoleGrantPermissionRequest grant) throws MemberException {
+        if (!grant.hasPerm()) {
+            // etcd 3.4 members panic on such an entry.
+            throw new MemberException(EtcdError.PERMISSION_NOT_GIVEN);
+        }
+        List<Permission> held = authorizer.store().state().permissionsOf(grant.getName());
+        long bytes = grant.getPerm().getSerializedSize();
+        for (Permission permission : held == null ? List.<Permission>of() : held) {
+            bytes += permission.getSerializedSize() + PERMISSION_OVERHEAD_BYTES;
+        }
+        if (bytes > ROLE_BYTES_MAX) {
+            throw new MemberException(
+                    EtcdError.REQUEST_TOO_LARGE, "a role's permissions take at most 2 MiB; use a further role");
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package dev.quoin.server.access;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.api.server.Caller;
+import dev.quoin.api.server.LeaseRequests;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.api.server.Reply;
+import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
+import dev.quoin.rpc.etcdserverpb.LeaseGrantResponse;
+import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveRequest;
+import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveResponse;
+import dev.quoin.rpc.etcdserverpb.LeaseLeasesRequest;
+import dev.quoin.rpc.etcdserverpb.LeaseLeasesResponse;
+import dev.quoin.rpc.etcdserverpb.LeaseRevokeRequest;
+import dev.quoin.rpc.etcdserverpb.LeaseRevokeResponse;
+import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveResponse;
+import dev.quoin.server.access.Call.Kind;
+import dev.quoin.server.auth.Access;
+import dev.quoin.server.auth.Requirement;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The Lease requests, each behind its permissions. The peer protocol carries no credentials for the calls that a follower
+ * forwards to the leader, so they are checked here, on the member that the client asked.
+ */
+public record AuthorizedLeases(Gate gate, LeaseRequests next) implements LeaseRequests {
+    @Override
+    public void grant(Caller caller, LeaseGrantRequest request, Reply<LeaseGrantResponse> reply) {
+        Call call = new Call(caller, "LeaseGrant", request, Kind.WRITE, Requirement.USER);
+        gate.admit(call, reply, checked -> next.grant(caller, request, checked));
+    }
+
+    @Override
+    public void revoke(Caller caller, LeaseRevokeRequest request, Reply<LeaseRevokeResponse> reply) {
+        // The lease's keys are checked when the entry is applied.
+        Call call = new Call(caller, "LeaseRevoke", request, Kind.WRITE, Requirement.USER);
+        gate.admit(call, reply, checked -> next.revoke(caller, request, checked));
+    }
+
+    @Override
+    public void keepAlive(Caller caller, LeaseKeepAliveRequest request, Reply<LeaseKeepAliveResponse> reply) {
+        Call call = new Call(caller, "LeaseKeepAlive", request, Kind.READ, access -> {
+            access.authenticated();
+            access.writeLease(request.getID());
+        });
+        gate.admit(call, reply, checked -> next.keepAlive(caller, request, checked));
+    }
+
+    @Override
+    public void timeToLive(Caller caller, LeaseTimeToLiveRequest request, Reply<LeaseTimeToLiveResponse> reply) {
+        Call call = new Call(caller, "LeaseTimeToLive", request, Kind.READ, Requirement.USER);
+        gate.admit(call, new ReadableKeys(gate, call, reply), checked -> next.timeToLive(caller, request, checked));
+    }
+
+    @Override
+    public void leases(Caller caller, LeaseLeasesRequest request, Reply<LeaseLeasesResponse> reply) {
+        Call call = new Call(caller, "LeaseLeases", request, Kind.LOCAL_READ, Access::readLeases);
+        gate.admit(call, reply, checked -> next.leases(caller, request, checked));
+    }
+
+    /** Checks the keys in the leader's answer, which may be more than this member knows of. */
+    private static final class ReadableKeys extends FilteredReply<LeaseTimeToLiveResponse> {
+        private final Gate gate;
+        private final Call call;
+
+        ReadableKeys(Gate gate, Call call, Reply<LeaseTimeToLiveResponse> reply) {
+            super(reply);
+            this.gate = gate;
+            this.call = call;
+        }
+
+        @Override
+        @Nullable
+        MemberException succeeded(@Nullable LeaseTimeToLiveResponse response) {
+            List<ByteString> keys = Objects.requireNonNull(response).getKeysList();
+            MemberException refusal = gate.refusal(call.caller(), access -> access.readEach(keys));
+            return refusal == null ? null : gate.refused(call, refusal);
+        }
+    }
+}

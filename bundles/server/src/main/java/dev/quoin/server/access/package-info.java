@@ -1,0 +1,8 @@
+/**
+ * The request interfaces as edges get them: each method states what it needs and passes the {@code Gate} before the request
+ * is served. Also the Auth service.
+ */
+@NullMarked
+package dev.quoin.server.access;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,64 @@
+package dev.quoin.server.apply;
+
+import dev.quoin.api.backend.StoreTxn;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.rpc.etcdserverpb.AuthenticateResponse;
+import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import dev.quoin.rpc.etcdserverpb.ResponseHeader;
+import dev.quoin.server.auth.Authorizer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Authorizes every committed request, and applies those of the Auth service. The apply thread. */
+public final class AuthApplier {
+    private final Authorizer authorizer;
+    private final Supplier<ResponseHeader> header;
+
+    public AuthApplier(Authorizer authorizer, Supplier<ResponseHeader> header) {
+        this.authorizer = authorizer;
+        this.header = header;
+    }
+
+    /**
+     * The outcome of an entry that is refused or belongs to the Auth service; null for one that is still to be applied. The
+     * response to every auth entry is an {@link AuthenticateResponse}.
+     */
+    @Nullable
+    Outcome apply(StoreTxn txn, InternalRaftRequest entry, long index) {
+        MemberException refusal = authorizer.refusalAtApply(entry);
+        if (refusal != null) {
+            return Outcome.failed(refusal);
+        }
+        if (entry.hasPut() || entry.hasTxn()) {
+            return null;
+        }
+        if (entry.hasAuthenticate() || (Authorizer.changesAuth(entry) && authorizer.installed())) {
+            try {
+                String token = authorizer.store().apply(txn, entry, index, authorizer.rules());
+                return Outcome.of(AuthenticateResponse.newBuilder()
+                        .setHeader(header.get())
+                        .setToken(token)
+                        .build());
+            } catch (MemberException e) {
+                return Outcome.failed(e);
+            }
+        }
+        return onlyReads(entry) ? Outcome.NOTHING : null;
+    }
+
+    /** The outcome for a waiting client that must not see the entry's response; otherwise null. */
+    @Nullable
+    Outcome withheld(InternalRaftRequest entry) {
+        MemberException refusal = authorizer.responseRefusal(entry);
+        return refusal == null ? null : Outcome.failed(refusal);
+    }
+
+    /** etcd members put these reads into the log, and only the proposer needs their result. */
+    private static boolean onlyReads(InternalRaftRequest entry) {
+        return entry.hasAuthStatus()
+                || entry.hasAuthUserGet()
+                || entry.hasAuthUserList()
+                || entry.hasAuthRoleGet()
+                || entry.hasAuthRoleList();
+    }
+}

@@ -1,0 +1,168 @@
+package dev.quoin.server.auth;
+
+import dev.quoin.api.auth.AuthState;
+import dev.quoin.api.auth.AuthStore;
+import dev.quoin.api.auth.Identity;
+import dev.quoin.api.mvcc.Lessor;
+import dev.quoin.api.server.Caller;
+import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import dev.quoin.server.auth.Access.Scope;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one place that decides whether a caller may do something. Any thread.
+ *
+ * <p>A request is checked in full before it is served or proposed. Its log entry carries the user and the auth revision, and
+ * every member checks it again when applying it. That second check must give the result that etcd members of the cluster's
+ * version reach, so it leaves out what they leave out.
+ */
+public final class Authorizer {
+    private static final String BEARER = "Bearer ";
+
+    private final AuthStore store;
+    private final Lessor lessor;
+    private final boolean clientCertAuth;
+    private final Predicate<CompatibilityLevel> appliesFrom;
+
+    /**
+     * @param clientCertAuth whether a certificate's common name counts as a user name
+     * @param appliesFrom whether the cluster's version is at least a level
+     */
+    public Authorizer(
+            AuthStore store, Lessor lessor, boolean clientCertAuth, Predicate<CompatibilityLevel> appliesFrom) {
+        this.store = store;
+        this.lessor = lessor;
+        this.clientCertAuth = clientCertAuth;
+        this.appliesFrom = appliesFrom;
+    }
+
+    public AuthStore store() {
+        return store;
+    }
+
+    /** Whether the auth bundle is there. */
+    public boolean installed() {
+        return !(store instanceof AbsentAuthStore);
+    }
+
+    /** The version by whose rules entries are applied, as far as they differ. */
+    public CompatibilityLevel rules() {
+        if (appliesFrom.test(CompatibilityLevel.V3_7)) {
+            return CompatibilityLevel.V3_7;
+        }
+        return appliesFrom.test(CompatibilityLevel.V3_5) ? CompatibilityLevel.V3_5 : CompatibilityLevel.V3_4;
+    }
+
+    /** The caller's token without its optional scheme. */
+    public static String token(Caller caller) {
+        return caller.token().startsWith(BEARER) ? caller.token().substring(BEARER.length()) : caller.token();
+    }
+
+    /** Who the caller is; {@link Identity#NONE} while authentication is disabled, and for an invalid token. */
+    public Identity identity(Caller caller) {
+        AuthState state = store.state();
+        return state.enabled() ? Objects.requireNonNullElse(identify(state, caller), Identity.NONE) : Identity.NONE;
+    }
+
+    /** Why the caller is refused in this state, or null. */
+    public @Nullable MemberException refusal(AuthState state, Caller caller, Requirement requirement) {
+        if (!state.enabled()) {
+            return null;
+        }
+        Identity identity = identify(state, caller);
+        return identity == null
+                ? new MemberException(EtcdError.INVALID_AUTH_TOKEN)
+                : refusal(new Access(state, identity, lessor, Scope.FULL), requirement);
+    }
+
+    /** Why a committed entry is not applied, or null. The apply thread. */
+    public @Nullable MemberException refusalAtApply(InternalRaftRequest entry) {
+        AuthState state = store.state();
+        if (!state.enabled()) {
+            return null;
+        }
+        Scope scope = Scope.FULL;
+        if (!entry.hasPut() || entry.getPut().getLease() != 0) {
+            scope = switch (rules()) {
+                case V3_4 -> Scope.APPLY_3_4;
+                case V3_7 -> Scope.FULL;
+                default -> Scope.APPLY_3_5;
+            };
+        }
+        return refusal(new Access(state, identity(entry), lessor, scope), access -> check(access, entry));
+    }
+
+    /**
+     * Why the client of this member must not see a transaction's response, or null. It was permitted when it was proposed, but
+     * permissions have changed since, and the check at apply may overlook what it reads. The apply thread.
+     */
+    public @Nullable MemberException responseRefusal(InternalRaftRequest entry) {
+        AuthState state = store.state();
+        if (!state.enabled() || !entry.hasTxn() || entry.getHeader().getAuthRevision() == state.revision()) {
+            return null;
+        }
+        return refusal(new Access(state, identity(entry), lessor, Scope.READS), access -> access.txn(entry.getTxn()));
+    }
+
+    /** Whether an entry changes users or roles, or enables or disables authentication. */
+    public static boolean changesAuth(InternalRaftRequest entry) {
+        return entry.hasAuthEnable()
+                || entry.hasAuthDisable()
+                || entry.hasAuthUserAdd()
+                || entry.hasAuthUserDelete()
+                || entry.hasAuthUserChangePassword()
+                || entry.hasAuthUserGrantRole()
+                || entry.hasAuthUserRevokeRole()
+                || entry.hasAuthRoleAdd()
+                || entry.hasAuthRoleDelete()
+                || entry.hasAuthRoleGrantPermission()
+                || entry.hasAuthRoleRevokePermission();
+    }
+
+    private static void check(Access access, InternalRaftRequest entry) throws MemberException {
+        if (entry.hasPut()) {
+            access.put(entry.getPut());
+            access.writeLease(entry.getPut().getLease());
+        } else if (entry.hasTxn()) {
+            access.txn(entry.getTxn());
+        } else if (entry.hasDeleteRange()) {
+            access.deleteRange(entry.getDeleteRange());
+        } else if (entry.hasRange()) {
+            access.read(entry.getRange().getKey(), entry.getRange().getRangeEnd());
+        } else if (entry.hasLeaseRevoke()) {
+            access.writeLease(entry.getLeaseRevoke().getID());
+        } else if (changesAuth(entry)) {
+            access.root();
+        }
+    }
+
+    /** Null for an invalid token. A token takes precedence over a certificate. */
+    private @Nullable Identity identify(AuthState state, Caller caller) {
+        if (!caller.token().isEmpty()) {
+            return store.identify(token(caller));
+        }
+        if (caller.isLocal()) {
+            return new Identity(AuthState.ROOT, state.revision());
+        }
+        boolean named = clientCertAuth && !caller.commonName().isEmpty();
+        return named ? new Identity(caller.commonName(), state.revision()) : Identity.NONE;
+    }
+
+    private static Identity identity(InternalRaftRequest entry) {
+        return new Identity(entry.getHeader().getUsername(), entry.getHeader().getAuthRevision());
+    }
+
+    private static @Nullable MemberException refusal(Access access, Requirement requirement) {
+        try {
+            requirement.check(access);
+            return null;
+        } catch (MemberException e) {
+            return e;
+        }
+    }
+}

@@ -1,0 +1,19 @@
+package dev.quoin.server.auth;
+
+import dev.quoin.api.server.MemberException;
+
+/** What a request needs from its caller while authentication is enabled. */
+@FunctionalInterface
+public interface Requirement {
+    /** Needs valid credentials or none. */
+    Requirement NOTHING = access -> {};
+
+    /** Needs credentials. */
+    Requirement USER = Access::authenticated;
+
+    /** Needs the root role. */
+    Requirement ROOT = Access::root;
+
+    /** @throws MemberException with etcd's error if the caller lacks it */
+    void check(Access access) throws MemberException;
+}

@@ -1,0 +1,33 @@
+package dev.quoin.v3.watch;
+
+import dev.quoin.api.server.MemberException;
+import dev.quoin.api.server.Reply;
+import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
+import dev.quoin.v3.call.EventLoop;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Takes the member's decision on a create request to the stream's event loop: null if it is permitted. */
+record WatchPermit(EventLoop loop, Consumer<@Nullable MemberException> decided) implements Reply<WatchCreateRequest> {
+    /** A refusal as Go prints it, which is what etcd's clients look for; null for a failure that ends the stream. */
+    static @Nullable String cancelReason(MemberException refusal) {
+        String code =
+                switch (refusal.code()) {
+                    case PERMISSION_DENIED -> "PermissionDenied";
+                    case UNAUTHENTICATED -> "Unauthenticated";
+                    case INVALID_ARGUMENT -> "InvalidArgument";
+                    default -> null;
+                };
+        return code == null ? null : "rpc error: code = " + code + " desc = " + refusal.text();
+    }
+
+    @Override
+    public void done(WatchCreateRequest request) {
+        loop.run(() -> decided.accept(null));
+    }
+
+    @Override
+    public void failed(MemberException failure) {
+        loop.run(() -> decided.accept(failure));
+    }
+}
