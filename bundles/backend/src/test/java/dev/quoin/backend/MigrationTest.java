@@ -168,7 +168,7 @@ class MigrationTest extends ThreeEngines {
                     () -> moves.switchTo("rocks", MigrationTest::nobody),
                     Reason.NOT_INSTALLED,
                     "installed engines: [memory, other, xodus]");
-            refused(() -> moves.switchTo("xodus", MigrationTest::nobody), Reason.ACTIVE_ALREADY, "on xodus already");
+            refused(() -> moves.switchTo("xodus", MigrationTest::nobody), Reason.ACTIVE_ALREADY, "already xodus");
             AtomicInteger busy = new AtomicInteger();
             moves.switchTo("other", progress -> {
                         if (progress.step() == Step.CHECK) {
