@@ -1,10 +1,13 @@
 package dev.quoin.endpoint;
 
 import dev.quoin.api.endpoint.MemberUrl;
+import dev.quoin.endpoint.connection.ConnectionLimit;
 import dev.quoin.endpoint.connection.Gate;
 import dev.quoin.endpoint.connection.TlsAdmission;
+import dev.quoin.endpoint.connection.TransferLimits;
 import dev.quoin.endpoint.grpc.GrpcListener;
 import dev.quoin.endpoint.http.AccessRules;
+import dev.quoin.endpoint.http.HttpDate;
 import dev.quoin.endpoint.http.HttpListener;
 import dev.quoin.endpoint.http.HttpPipeline;
 import dev.quoin.endpoint.http.HttpSite;
@@ -33,11 +36,9 @@ final class Endpoint implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Endpoint.class);
     /** How long calls in progress may go on after {@link #close} began. */
     private static final int CALLS_END_MILLIS_MAX = 500;
-    /** Peers send batches of entries and, without a stream, whole messages. */
-    private static final int PEER_BODY_BYTES_MAX = 64 << 20;
 
-    /** As etcd's read and write time-outs between members. */
-    private static final int PEER_SILENCE_MILLIS_MAX = 5_000;
+    /** What the listeners of one kind share. */
+    private record Kind(HttpPipeline http, ConnectionLimit connections, TransferLimits limits) {}
 
     private final EndpointSettings settings;
     private final Surroundings around;
@@ -67,10 +68,14 @@ final class Endpoint implements AutoCloseable {
     }
 
     private void openAll(TlsSites tls) throws EndpointException {
-        HttpPipeline client =
-                http("client", settings.access(), 2 * settings.limits().messageBytesMax());
-        HttpPipeline metrics = http("metrics", null, 2 * settings.limits().messageBytesMax());
-        HttpPipeline peer = http("peer", null, PEER_BODY_BYTES_MAX);
+        long heap = Runtime.getRuntime().maxMemory();
+        int bodyBytesMax = 2 * settings.limits().messageBytesMax();
+        int clientsMax =
+                settings.clientConnectionsMax() > 0 ? settings.clientConnectionsMax() : ConnectionLimit.forClients(heap);
+        Kind client = kind("client", settings.access(), clientsMax, TransferLimits.clients(bodyBytesMax, heap));
+        Kind metrics =
+                kind("metrics", null, ConnectionLimit.INTERNAL_MAX, TransferLimits.clients(bodyBytesMax, heap / 8));
+        Kind peer = kind("peer", null, ConnectionLimit.INTERNAL_MAX, TransferLimits.peers(heap));
         boolean split = !settings.clientHttp().isEmpty();
         for (MemberUrl url : settings.peer()) {
             listen(url, peer, tls.peer(url, loops), around.peers());
@@ -78,7 +83,7 @@ final class Endpoint implements AutoCloseable {
         }
         for (MemberUrl url : settings.client()) {
             TlsAdmission admission = tls.client(url, loops);
-            serve(url, split ? null : client, admission);
+            serve(url, client, !split, admission);
             logClient(url, split ? "grpc" : "grpc+http");
         }
         for (MemberUrl url : settings.clientHttp()) {
@@ -86,7 +91,7 @@ final class Endpoint implements AutoCloseable {
             logClient(url, "http");
         }
         for (MemberUrl url : settings.metrics()) {
-            listen(url, metrics, tls.clientHttp(url, loops), null);
+            listen(url, metrics, tls.metrics(url, loops), null);
             LOG.atInfo().addKeyValue("address", url.place()).log("serving metrics");
         }
     }
@@ -124,18 +129,18 @@ final class Endpoint implements AutoCloseable {
         sockets.forEach(Endpoint::delete);
     }
 
-    private HttpPipeline http(String listener, @Nullable AccessRules access, int bodyBytesMax) {
-        int silence = listener.equals("peer") ? PEER_SILENCE_MILLIS_MAX : 0;
-        return new HttpPipeline(
-                new HttpSite(listener, around.paths(), access, bodyBytesMax, silence, System::currentTimeMillis));
+    private Kind kind(String listener, @Nullable AccessRules access, int connectionsMax, TransferLimits limits) {
+        HttpSite site = new HttpSite(listener, around.paths(), access, limits, new HttpDate(System::currentTimeMillis));
+        return new Kind(new HttpPipeline(site), new ConnectionLimit(listener, connectionsMax, connections), limits);
     }
 
-    private void serve(MemberUrl url, @Nullable HttpPipeline http, @Nullable TlsAdmission admission)
+    private void serve(MemberUrl url, Kind kind, boolean withHttp, @Nullable TlsAdmission admission)
             throws EndpointException {
-        GrpcListener listener =
-                new GrpcListener(loops.loops(), around.services(), settings.limits(), around.metering(), connections);
+        GrpcListener listener = new GrpcListener(
+                loops.loops(), around.services(), settings.limits(), around.metering(), kind.connections, kind.limits);
         SocketAddress address = prepare(url);
-        Server server = listener.server(address, channels(address), options(url), admission, http);
+        Server server =
+                listener.server(address, channels(address), options(url), admission, withHttp ? kind.http : null);
         try {
             server.start();
             servers.add(server);
@@ -145,11 +150,11 @@ final class Endpoint implements AutoCloseable {
         }
     }
 
-    private void listen(MemberUrl url, HttpPipeline http, @Nullable TlsAdmission admission, @Nullable Gate gate)
+    private void listen(MemberUrl url, Kind kind, @Nullable TlsAdmission admission, @Nullable Gate gate)
             throws EndpointException {
         SocketAddress address = prepare(url);
         try {
-            channels.add(new HttpListener(http, admission, gate, connections)
+            channels.add(new HttpListener(kind.http, admission, gate, kind.connections)
                     .open(loops.loops(), address, channels(address), options(url)));
         } catch (IOException e) {
             throw refused(url, e);

@@ -30,6 +30,9 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
     @AttributeDefinition(description = "Most requests at a time on one client connection")
     long max$_$concurrent$_$streams() default 4_294_967_295L;
 
+    @AttributeDefinition(description = "Most open client connections; 0 follows the heap and the limit on open files")
+    long max$_$client$_$connections() default 0;
+
     @AttributeDefinition(description = "Clients that ping more often than this are disconnected (milliseconds)")
     long grpc$_$keepalive$_$min$_$time() default 5_000;
 

@@ -16,6 +16,7 @@ import java.util.Set;
  * @param clientHttp listeners for HTTP alone; where there are some, those of {@code client} speak gRPC alone
  * @param dialTls the certificate to show other members when dialling them; absent for that of the listener
  * @param selfSignedYears how long a certificate made here is good
+ * @param clientConnectionsMax 0 for as many as the heap and the limit on open files allow
  * @param extensive whether to measure how long each call takes
  */
 record EndpointSettings(
@@ -32,6 +33,7 @@ record EndpointSettings(
         int selfSignedYears,
         AccessRules access,
         CallLimits limits,
+        int clientConnectionsMax,
         boolean reusePort,
         boolean reuseAddress,
         boolean extensive) {
@@ -85,6 +87,7 @@ record EndpointSettings(
                         config.grpc$_$keepalive$_$min$_$time(),
                         config.grpc$_$keepalive$_$interval(),
                         config.grpc$_$keepalive$_$timeout()),
+                (int) Math.min(config.max$_$client$_$connections(), Integer.MAX_VALUE),
                 config.socket$_$reuse$_$port(),
                 config.socket$_$reuse$_$address(),
                 config.metrics().equals("extensive"));

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,35 +19,40 @@ import org.slf4j.LoggerFactory;
 final class TlsSites {
     private static final Logger LOG = LoggerFactory.getLogger(TlsSites.class);
 
+    private static final List<String> HTTP = List.of("h2", "http/1.1");
+
     private final @Nullable ReloadingTls client;
     private final @Nullable ReloadingTls clientHttp;
+    private final @Nullable ReloadingTls metrics;
     private final @Nullable ReloadingTls peer;
 
-    private TlsSites(@Nullable ReloadingTls client, @Nullable ReloadingTls clientHttp, @Nullable ReloadingTls peer) {
-        this.client = client;
-        this.clientHttp = clientHttp;
-        this.peer = peer;
+    private TlsSites(EndpointSettings settings, TlsFiles clientFiles, TlsFiles peerFiles) throws TlsFilesException {
+        boolean split = !settings.clientHttp().isEmpty();
+        // etcd compares a certificate with the source address on the peer and metrics listeners, not on those for clients.
+        TlsFiles anyOrigin = clientFiles.withAnyOrigin(true);
+        client = open(anyOrigin, settings.client(), split ? List.of("h2") : HTTP);
+        clientHttp = open(anyOrigin, settings.clientHttp(), HTTP);
+        metrics = open(clientFiles, settings.metrics(), HTTP);
+        peer = open(peerFiles, settings.peer(), List.of("http/1.1"));
     }
 
     static TlsSites open(EndpointSettings settings) throws EndpointException {
         List<MemberUrl> clients = new ArrayList<>(settings.client());
         clients.addAll(settings.clientHttp());
-        boolean split = !settings.clientHttp().isEmpty();
         try {
             // Also where no URL is secure, as in etcd.
             CipherSuites.check(settings.clientTls().cipherSuites());
             TlsFiles client = files(settings.clientTls(), settings.clientAutoTls(), clients, settings, "client");
             TlsFiles peer = peerFiles(settings);
             checkNames(settings.peerTls());
-            check(clients, client, "--cert-file, --key-file", "client");
-            check(settings.metrics(), client, "--cert-file, --key-file", "metrics");
-            check(settings.peer(), peer, "--peer-cert-file, --peer-key-file", "peer");
-            // HTTP/1.1 first: grpc cannot answer other requests over HTTP/2, and a gRPC client offers h2 alone.
-            List<String> protocols = split ? List.of("h2") : List.of("http/1.1", "h2");
-            return new TlsSites(
-                    open(client, Stream.of(settings.client()), protocols),
-                    open(client, Stream.of(settings.clientHttp(), settings.metrics()), List.of("http/1.1")),
-                    open(peer, Stream.of(settings.peer()), List.of("http/1.1")));
+            requireCertificate(clients, client, "--cert-file, --key-file", "client");
+            requireCertificate(settings.metrics(), client, "--cert-file, --key-file", "metrics");
+            requireCertificate(settings.peer(), peer, "--peer-cert-file, --peer-key-file", "peer");
+            warnOfPlainUrls(clients, client, "client", "--client-cert-auth");
+            warnOfPlainUrls(settings.peer(), peer, "peer", "--peer-client-cert-auth");
+            peer.checkKeyPair();
+            settings.dialTls().checkKeyPair();
+            return new TlsSites(settings, client, peer);
         } catch (TlsFilesException e) {
             throw new EndpointException(String.valueOf(e.getMessage()), e);
         }
@@ -65,6 +69,11 @@ final class TlsSites {
     }
 
     @Nullable
+    TlsAdmission metrics(MemberUrl url, EventLoops loops) {
+        return admission(url, metrics, loops, "client");
+    }
+
+    @Nullable
     TlsAdmission peer(MemberUrl url, EventLoops loops) {
         return admission(url, peer, loops, "peer");
     }
@@ -74,9 +83,9 @@ final class TlsSites {
         return !url.secure() || tls == null ? null : new TlsAdmission(tls, loops.lookups(), listener);
     }
 
-    private static @Nullable ReloadingTls open(TlsFiles files, Stream<List<MemberUrl>> urls, List<String> protocols)
+    private static @Nullable ReloadingTls open(TlsFiles files, List<MemberUrl> urls, List<String> protocols)
             throws TlsFilesException {
-        boolean wanted = urls.flatMap(List::stream).anyMatch(MemberUrl::secure);
+        boolean wanted = urls.stream().anyMatch(MemberUrl::secure);
         return wanted ? ReloadingTls.open(files, protocols) : null;
     }
 
@@ -110,24 +119,30 @@ final class TlsSites {
         return given.with(made.certificate(), made.key());
     }
 
-    private static void check(List<MemberUrl> urls, TlsFiles files, String flags, String kind)
+    private static void requireCertificate(List<MemberUrl> urls, TlsFiles files, String flags, String kind)
             throws EndpointException {
         for (MemberUrl url : urls) {
             if (url.secure() && files.absent()) {
                 throw new EndpointException("TLS key/cert (" + flags + ") must be provided for " + kind + " url " + url
                         + " with HTTPS scheme");
             }
-            if (!url.secure() && files.clientCertificate()) {
-                LOG.atWarn()
-                        .addKeyValue(kind + "-url", url)
-                        .log("scheme is http or unix while client certificates are demanded;"
-                                + " ignoring client cert auth for this URL");
+        }
+    }
+
+    private static void warnOfPlainUrls(List<MemberUrl> urls, TlsFiles files, String kind, String authFlag) {
+        for (MemberUrl url : urls) {
+            if (url.secure() || (kind.equals("peer") && url.isFile())) {
+                continue;
             }
-            if (!url.secure() && !files.absent()) {
+            if (!files.absent()) {
                 LOG.atWarn()
                         .addKeyValue(kind + "-url", url)
-                        .log(
-                                "scheme is http or unix while key and cert files are present; ignoring key and cert files");
+                        .log("scheme is HTTP while key and cert files are present; ignoring key and cert files");
+            }
+            if (files.clientCertificate()) {
+                LOG.atWarn()
+                        .addKeyValue(kind + "-url", url)
+                        .log("scheme is HTTP while {} is enabled; ignoring client cert auth for this URL", authFlag);
             }
         }
     }

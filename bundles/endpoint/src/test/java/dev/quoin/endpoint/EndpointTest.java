@@ -107,7 +107,7 @@ final class EndpointTest {
             endpoint.services.remove(service, absence::get);
             assertThatThrownBy(() -> check(endpoint.grpcPort()))
                     .hasMessage(
-                            "UNAVAILABLE: nobody serves grpc.health.v1.Health/Check now: dev.quoin.v3 is not running");
+                            "UNAVAILABLE: grpc.health.v1.Health/Check is temporarily unavailable: dev.quoin.v3 is not running");
             absence.set("");
             assertThatThrownBy(() -> check(endpoint.grpcPort()))
                     .hasMessage("UNIMPLEMENTED: unknown service grpc.health.v1.Health");
@@ -124,10 +124,10 @@ final class EndpointTest {
             endpoint.paths.absentWhile(reason::get);
             assertThatThrownBy(() -> check(endpoint.grpcPort()))
                     .hasMessage(
-                            "UNAVAILABLE: nobody serves grpc.health.v1.Health/Check now: dev.quoin.v3 is not running");
+                            "UNAVAILABLE: grpc.health.v1.Health/Check is temporarily unavailable: dev.quoin.v3 is not running");
             HttpResponse<String> answer = get(endpoint.grpcPort(), "/hello");
             assertThat(answer.statusCode()).isEqualTo(503);
-            assertThat(answer.body()).isEqualTo("nobody serves this page now: dev.quoin.v3 is not running\n");
+            assertThat(answer.body()).isEqualTo("this path is temporarily unavailable: dev.quoin.v3 is not running\n");
             reason.set("");
             assertThatThrownBy(() -> check(endpoint.grpcPort()))
                     .hasMessage("UNIMPLEMENTED: unknown service grpc.health.v1.Health");

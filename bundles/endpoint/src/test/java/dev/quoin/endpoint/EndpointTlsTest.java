@@ -71,10 +71,10 @@ final class EndpointTlsTest {
     }
 
     @Test
-    void clientThatOffersBothProtocolsGetsHttp1() throws Exception {
+    void clientThatOffersBothProtocolsGetsHttp2() throws Exception {
         try (Running endpoint = open()) {
             HttpResponse<String> answer = get(endpoint, "", HttpClient.Version.HTTP_2);
-            assertThat(answer.version()).isEqualTo(HttpClient.Version.HTTP_1_1);
+            assertThat(answer.version()).isEqualTo(HttpClient.Version.HTTP_2);
             assertThat(answer.statusCode()).isEqualTo(200);
         }
     }
@@ -86,6 +86,7 @@ final class EndpointTlsTest {
             HttpResponse<String> answer = client("", HttpClient.Version.HTTP_2)
                     .send(request(endpoint.httpPort(0)), HttpResponse.BodyHandlers.ofString());
             assertThat(answer.statusCode()).isEqualTo(404);
+            assertThat(answer.version()).isEqualTo(HttpClient.Version.HTTP_2);
         }
     }
 
@@ -141,12 +142,69 @@ final class EndpointTlsTest {
     }
 
     @Test
-    void refusesACertificateOfAnotherAddress() throws Exception {
+    void acceptsAClientCertificateOfAnotherAddress() throws Exception {
         flags.put("trusted-ca-file", authority.certificate().toString());
-        authority.issue("bad", "bad", "127.0.0.9");
+        authority.issue("app", "app", "127.0.0.9");
         try (Running endpoint = open()) {
-            assertThatThrownBy(() -> check(endpoint, "bad")).isInstanceOf(StatusRuntimeException.class);
+            assertThat(check(endpoint, "app")).isEqualTo(ServingStatus.SERVING);
         }
+    }
+
+    @Test
+    void refusesToStartWithTheKeyOfAnotherCertificate() throws Exception {
+        authority.issue("next", "next", "127.0.0.1");
+        flags.put("key-file", file("next-key.pem"));
+        assertThatThrownBy(this::open).hasMessageStartingWith("tls: private key does not match public key");
+    }
+
+    @Test
+    void keepsTheOldPairUntilCertificateAndKeyMatchAgain() throws Exception {
+        try (Running endpoint = open()) {
+            X509Certificate before = shown(endpoint);
+            authority.issue("next", "next", "127.0.0.1");
+            replace("next.pem", "server.pem");
+            assertThat(shown(endpoint)).isEqualTo(before);
+            replace("next-key.pem", "server-key.pem");
+            assertThat(shown(endpoint)).isEqualTo(certificate("next.pem"));
+        }
+    }
+
+    @Test
+    void rotatesTheTrustedAuthoritiesAlsoForResumedSessions() throws Exception {
+        TestAuthority next = new TestAuthority(Files.createDirectories(directory.resolve("next")));
+        next.issue("client", "new");
+        authority.issue("client", "old");
+        Files.copy(authority.certificate(), directory.resolve("trusted.pem"));
+        flags.put("trusted-ca-file", file("trusted.pem"));
+        try (Running endpoint = open()) {
+            SSLContext resuming = client("client", HttpClient.Version.HTTP_1_1).sslContext();
+            assertThat(name(endpoint, resuming)).isEqualTo("name=old");
+            assertThatThrownBy(() -> check(endpoint, "next/client")).isInstanceOf(StatusRuntimeException.class);
+
+            Files.writeString(
+                    directory.resolve("both.pem"),
+                    Files.readString(authority.certificate()) + Files.readString(next.certificate()));
+            replace("both.pem", "trusted.pem");
+            assertThat(name(endpoint, resuming)).isEqualTo("name=old");
+            assertThat(check(endpoint, "next/client")).isEqualTo(ServingStatus.SERVING);
+
+            Files.writeString(directory.resolve("trusted.pem"), "");
+            assertThat(name(endpoint, resuming)).isEqualTo("name=old");
+
+            // A key that is half rotated does not hold the change back.
+            replace("client-key.pem", "server-key.pem");
+            replace("next/ca.pem", "trusted.pem");
+            assertThatThrownBy(() -> name(endpoint, resuming)).isInstanceOf(IOException.class);
+            assertThat(check(endpoint, "next/client")).isEqualTo(ServingStatus.SERVING);
+        }
+    }
+
+    private static String name(Running endpoint, SSLContext context) throws Exception {
+        return HttpClient.newBuilder()
+                .sslContext(context)
+                .build()
+                .send(request(endpoint.grpcPort()), HttpResponse.BodyHandlers.ofString())
+                .body();
     }
 
     @Test

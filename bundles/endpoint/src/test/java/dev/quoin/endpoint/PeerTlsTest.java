@@ -95,7 +95,7 @@ final class PeerTlsTest {
     @Test
     void aListenerOfAnotherHostIsRefused() {
         assertThatThrownBy(() -> dial(flags("elsewhere"), flags("a")))
-                .hasStackTraceContaining("No subject alternative");
+                .hasStackTraceContaining("x509: certificate is valid for 192.0.2.1, not 127.0.0.1");
     }
 
     @Test
@@ -120,7 +120,7 @@ final class PeerTlsTest {
         TestAuthority another = new TestAuthority(Files.createDirectories(directory.resolve("another")));
         another.issue("a", "member", "127.0.0.1");
         Map<String, Object> listener = flags("another/a");
-        assertThatThrownBy(() -> dial(listener, flags("b"))).hasStackTraceContaining("PKIX");
+        assertThatThrownBy(() -> dial(listener, flags("b"))).hasStackTraceContaining("signed by unknown authority");
     }
 
     @Test

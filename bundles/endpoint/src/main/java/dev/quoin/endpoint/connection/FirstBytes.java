@@ -6,8 +6,6 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.codec.DecoderException;
-import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -15,6 +13,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Waits for TLS, asks whether the client may come in, and looks at the first bytes: HTTP/2 begins with {@code PRI}, as no
@@ -22,19 +22,19 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a close that fails leaves nothing to do
 public final class FirstBytes extends ByteToMessageDecoder {
+    private static final Logger LOG = LoggerFactory.getLogger(FirstBytes.class);
     private static final byte[] HTTP2 = {'P', 'R', 'I'};
-    /** Go's limit for the head of a request. */
-    private static final int SILENCE_SECONDS_MAX = 300;
+    private static final int SILENCE_SECONDS_MAX = 60;
 
     private final Protocols protocols;
     private final @Nullable TlsAdmission admission;
-    private final Gate connections;
+    private final ConnectionLimit connections;
     private boolean admitted;
     private @Nullable SSLSession session;
     private @Nullable ScheduledFuture<?> silence;
 
     /** {@code admission} is null on a listener without TLS; {@code connections} is what every connection passes. */
-    public FirstBytes(Protocols protocols, @Nullable TlsAdmission admission, Gate connections) {
+    public FirstBytes(Protocols protocols, @Nullable TlsAdmission admission, ConnectionLimit connections) {
         this.protocols = protocols;
         this.admission = admission;
         this.connections = connections;
@@ -43,11 +43,15 @@ public final class FirstBytes extends ByteToMessageDecoder {
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
+        if (!connections.admit(ctx.channel())) {
+            admitted = false;
+            ctx.close();
+            return;
+        }
         silence = ctx.executor().schedule(() -> ctx.close(), SILENCE_SECONDS_MAX, TimeUnit.SECONDS);
         if (admission != null) {
             ctx.pipeline().addBefore(ctx.name(), null, admission.newHandler(ctx));
         }
-        connections.admit(ctx.channel());
     }
 
     @Override
@@ -65,7 +69,7 @@ public final class FirstBytes extends ByteToMessageDecoder {
                         ctx.pipeline().get(SslHandler.class).engine().getSession();
                 admission.judge(ctx, established, refusal -> admit(ctx, established, refusal));
             } else {
-                admission.logRejection(ctx, reason(handshake.cause()));
+                admission.logFailure(ctx, handshake.cause());
                 ctx.close();
             }
         }
@@ -73,13 +77,10 @@ public final class FirstBytes extends ByteToMessageDecoder {
     }
 
     @Override
-    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) throws Exception {
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         // A failed handshake was reported above; its exception comes again as that of the decoder.
-        if (admission != null && cause instanceof DecoderException) {
-            ctx.close();
-        } else {
-            super.exceptionCaught(ctx, cause);
-        }
+        LOG.debug("closing a connection before its first request", cause);
+        ctx.close();
     }
 
     @Override
@@ -113,13 +114,6 @@ public final class FirstBytes extends ByteToMessageDecoder {
         } catch (Exception e) {
             ctx.fireExceptionCaught(e);
         }
-    }
-
-    /** What came instead of TLS stays out of the log. */
-    private static String reason(Throwable failure) {
-        return failure instanceof NotSslRecordException
-                ? "tls: first record does not look like a TLS handshake"
-                : String.valueOf(failure.getMessage());
     }
 
     private void http2(ChannelHandlerContext ctx, ByteBuf in) {

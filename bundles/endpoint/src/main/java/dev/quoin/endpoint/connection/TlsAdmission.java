@@ -4,8 +4,11 @@ import dev.quoin.endpoint.tls.ClientCertificates;
 import dev.quoin.endpoint.tls.ReloadingTls;
 import dev.quoin.endpoint.tls.RemoteAddress;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import java.net.SocketAddress;
+import java.net.SocketException;
+import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -14,6 +17,7 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * TLS of one listener: who comes in.
@@ -26,14 +30,14 @@ public record TlsAdmission(ReloadingTls tls, Executor lookups, String listener) 
     private static final int HANDSHAKE_SECONDS_MAX = 10;
 
     SslHandler newHandler(ChannelHandlerContext ctx) {
-        SslHandler handler = tls.current().context().newHandler(ctx.alloc());
+        SslHandler handler = tls.context().newHandler(ctx.alloc());
         handler.setHandshakeTimeout(HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS);
         return handler;
     }
 
     /** Says by the consumer, on the event loop, why the client is refused; null if it is not. */
     void judge(ChannelHandlerContext ctx, SSLSession session, Consumer<@Nullable String> verdict) {
-        ClientCertificates clients = tls.current().clients();
+        ClientCertificates clients = tls.clients();
         SocketAddress remote = ctx.channel().remoteAddress();
         String refusal = clients.refusal(session);
         if (refusal != null || !clients.needsOrigin(session, remote)) {
@@ -50,9 +54,24 @@ public record TlsAdmission(ReloadingTls tls, Executor lookups, String listener) 
         }
     }
 
+    /** Logs a failed handshake. One that the client abandoned, as port checks and spare gRPC connections do, is no warning. */
+    void logFailure(ChannelHandlerContext ctx, Throwable failure) {
+        if (failure instanceof ClosedChannelException || failure instanceof SocketException) {
+            log(LOG.atDebug(), ctx, "EOF");
+        } else if (failure instanceof NotSslRecordException) {
+            // Netty's message holds the bytes that came instead, which may be a password.
+            logRejection(ctx, "tls: first record does not look like a TLS handshake");
+        } else {
+            logRejection(ctx, failure.getMessage() == null ? failure.toString() : failure.getMessage());
+        }
+    }
+
     void logRejection(ChannelHandlerContext ctx, String reason) {
-        LOG.atWarn()
-                .addKeyValue("remote-addr", RemoteAddress.text(ctx.channel().remoteAddress()))
+        log(LOG.atWarn(), ctx, reason);
+    }
+
+    private void log(LoggingEventBuilder line, ChannelHandlerContext ctx, String reason) {
+        line.addKeyValue("remote-addr", RemoteAddress.text(ctx.channel().remoteAddress()))
                 .addKeyValue("error", reason)
                 .log("rejected connection on {} endpoint", listener);
     }

@@ -11,11 +11,13 @@ import org.jspecify.annotations.Nullable;
  * Counts requests by the API version that the client says it speaks. Any thread.
  *
  * <p>The version is any text that a client likes to send, and each new one is a new series for good: beyond
- * {@value #VERSIONS_MAX} versions the rest is counted as unknown.
+ * {@value #VERSIONS_MAX} versions the rest is counted as unknown, and so is a text of more than {@value #LENGTH_MAX}
+ * characters.
  */
 final class ClientVersions {
 
     static final int VERSIONS_MAX = 64;
+    static final int LENGTH_MAX = 64;
 
     private static final Metadata.Key<String> VERSION =
             Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER);
@@ -31,7 +33,7 @@ final class ClientVersions {
 
     void count(boolean stream, Metadata headers) {
         @Nullable String sent = headers.get(VERSION);
-        String version = sent == null ? UNKNOWN : sent;
+        String version = sent == null || sent.length() > LENGTH_MAX ? UNKNOWN : sent;
         Map<String, Counter> counters = stream ? streams : unary;
         Counter known = counters.get(version);
         if (known == null) {

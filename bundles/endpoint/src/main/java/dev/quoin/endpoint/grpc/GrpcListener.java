@@ -1,7 +1,8 @@
 package dev.quoin.endpoint.grpc;
 
-import dev.quoin.endpoint.connection.Gate;
+import dev.quoin.endpoint.connection.ConnectionLimit;
 import dev.quoin.endpoint.connection.TlsAdmission;
+import dev.quoin.endpoint.connection.TransferLimits;
 import dev.quoin.endpoint.http.HttpPipeline;
 import io.grpc.Server;
 import io.grpc.ServerStreamTracer;
@@ -15,7 +16,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Builds a gRPC server that runs calls on the event loops and leaves HTTP/1.1 to others. */
+/** Builds a gRPC server that runs calls on the event loops and leaves plain HTTP to the HTTP handlers. */
 public final class GrpcListener {
     /** Tokens and metadata travel in headers; Go allows 16 MiB. */
     private static final int HEADER_BYTES_MAX = 1 << 20;
@@ -24,7 +25,8 @@ public final class GrpcListener {
     private final ServiceTable services;
     private final CallLimits limits;
     private final ServerStreamTracer.Factory tracer;
-    private final Gate connections;
+    private final ConnectionLimit connections;
+    private final TransferLimits transfers;
 
     /** {@code connections} is what every connection passes. */
     public GrpcListener(
@@ -32,7 +34,9 @@ public final class GrpcListener {
             ServiceTable services,
             CallLimits limits,
             ServerStreamTracer.Factory tracer,
-            Gate connections) {
+            ConnectionLimit connections,
+            TransferLimits transfers) {
+        this.transfers = transfers;
         this.loops = loops;
         this.services = services;
         this.limits = limits;
@@ -48,7 +52,7 @@ public final class GrpcListener {
             @Nullable TlsAdmission admission,
             @Nullable HttpPipeline http) {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address)
-                .protocolNegotiator(new OnePort(admission, http, connections))
+                .protocolNegotiator(new OnePort(admission, http, connections, transfers))
                 .channelFactory(channels)
                 .bossEventLoopGroup(loops)
                 .workerEventLoopGroup(loops)

@@ -1,9 +1,10 @@
 package dev.quoin.endpoint.grpc;
 
+import dev.quoin.endpoint.connection.ConnectionLimit;
 import dev.quoin.endpoint.connection.FirstBytes;
-import dev.quoin.endpoint.connection.Gate;
 import dev.quoin.endpoint.connection.Protocols;
 import dev.quoin.endpoint.connection.TlsAdmission;
+import dev.quoin.endpoint.connection.TransferLimits;
 import dev.quoin.endpoint.http.HttpPipeline;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
@@ -26,10 +27,16 @@ import org.jspecify.annotations.Nullable;
 final class OnePort implements InternalProtocolNegotiator.ProtocolNegotiator {
     private final @Nullable TlsAdmission admission;
     private final @Nullable HttpPipeline http;
-    private final Gate connections;
+    private final ConnectionLimit connections;
+    private final TransferLimits limits;
 
     /** {@code http} is null on a listener that speaks gRPC alone. */
-    OnePort(@Nullable TlsAdmission admission, @Nullable HttpPipeline http, Gate connections) {
+    OnePort(
+            @Nullable TlsAdmission admission,
+            @Nullable HttpPipeline http,
+            ConnectionLimit connections,
+            TransferLimits limits) {
+        this.limits = limits;
         this.admission = admission;
         this.http = http;
         this.connections = connections;
@@ -42,19 +49,17 @@ final class OnePort implements InternalProtocolNegotiator.ProtocolNegotiator {
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler connection) {
-        return new FirstBytes(new Speakers(connection, http), admission, connections);
+        return new FirstBytes(new Speakers(connection), admission, connections);
     }
 
     @Override
     public void close() {}
 
-    private static final class Speakers implements Protocols {
+    private final class Speakers implements Protocols {
         private final GrpcHttp2ConnectionHandler connection;
-        private final @Nullable HttpPipeline http;
 
-        Speakers(GrpcHttp2ConnectionHandler connection, @Nullable HttpPipeline http) {
+        Speakers(GrpcHttp2ConnectionHandler connection) {
             this.connection = connection;
-            this.http = http;
         }
 
         @Override
@@ -69,6 +74,10 @@ final class OnePort implements InternalProtocolNegotiator.ProtocolNegotiator {
 
         @Override
         public void startHttp2(ChannelHandlerContext ctx, @Nullable SSLSession session) {
+            IncompleteMessages.install(connection, limits);
+            if (http != null) {
+                http.shareHttp2(connection, ctx.channel(), session);
+            }
             Attributes.Builder attributes = Attributes.newBuilder()
                     .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, ctx.channel().localAddress())
                     .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, ctx.channel().remoteAddress())
@@ -89,7 +98,7 @@ final class OnePort implements InternalProtocolNegotiator.ProtocolNegotiator {
         @Override
         public void startHttp1(ChannelHandlerContext ctx, @Nullable SSLSession session) {
             if (http != null) {
-                http.addTo(ctx.pipeline(), session);
+                http.addHttp1(ctx.pipeline(), session);
             }
         }
     }

@@ -32,7 +32,7 @@ final class UnknownMethod {
 
     /** For one that may be back, which clients try again. */
     static ServerMethodDefinition<?, ?> away(String fullName, String reason) {
-        return refusing(fullName, Status.UNAVAILABLE.withDescription("nobody serves " + fullName + " now: " + reason));
+        return refusing(fullName, Status.UNAVAILABLE.withDescription(fullName + " is temporarily unavailable: " + reason));
     }
 
     private static ServerMethodDefinition<?, ?> refusing(String fullName, Status status) {

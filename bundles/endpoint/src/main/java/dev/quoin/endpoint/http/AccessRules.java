@@ -25,10 +25,9 @@ public record AccessRules(Set<String> origins, Set<String> hosts) {
 
     /** What a caller is told whose host is not admitted. */
     static String refusal(String hostHeader) {
-        return "The Host header of this request, \"" + withoutPort(hostHeader)
-                + "\", is not one that this server answers to over plain HTTP; this keeps web pages from reaching it"
-                + " through a name of their own (DNS rebinding, CVE-2018-5702).\n"
-                + "Use TLS, or start the server with --host-whitelist naming this host.\n";
+        return "The Host header \"" + withoutPort(hostHeader) + "\" is not allowed over plain HTTP. This protects"
+                + " against DNS rebinding (CVE-2018-5702).\n"
+                + "Use TLS, or add this host to --host-whitelist.\n";
     }
 
     void addHeaders(HttpHeaders headers, @Nullable String origin) {

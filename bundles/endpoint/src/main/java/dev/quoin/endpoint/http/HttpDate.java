@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.function.LongSupplier;
 
 /** The Date header, formatted at most once a second. Any thread. */
-final class HttpDate {
+public final class HttpDate {
     private static final DateTimeFormatter FORMAT =
             DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ENGLISH);
 
@@ -16,7 +16,7 @@ final class HttpDate {
     private final LongSupplier millis;
     private volatile Formatted last = new Formatted(Long.MIN_VALUE, "");
 
-    HttpDate(LongSupplier millis) {
+    public HttpDate(LongSupplier millis) {
         this.millis = millis;
     }
 

@@ -1,238 +1,243 @@
 package dev.quoin.endpoint.http;
 
 import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.endpoint.WebSocket;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
-import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
-import io.netty.handler.codec.http.LastHttpContent;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The answer to one request, its headers spelled as Go does. Called from any thread; what touches the connection runs on its event loop, in order. */
-@SuppressWarnings("FutureReturnValueIgnored") // a write or close that fails ends in channelInactive
+/** The response to one request, with headers spelled as Go does. Any thread, unless a method says otherwise. */
 final class HttpExchange implements HttpResponder {
-    /** As Go's server waits for its answer to be read. */
-    private static final int LINGER_MILLIS = 500;
+    private static final Logger LOG = LoggerFactory.getLogger(HttpExchange.class);
+    /** The headers of Go's {@code http.Error}. */
+    private static final Map<String, String> ERROR_HEADERS =
+            Map.of("Content-Type", "text/plain; charset=utf-8", "X-Content-Type-Options", "nosniff");
 
-    private final ChannelHandlerContext ctx;
-    private final @Nullable AccessRules access;
-    private final HttpDate date;
-    private final Runnable finished;
-    private final boolean head;
-    private final boolean http10;
-    private final @Nullable String origin;
+    private final HttpSite site;
+    private final Transport transport;
+    private final HttpRequest request;
+    private final ResponseQueue out;
+    private final Runnable begun;
     private final AtomicBoolean answered = new AtomicBoolean();
+    private final AtomicBoolean ended = new AtomicBoolean();
+    private volatile @Nullable AccessRules cors;
+    private volatile @Nullable WebSocketSession webSocket;
 
     /** The fields below belong to the event loop. */
-    private boolean keepAlive;
+    private final List<Runnable> onDisconnect = new ArrayList<>(0);
 
-    private boolean accessHeaders;
-    private boolean done;
-    private boolean bodyPending;
-    private @Nullable Runnable onWritable;
+    private boolean disconnected;
 
-    HttpExchange(
-            ChannelHandlerContext ctx,
-            HttpRequest request,
-            @Nullable AccessRules access,
-            HttpDate date,
-            Runnable finished) {
-        this.ctx = ctx;
-        this.access = access;
-        this.date = date;
-        this.finished = finished;
-        this.head = request.method().equals(HttpMethod.HEAD);
-        this.http10 = request.protocolVersion().equals(HttpVersion.HTTP_1_0);
-        this.origin = request.headers().get(HttpHeaderNames.ORIGIN);
-        this.keepAlive = HttpUtil.isKeepAlive(request);
-        this.accessHeaders = access != null;
+    /** {@code begun} is run on the event loop when the response begins. */
+    HttpExchange(HttpSite site, Transport transport, HttpRequest request, Runnable begun) {
+        this.site = site;
+        this.transport = transport;
+        this.request = request;
+        this.begun = begun;
+        this.out = new ResponseQueue(transport, site.limits());
+        this.cors = site.access();
     }
 
-    void closeAfterwards() {
-        keepAlive = false;
-    }
-
-    /**
-     * Whether parts of the request are still to come. An answer before the end closes the connection, but not at once: unread
-     * bytes would make the system reset it, and the answer would be lost with it.
-     */
-    void bodyPending(boolean pending) {
-        bodyPending = pending;
-    }
-
-    void withoutAccessHeaders() {
-        accessHeaders = false;
-    }
-
-    /** Answers 500, or cuts off what was begun. */
-    void abandon() {
-        if (answered.compareAndSet(false, true)) {
-            onLoop(() -> send(500, Map.of(), new byte[0]));
-        } else if (!done) {
-            ctx.close();
-        }
-    }
-
-    /** The connection takes more, or is gone. On the event loop. */
-    void writable() {
-        Runnable task = onWritable;
-        onWritable = null;
-        if (task != null) {
+    /** Runs a task of a handler, whose failure must not reach the connection's other work. */
+    static void runGuarded(Runnable task) {
+        try {
             task.run();
+        } catch (RuntimeException | LinkageError e) {
+            LOG.error("a callback of an HTTP handler failed", e);
         }
+    }
+
+    boolean answered() {
+        return answered.get();
+    }
+
+    /** The socket that this request was upgraded to, if it was. */
+    @Nullable
+    WebSocketSession webSocket() {
+        return webSocket;
+    }
+
+    void withoutCors() {
+        cors = null;
+    }
+
+    /** Responds as Go's {@code http.Error} does, or cuts off a response that is under way. */
+    void fail(int status, String text) {
+        byte[] body = text.getBytes(StandardCharsets.UTF_8);
+        if (answered.compareAndSet(false, true)) {
+            send(head(status, ERROR_HEADERS), body);
+        } else if (!ended.get()) {
+            abort();
+        }
+    }
+
+    /** The connection or the stream is gone. On the event loop. */
+    void disconnected() {
+        disconnected = !ended.get();
+        out.close();
+        List<Runnable> tasks = disconnected ? List.copyOf(onDisconnect) : List.of();
+        onDisconnect.clear();
+        tasks.forEach(HttpExchange::runGuarded);
     }
 
     @Override
     public void respond(int status, Map<String, String> headers, byte[] body) {
+        HttpResponse head = head(status, headers);
         claim();
-        onLoop(() -> send(status, headers, body));
+        send(head, body);
     }
 
     @Override
     public HttpBody stream(int status, Map<String, String> headers) {
+        HttpResponse head = head(status, headers);
         claim();
-        onLoop(() -> {
-            HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status));
-            if (http10) {
-                // A caller of 1.0 knows the end by the close.
-                keepAlive = false;
-            } else {
-                response.headers().set("Transfer-Encoding", HttpHeaderValues.CHUNKED);
-            }
-            complete(response.headers(), headers);
-            ctx.writeAndFlush(response);
-        });
+        out.onLoop(begun);
+        out.begin(head);
         return new Body();
+    }
+
+    @Override
+    public WebSocket upgrade(Map<String, String> headers, WebSocket.Listener listener) {
+        HttpResponse head = head(101, headers);
+        String refusal = WebSocketSession.handshake(request, head.headers());
+        claim();
+        WebSocketSession session = new WebSocketSession(site.limits(), transport, out, listener);
+        if (refusal == null) {
+            webSocket = session;
+            onDisconnect(session::closed);
+            out.onLoop(begun);
+            out.begin(head);
+        } else {
+            session.refused();
+            HttpResponse error = head(400, ERROR_HEADERS);
+            error.headers().set("Sec-Websocket-Version", "13");
+            send(error, (refusal + "\n").getBytes(StandardCharsets.UTF_8));
+        }
+        return session;
+    }
+
+    @Override
+    public void onDisconnect(Runnable task) {
+        out.onLoop(() -> {
+            if (disconnected) {
+                out.later(() -> runGuarded(task));
+            } else {
+                onDisconnect.add(task);
+            }
+        });
+    }
+
+    @Override
+    public void abort() {
+        out.onLoop(() -> {
+            if (!out.closed()) {
+                transport.abort();
+            }
+        });
+    }
+
+    @Override
+    public String requestTarget() {
+        return RequestParser.relative(request.uri());
+    }
+
+    @Override
+    public boolean secure() {
+        return transport.session() != null;
     }
 
     private void claim() {
         if (!answered.compareAndSet(false, true)) {
-            throw new IllegalStateException("answered twice");
+            throw new IllegalStateException("the request has been answered already");
         }
     }
 
-    private void send(int status, Map<String, String> headers, byte[] body) {
-        FullHttpResponse response = new DefaultFullHttpResponse(
-                HttpVersion.HTTP_1_1,
-                HttpResponseStatus.valueOf(status),
-                head ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(body));
-        complete(response.headers(), headers);
-        if (status != 204 && status != 304 && !response.headers().contains(HttpHeaderNames.CONTENT_LENGTH)) {
-            response.headers().set("Content-Length", body.length);
+    private void send(HttpResponse head, byte[] body) {
+        ended.set(true);
+        out.onLoop(begun);
+        int status = head.status().code();
+        boolean bodiless = status == 204 || status == 304;
+        if (!bodiless && !head.headers().contains(HttpHeaderNames.CONTENT_LENGTH)) {
+            head.headers().set("Content-Length", body.length);
         }
-        finish(ctx.writeAndFlush(response));
+        if (!out.offer(head, bodiless || isHead() ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(body))) {
+            HttpResponse busy = head(503, ERROR_HEADERS);
+            send(busy, "too many responses are waiting to be read; try again\n".getBytes(StandardCharsets.UTF_8));
+        }
     }
 
-    private void complete(HttpHeaders headers, Map<String, String> given) {
-        if (access != null && accessHeaders) {
-            access.addHeaders(headers, origin);
+    private boolean isHead() {
+        return request.method().equals(HttpMethod.HEAD);
+    }
+
+    private HttpResponse head(int status, Map<String, String> given) {
+        HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status));
+        HttpHeaders headers = head.headers();
+        AccessRules rules = cors;
+        if (rules != null) {
+            rules.addHeaders(headers, request.headers().get(HttpHeaderNames.ORIGIN));
         }
         given.forEach(headers::set);
         if (!headers.contains(HttpHeaderNames.DATE)) {
-            headers.set("Date", date.now());
+            headers.set("Date", site.date().now());
         }
-        if (!keepAlive || bodyPending) {
-            headers.set("Connection", HttpHeaderValues.CLOSE);
-        } else if (http10) {
-            headers.set("Connection", HttpHeaderValues.KEEP_ALIVE);
-        }
-    }
-
-    private void finish(ChannelFuture written) {
-        if (done) {
-            return;
-        }
-        done = true;
-        onWritable = null;
-        if (bodyPending) {
-            written.addListener(
-                    future -> ctx.executor().schedule(() -> ctx.close(), LINGER_MILLIS, TimeUnit.MILLISECONDS));
-        } else if (!keepAlive) {
-            written.addListener(future -> ctx.close());
-        }
-        finished.run();
-    }
-
-    private void onLoop(Runnable task) {
-        if (ctx.executor().inEventLoop()) {
-            task.run();
-        } else {
-            ctx.executor().execute(task);
-        }
+        return head;
     }
 
     private final class Body implements HttpBody {
-        private final AtomicBoolean ended = new AtomicBoolean();
-
         @Override
         public boolean write(byte[] part) {
-            if (ended.get()) {
-                throw new IllegalStateException("written after the end");
-            }
-            if (!head && part.length > 0) {
-                ctx.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(part)));
-            }
-            return ctx.channel().isWritable();
+            return write(Unpooled.wrappedBuffer(part));
         }
 
         @Override
         public boolean write(List<ByteBuffer> parts) {
+            return write(Unpooled.wrappedBuffer(parts.toArray(new ByteBuffer[0])));
+        }
+
+        private boolean write(ByteBuf part) {
             if (ended.get()) {
-                throw new IllegalStateException("written after the end");
+                throw new IllegalStateException("the response has ended");
             }
-            if (!head && !parts.isEmpty()) {
-                ctx.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(parts.toArray(new ByteBuffer[0]))));
-            }
-            return ctx.channel().isWritable();
+            return out.add(isHead() ? Unpooled.EMPTY_BUFFER : part, false);
         }
 
         @Override
         public void execute(Runnable task) {
-            onLoop(task);
+            out.onLoop(task);
         }
 
         @Override
         public void onWritable(Runnable task) {
-            onLoop(() -> {
-                onWritable = task;
-                if (done || ctx.channel().isWritable() || !ctx.channel().isActive()) {
-                    writable();
-                }
-            });
+            out.onWritable(task);
         }
 
         @Override
         public boolean open() {
-            return ctx.channel().isActive();
+            return !out.closed() && transport.channel().isActive();
         }
 
         @Override
         public void end() {
-            if (!ended.compareAndSet(false, true)) {
-                return;
+            if (ended.compareAndSet(false, true)) {
+                out.add(Unpooled.EMPTY_BUFFER, true);
             }
-            onLoop(() -> {
-                if (!done) {
-                    finish(ctx.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT));
-                }
-            });
         }
     }
 }

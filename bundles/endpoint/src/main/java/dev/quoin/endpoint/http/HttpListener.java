@@ -1,5 +1,6 @@
 package dev.quoin.endpoint.http;
 
+import dev.quoin.endpoint.connection.ConnectionLimit;
 import dev.quoin.endpoint.connection.FirstBytes;
 import dev.quoin.endpoint.connection.Gate;
 import dev.quoin.endpoint.connection.Protocols;
@@ -18,18 +19,19 @@ import java.util.Map;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** A listener that speaks HTTP/1.1 alone. */
+/** A listener that serves HTTP handlers and no gRPC: HTTP/1.1, and with TLS also HTTP/2. */
 public final class HttpListener {
     private final HttpPipeline http;
     private final @Nullable TlsAdmission admission;
     private final @Nullable Gate gate;
-    private final Gate connections;
+    private final ConnectionLimit connections;
 
     /**
      * @param gate null where connections are not cut while the listener is open
      * @param connections what every connection passes
      */
-    public HttpListener(HttpPipeline http, @Nullable TlsAdmission admission, @Nullable Gate gate, Gate connections) {
+    public HttpListener(
+            HttpPipeline http, @Nullable TlsAdmission admission, @Nullable Gate gate, ConnectionLimit connections) {
         this.http = http;
         this.admission = admission;
         this.gate = gate;
@@ -66,7 +68,7 @@ public final class HttpListener {
     private final class OnlyHttp implements Protocols {
         @Override
         public boolean http2() {
-            return false;
+            return admission != null;
         }
 
         @Override
@@ -76,12 +78,12 @@ public final class HttpListener {
 
         @Override
         public void startHttp2(ChannelHandlerContext ctx, @Nullable SSLSession session) {
-            throw new IllegalStateException("not spoken here");
+            http.addHttp2(ctx.pipeline(), session);
         }
 
         @Override
         public void startHttp1(ChannelHandlerContext ctx, @Nullable SSLSession session) {
-            http.addTo(ctx.pipeline(), session);
+            http.addHttp1(ctx.pipeline(), session);
         }
     }
 }

@@ -1,61 +1,116 @@
 package dev.quoin.endpoint.http;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.handler.codec.http.HttpObjectAggregator;
-import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.handler.timeout.IdleStateHandler;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.HttpResponseEncoder;
+import io.netty.handler.codec.http2.DefaultHttp2Connection;
+import io.netty.handler.codec.http2.DefaultHttp2LocalFlowController;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
+import io.netty.handler.codec.http2.Http2FrameAdapter;
+import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.util.ReferenceCountUtil;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Turns a connection into one that speaks HTTP/1.1. */
+/** Makes a connection serve the HTTP handlers of a listener. {@code session} is the TLS session, if there is one. */
+@SuppressWarnings("FutureReturnValueIgnored") // a close that fails leaves nothing to do
 public final class HttpPipeline {
-    /** Go's limit for the whole head; here it holds for each of the two parts. */
+    private static final Logger LOG = LoggerFactory.getLogger(HttpPipeline.class);
+    /** Go's limit for the whole head; here it holds for the request line and again for the headers. */
     private static final int HEAD_BYTES_MAX = 1 << 20;
 
-    /** Of a body that is handed on as it comes: what one read of the connection gives at most. */
     private static final int PART_BYTES_MAX = 64 << 10;
+    private static final int WINDOW_BYTES = 1 << 20;
 
     private final HttpSite site;
-    private final HttpDate date;
 
     public HttpPipeline(HttpSite site) {
         this.site = site;
-        this.date = new HttpDate(site.millis());
     }
 
-    /** Adds the handlers; {@code session} is that of TLS, if there is one. */
-    public void addTo(ChannelPipeline pipeline, @Nullable SSLSession session) {
-        HttpConnection connection = new HttpConnection(site, date, session);
+    /** Adds the handlers of HTTP/1.1. */
+    public void addHttp1(ChannelPipeline pipeline, @Nullable SSLSession session) {
+        Http1Connection connection = new Http1Connection(site, pipeline.channel(), session);
         HttpDecoderConfig limits = new HttpDecoderConfig()
                 .setMaxInitialLineLength(HEAD_BYTES_MAX)
                 .setMaxHeaderSize(HEAD_BYTES_MAX)
                 .setMaxChunkSize(PART_BYTES_MAX);
-        if (site.silenceMillisMax() > 0) {
-            int millis = site.silenceMillisMax();
-            pipeline.addLast(new IdleStateHandler(true, millis, millis, 0, TimeUnit.MILLISECONDS));
+        pipeline.addLast(
+                new ByteCounter(connection),
+                new HttpResponseEncoder(),
+                new HttpRequestDecoder(limits),
+                connection,
+                new OutsideCommands(connection));
+    }
+
+    /** Adds the handlers of HTTP/2 to a connection without gRPC. */
+    public void addHttp2(ChannelPipeline pipeline, @Nullable SSLSession session) {
+        Http2Connection connection = new DefaultHttp2Connection(true);
+        // The connection's window refills by itself, so that one paused upload does not stop the other streams.
+        connection
+                .local()
+                .flowController(new DefaultHttp2LocalFlowController(
+                        connection, DefaultHttp2LocalFlowController.DEFAULT_WINDOW_UPDATE_RATIO, true));
+        Http2ConnectionHandler handler = new Http2ConnectionHandlerBuilder()
+                .connection(connection)
+                .frameListener(new Http2FrameAdapter())
+                .initialSettings(new Http2Settings()
+                        .maxConcurrentStreams(Http2Requests.STREAMS_MAX)
+                        .initialWindowSize(WINDOW_BYTES)
+                        .maxHeaderListSize(HEAD_BYTES_MAX))
+                .build();
+        new Http2Requests(site, handler, pipeline.channel(), session, false).install();
+        pipeline.addLast(handler, new CloseOnError());
+    }
+
+    /** Serves the streams that are not gRPC on a connection of gRPC's. */
+    public void shareHttp2(Http2ConnectionHandler grpc, Channel channel, @Nullable SSLSession session) {
+        new Http2Requests(site, grpc, channel, session, true).install();
+    }
+
+    private static final class ByteCounter extends ChannelInboundHandlerAdapter {
+        private final Http1Connection connection;
+
+        ByteCounter(Http1Connection connection) {
+            this.connection = connection;
         }
-        pipeline.addLast(new HttpServerCodec(limits));
-        pipeline.addLast(new UploadSwitch(site, session));
-        pipeline.addLast(new HttpObjectAggregator(site.bodyBytesMax()));
-        pipeline.addLast(connection);
-        pipeline.addLast(new OutsideCommands(connection));
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) {
+            if (message instanceof ByteBuf bytes) {
+                connection.received(bytes.readableBytes());
+            }
+            ctx.fireChannelRead(message);
+        }
+    }
+
+    private static final class CloseOnError extends ChannelInboundHandlerAdapter {
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            LOG.debug("closing an HTTP/2 connection", cause);
+            ctx.close();
+        }
     }
 
     /**
-     * gRPC takes the connection for one of its own that has not begun: after its handshake time-out, and at shutdown, it
-     * writes commands and closes. The commands mean nothing here, and a close waits for the answer in progress.
+     * gRPC takes an HTTP/1.1 connection for one of its own that has not begun: after its handshake time-out, and at shutdown,
+     * it writes commands and closes. The commands are dropped, and a close waits for the response in progress.
      */
-    @SuppressWarnings("FutureReturnValueIgnored") // the promise is the caller's
     private static final class OutsideCommands extends ChannelOutboundHandlerAdapter {
-        private final HttpConnection connection;
+        private final Http1Connection connection;
 
-        OutsideCommands(HttpConnection connection) {
+        OutsideCommands(Http1Connection connection) {
             this.connection = connection;
         }
 
@@ -67,7 +122,7 @@ public final class HttpPipeline {
 
         @Override
         public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
-            connection.closeAfterAnswer(ctx, promise);
+            connection.closeAfterResponse(ctx, promise);
         }
     }
 }

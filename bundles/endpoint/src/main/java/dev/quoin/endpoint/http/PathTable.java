@@ -1,7 +1,6 @@
 package dev.quoin.endpoint.http;
 
 import dev.quoin.api.endpoint.HttpHandler;
-import dev.quoin.api.endpoint.StreamingHttpHandler;
 import dev.quoin.endpoint.absence.Departures;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,7 +27,6 @@ public final class PathTable {
     /** Listener to path to handler; replaced, never changed. */
     private volatile Map<String, Map<String, HttpHandler>> table = Map.of();
 
-    private volatile boolean streaming;
     /** By listener and path. */
     private final Departures departures = new Departures();
 
@@ -85,11 +83,6 @@ public final class PathTable {
         return path.substring(0, path.lastIndexOf('/', path.length() - 2) + 1);
     }
 
-    /** Whether there is a handler that takes bodies in parts. */
-    boolean hasStreaming() {
-        return streaming;
-    }
-
     private void rebuild() {
         Map<String, Map<String, HttpHandler>> next = new HashMap<>();
         for (Entry entry : entries) {
@@ -98,7 +91,6 @@ public final class PathTable {
                 entry.paths.forEach(path -> paths.putIfAbsent(path, entry.handler));
             }
         }
-        streaming = entries.stream().anyMatch(entry -> entry.handler instanceof StreamingHttpHandler);
         table = next;
         // Last: who has found no handler, nor why there is none, looks for it again.
         entries.forEach(entry -> departures.present(entry.names()));

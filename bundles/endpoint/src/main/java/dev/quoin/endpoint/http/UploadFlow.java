@@ -1,105 +1,101 @@
 package dev.quoin.endpoint.http;
 
 import dev.quoin.api.endpoint.HttpUpload;
-import io.netty.channel.ChannelHandlerContext;
+import dev.quoin.endpoint.connection.Reservation;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Hands the parts of one body to their receiver, no faster than it takes them. Confined to the connection's event loop. */
-@SuppressWarnings("FutureReturnValueIgnored") // a close that fails leaves nothing to do
 final class UploadFlow {
     private static final Logger LOG = LoggerFactory.getLogger(UploadFlow.class);
 
-    private final ChannelHandlerContext ctx;
+    private final Transport transport;
     private final HttpUpload receiver;
-    private final Runnable changed;
-    /** What had been read when the receiver wanted no more: bounded, because reading stops then. */
-    private final Queue<UploadSwitch.Part> held = new ArrayDeque<>();
+    private final Reservation reserved;
+    private final Runnable resumed;
+    /** What arrived during a pause: the rest of one read, or of one HTTP/2 window. */
+    private final Queue<byte[]> held = new ArrayDeque<>();
 
     private boolean paused;
-    private boolean resumed;
+    private boolean complete;
     private boolean over;
 
-    /** {@code changed} is run when {@link #paused} or {@link #over} change later on. */
-    UploadFlow(ChannelHandlerContext ctx, HttpUpload receiver, Runnable changed) {
-        this.ctx = ctx;
+    /** {@code resumed} is run when a pause has ended. */
+    UploadFlow(Transport transport, HttpUpload receiver, Reservation reserved, Runnable resumed) {
+        this.transport = transport;
         this.receiver = receiver;
-        this.changed = changed;
+        this.reserved = reserved;
+        this.resumed = resumed;
     }
 
     /** Whether nothing more should be read. */
     boolean paused() {
-        return paused;
+        return paused && !over;
     }
 
-    /** Whether the body has ended, one way or the other. */
-    boolean over() {
-        return over;
-    }
-
-    /** Whether the receiver has only just asked for more; asked once, it forgets. */
-    boolean justResumed() {
-        boolean just = resumed;
-        resumed = false;
-        return just;
-    }
-
-    void part(UploadSwitch.Part part) {
-        if (paused) {
-            held.add(part);
-        } else {
-            deliver(part);
+    void part(byte[] bytes, boolean last) {
+        if (over) {
+            return;
         }
+        complete = last;
+        if (bytes.length > 0) {
+            held.add(bytes);
+            if (!reserved.grow(bytes.length) && paused) {
+                fail(new IOException("too many large requests are being received"));
+                return;
+            }
+        }
+        deliver();
     }
 
-    /** The caller is gone. */
+    /** No more will come. */
     void abort(Throwable cause) {
         if (!over) {
             over = true;
             held.clear();
-            receiver.aborted(cause);
+            reserved.release();
+            HttpExchange.runGuarded(() -> receiver.aborted(cause));
         }
     }
 
-    private void deliver(UploadSwitch.Part part) {
-        if (over) {
-            return;
-        }
-        if (part.failure() != null) {
-            abort(part.failure());
-            return;
-        }
+    private void deliver() {
         try {
-            if (part.bytes().length > 0) {
-                paused = !receiver.part(part.bytes(), this::resume);
+            while (!paused && !held.isEmpty()) {
+                byte[] next = held.remove();
+                reserved.shrink(next.length);
+                paused = !receiver.part(next, this::resume);
             }
-            if (part.last()) {
-                paused = false;
+            if (complete && held.isEmpty() && !over) {
                 over = true;
                 receiver.end();
             }
         } catch (RuntimeException | LinkageError e) {
             LOG.error("the receiver of an upload failed", e);
-            abort(new IOException("the receiver of an upload failed", e));
-            ctx.close();
+            fail(new IOException("the receiver of an upload failed", e));
         }
     }
 
-    /** Never at once, although this may be the event loop: the receiver has not returned yet. */
+    private void fail(IOException cause) {
+        abort(cause);
+        transport.abort();
+    }
+
+    /** Never at once, although this may be the event loop: the receiver may not have returned yet. */
     private void resume() {
-        ctx.executor().execute(() -> {
-            if (!paused) {
-                return;
-            }
-            paused = false;
-            resumed = true;
-            while (!paused && !held.isEmpty()) {
-                deliver(held.remove());
-            }
-            changed.run();
-        });
+        try {
+            transport.channel().eventLoop().execute(() -> {
+                if (paused()) {
+                    paused = false;
+                    deliver();
+                    resumed.run();
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            LOG.debug("the listener has closed", e);
+        }
     }
 }

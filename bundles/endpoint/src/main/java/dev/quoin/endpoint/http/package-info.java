@@ -1,4 +1,4 @@
-/** HTTP/1.1: requests in order on each connection, answers now or later. */
+/** The HTTP handlers over HTTP/1.1, HTTP/2 and WebSocket, within limits on what a client can make the server hold. */
 @NullMarked
 package dev.quoin.endpoint.http;
 

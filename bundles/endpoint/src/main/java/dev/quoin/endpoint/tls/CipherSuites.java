@@ -49,7 +49,7 @@ public final class CipherSuites {
             if (supported.contains(suite)) {
                 suites.add(suite);
             } else if (RENAMED.containsKey(name)) {
-                LOG.warn("cipher suite {} is too weak for this JVM, leaving it out", name);
+                LOG.warn("cipher suite {} is disabled in this JVM; ignoring it", name);
             } else {
                 throw new TlsFilesException("unexpected TLS cipher suite \"" + name + '"');
             }

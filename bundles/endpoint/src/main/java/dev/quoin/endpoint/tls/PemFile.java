@@ -3,7 +3,9 @@ package dev.quoin.endpoint.tls;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
@@ -50,27 +52,28 @@ final class PemFile {
                         new Block(matcher.group(1), Base64.getMimeDecoder().decode(matcher.group(2))));
             }
             return file;
+        } catch (NoSuchFileException e) {
+            throw new TlsFilesException("open " + path + ": no such file or directory");
+        } catch (AccessDeniedException e) {
+            throw new TlsFilesException("open " + path + ": permission denied");
         } catch (IOException | IllegalArgumentException e) {
             throw new TlsFilesException("cannot read " + path, e);
         }
     }
 
-    /** The certificates, at least one. */
+    /** The certificates, in order. */
     List<X509Certificate> certificates() throws TlsFilesException {
         List<X509Certificate> certificates = new ArrayList<>();
         try {
             CertificateFactory factory = CertificateFactory.getInstance("X.509");
             for (Block block : blocks) {
-                if (block.label.equals("CERTIFICATE")) {
+                if (block.label.equals("CERTIFICATE") || block.label.equals("X509 CERTIFICATE")) {
                     certificates.add(
                             (X509Certificate) factory.generateCertificate(new ByteArrayInputStream(block.content)));
                 }
             }
         } catch (CertificateException e) {
-            throw new TlsFilesException("bad certificate in " + path, e);
-        }
-        if (certificates.isEmpty()) {
-            throw new TlsFilesException("no certificate in " + path);
+            throw new TlsFilesException("x509: malformed certificate in " + path, e);
         }
         return certificates;
     }
@@ -78,26 +81,22 @@ final class PemFile {
     /** The first private key. */
     PrivateKey privateKey() throws TlsFilesException {
         byte[] curve = new byte[0];
-        try {
-            for (Block block : blocks) {
-                switch (block.label) {
-                    case "EC PARAMETERS" -> curve = block.content;
-                    case "PRIVATE KEY" -> {
-                        return PrivateKeys.fromPkcs8(block.content);
-                    }
-                    case "RSA PRIVATE KEY" -> {
-                        return PrivateKeys.fromPkcs1(block.content);
-                    }
-                    case "EC PRIVATE KEY" -> {
-                        return PrivateKeys.fromSec1(block.content, curve);
-                    }
-                    default -> {}
+        for (Block block : blocks) {
+            if (block.label.equals("EC PARAMETERS")) {
+                curve = block.content;
+            } else if (block.label.endsWith("PRIVATE KEY") && !block.label.startsWith("ENCRYPTED")) {
+                try {
+                    return PrivateKeys.read(block.content, curve);
+                } catch (GeneralSecurityException | IllegalArgumentException e) {
+                    throw new TlsFilesException("tls: failed to parse private key in " + path, e);
                 }
             }
-        } catch (GeneralSecurityException e) {
-            throw new TlsFilesException("bad key in " + path, e);
         }
-        throw new TlsFilesException("no private key in " + path);
+        if (new String(raw, StandardCharsets.ISO_8859_1).contains("ENCRYPTED")) {
+            throw new TlsFilesException("tls: failed to parse private key in " + path
+                    + ": it is encrypted; remove the passphrase with openssl pkey");
+        }
+        throw new TlsFilesException("tls: failed to find any PEM private key in " + path);
     }
 
     /** The revocation list, PEM or bare DER. */
@@ -106,7 +105,7 @@ final class PemFile {
         try {
             return (X509CRL) CertificateFactory.getInstance("X.509").generateCRL(new ByteArrayInputStream(content));
         } catch (CRLException | CertificateException e) {
-            throw new TlsFilesException("bad revocation list in " + path, e);
+            throw new TlsFilesException("x509: malformed revocation list in " + path, e);
         }
     }
 }

@@ -3,68 +3,71 @@ package dev.quoin.endpoint.tls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What was read from files, read again by the first use after one of them changed. While the new ones cannot be read, the old
- * value stays in use. Any thread.
+ * A value read from files, and read again by the first use after one of them changed. While the new files cannot be used, the
+ * previous value stays. Any thread.
  */
 final class Reloaded<T> {
+    static final String FAILED = "failed to reload TLS files; still using the previous ones";
     private static final Logger LOG = LoggerFactory.getLogger(Reloaded.class);
 
     /** Reads the files. */
     interface Loader<T> {
-        T load() throws TlsFilesException;
+        /** {@code first} is false for a reload. */
+        T load(boolean first) throws TlsFilesException;
     }
-
-    private record Stamp(long modified, long size) {}
 
     private final List<Path> files;
     private final Loader<T> loader;
     private volatile T loaded;
-    private volatile List<Stamp> stamps;
+    private volatile List<String> stamps;
 
     Reloaded(List<Path> files, Loader<T> loader) throws TlsFilesException {
         this.files = files;
         this.loader = loader;
         this.stamps = stamps();
-        this.loaded = loader.load();
+        this.loaded = loader.load(true);
     }
 
     T current() {
-        List<Stamp> now = stamps();
+        List<String> now = stamps();
         if (!now.equals(stamps)) {
             reload(now);
         }
         return loaded;
     }
 
-    private synchronized void reload(List<Stamp> now) {
+    private synchronized void reload(List<String> now) {
         if (now.equals(stamps)) {
             return;
         }
         try {
-            loaded = loader.load();
-            LOG.atInfo().addKeyValue("files", files).log("read certificates again");
+            loaded = loader.load(false);
+            LOG.atInfo().addKeyValue("files", files).log("reloaded TLS files");
         } catch (TlsFilesException e) {
             LOG.atWarn()
                     .addKeyValue("files", files)
                     .addKeyValue("error", e.getMessage())
-                    .log("cannot read changed certificates, still using those before");
+                    .log(FAILED);
         }
         stamps = now;
     }
 
-    private List<Stamp> stamps() {
-        List<Stamp> now = new ArrayList<>();
+    /** The inode shows a file that was replaced by one of the same size and date; readability shows a late chmod. */
+    private List<String> stamps() {
+        List<String> now = new ArrayList<>();
         for (Path file : files) {
             try {
-                now.add(new Stamp(Files.getLastModifiedTime(file).toMillis(), Files.size(file)));
+                BasicFileAttributes seen = Files.readAttributes(file, BasicFileAttributes.class);
+                now.add(seen.lastModifiedTime() + " " + seen.size() + " " + seen.fileKey() + " " + Files.isReadable(file));
             } catch (IOException e) {
-                now.add(new Stamp(0, -1));
+                now.add("");
             }
         }
         return now;

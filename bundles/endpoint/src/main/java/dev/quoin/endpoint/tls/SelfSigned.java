@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A certificate that signs itself, for {@code --auto-tls}: {@code cert.pem} and {@code key.pem} in one directory, made where
+ * A self-signed certificate, for {@code --auto-tls}: {@code cert.pem} and {@code key.pem} in one directory, made where
  * they are missing and kept where they are there.
  */
 public final class SelfSigned {
@@ -83,10 +83,10 @@ public final class SelfSigned {
                     .addKeyValue("path", certificate)
                     .addKeyValue("hosts", hosts)
                     .addKeyValue("years", years)
-                    .log("created a certificate that signs itself");
+                    .log("created a self-signed certificate");
             return TlsFiles.of(certificate, key);
         } catch (IOException | GeneralSecurityException e) {
-            throw new TlsFilesException("cannot make a certificate in " + directory, e);
+            throw new TlsFilesException("cannot create a self-signed certificate in " + directory, e);
         }
     }
 
@@ -133,7 +133,7 @@ public final class SelfSigned {
         byte[][] names = new byte[hosts.size()][];
         int i = 0;
         for (String host : hosts) {
-            names[i++] = HostNames.isAddress(host)
+            names[i++] = CertificateNames.address(host) != null
                     ? Der.value(IP_ADDRESS_TAG, InetAddress.getByName(host).getAddress())
                     : Der.value(DNS_NAME_TAG, host.getBytes(StandardCharsets.US_ASCII));
         }

@@ -2,7 +2,6 @@ package dev.quoin.endpoint.tls;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Where TLS finds what it needs, and what it accepts.
@@ -61,9 +60,36 @@ public record TlsFiles(
                 newest);
     }
 
+    /** The same, with a client's source address compared with its certificate or not. */
+    public TlsFiles withAnyOrigin(boolean any) {
+        return new TlsFiles(
+                certificate,
+                key,
+                trusted,
+                clientCertificate,
+                revoked,
+                allowedCommonNames,
+                allowedHostNames,
+                any,
+                cipherSuites,
+                oldest,
+                newest);
+    }
+
     /** Whether there is no certificate to show. */
     public boolean absent() {
         return isNone(certificate) && isNone(key);
+    }
+
+    /** Refuses a certificate and key that cannot be read or do not belong together. */
+    public void checkKeyPair() throws TlsFilesException {
+        if (isNone(certificate) != isNone(key)) {
+            throw new TlsFilesException(
+                    "KeyFile and CertFile must both be present[key: " + key + ", cert: " + certificate + "]");
+        }
+        if (!absent()) {
+            Identity unused = Identity.read(certificate, key);
+        }
     }
 
     boolean demandsClientCertificate() {
@@ -83,13 +109,6 @@ public record TlsFiles(
         int from = oldest.equals("TLS1.3") ? 1 : 0;
         int to = newest.equals("TLS1.2") ? 1 : 2;
         return VERSIONS.subList(Math.min(from, to - 1), to);
-    }
-
-    /** The files in use. */
-    List<Path> files() {
-        return Stream.of(certificate, key, trusted, revoked)
-                .filter(file -> !isNone(file))
-                .toList();
     }
 
     private static boolean isNone(Path path) {

@@ -36,6 +36,12 @@ class ClientVersionsTest {
                 .isEqualTo(3L * ClientVersions.VERSIONS_MAX);
     }
 
+    @Test
+    void aLongValueIsNotKept() {
+        versions.count(false, headers("v".repeat(ClientVersions.LENGTH_MAX + 1)));
+        assertThat(meters.values()).containsOnlyKeys(NAME + "[client_api_version, unknown, type, unary]");
+    }
+
     private static Metadata headers(String version) {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER), version);

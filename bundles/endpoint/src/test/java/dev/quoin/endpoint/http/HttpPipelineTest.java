@@ -3,6 +3,7 @@ package dev.quoin.endpoint.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.endpoint.connection.TransferLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -31,8 +32,9 @@ final class HttpPipelineTest {
                 },
                 List.of("/fail"),
                 Set.of("client"));
-        new HttpPipeline(new HttpSite("client", paths, AccessRules.open(), 100, 0, () -> 0))
-                .addTo(channel.pipeline(), null);
+        TransferLimits limits = TransferLimits.clients(100, 1 << 20);
+        new HttpPipeline(new HttpSite("client", paths, AccessRules.open(), limits, new HttpDate(() -> 0)))
+                .addHttp1(channel.pipeline(), null);
     }
 
     @Test
@@ -140,6 +142,26 @@ final class HttpPipelineTest {
                 .startsWith("HTTP/1.1 301 ")
                 .contains("\r\nLocation: /wait%20b/?x=1%2F2\r\n")
                 .endsWith("<a href=\"/wait%20b/?x=1%2F2\">Moved Permanently</a>.\n\n");
+    }
+
+    @Test
+    void aMalformedEscapeInTheQueryReachesTheHandler() {
+        send("GET /wait?value=%zz&a=b+c HTTP/1.1\r\nHost: x\r\n\r\n");
+        assertThat(open.remove().requestTarget()).isEqualTo("/wait?value=%zz&a=b+c");
+    }
+
+    @Test
+    void aLongPollLearnsThatItsClientLeft() {
+        send(GET);
+        int[] told = new int[1];
+        HttpResponder poll = open.remove();
+        poll.onDisconnect(() -> told[0]++);
+        var unused = channel.pipeline().firstContext().close();
+        channel.runPendingTasks();
+        assertThat(told[0]).isEqualTo(1);
+        poll.onDisconnect(() -> told[0]++);
+        channel.runPendingTasks();
+        assertThat(told[0]).isEqualTo(2);
     }
 
     @Test

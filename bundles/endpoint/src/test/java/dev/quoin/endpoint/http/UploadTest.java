@@ -6,6 +6,7 @@ import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.HttpUpload;
 import dev.quoin.api.endpoint.StreamingHttpHandler;
+import dev.quoin.endpoint.connection.TransferLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -70,7 +71,8 @@ final class UploadTest {
     void start() {
         PathTable paths = new PathTable();
         paths.add(handler, List.of("/put"), Set.of("peer"));
-        new HttpPipeline(new HttpSite("peer", paths, null, 10, 0, () -> 0)).addTo(channel.pipeline(), null);
+        new HttpPipeline(new HttpSite("peer", paths, null, TransferLimits.clients(10, 1 << 20), new HttpDate(() -> 0)))
+                .addHttp1(channel.pipeline(), null);
     }
 
     @Test

@@ -42,7 +42,7 @@ final class PemFileTest {
         Path file = Files.writeString(directory.resolve("key.pem"), "nothing");
         assertThatThrownBy(() -> PemFile.read(file).privateKey())
                 .isInstanceOf(TlsFilesException.class)
-                .hasMessageContaining("no private key in " + file);
+                .hasMessageContaining("any PEM private key in " + file);
     }
 
     @Test
@@ -56,10 +56,10 @@ final class PemFileTest {
         assertThat(certificate.getNotAfter().toInstant()).isEqualTo(Instant.parse("2032-01-02T03:04:05Z"));
         assertThat(certificate.getSubjectX500Principal().getName()).isEqualTo("O=etcd");
         assertThat(certificate.getBasicConstraints()).isNotNegative();
-        assertThat(HostNames.covers(certificate, "10.1.2.3")).isTrue();
-        assertThat(HostNames.covers(certificate, "::1")).isTrue();
-        assertThat(HostNames.covers(certificate, "one.example")).isTrue();
-        assertThat(HostNames.covers(certificate, "two.example")).isFalse();
+        assertThat(CertificateNames.covers(certificate, "10.1.2.3")).isTrue();
+        assertThat(CertificateNames.covers(certificate, "::1")).isTrue();
+        assertThat(CertificateNames.covers(certificate, "one.example")).isTrue();
+        assertThat(CertificateNames.covers(certificate, "two.example")).isFalse();
         assertThat(PemFile.read(files.key()).privateKey().getAlgorithm()).isEqualTo("EC");
     }
 

@@ -64,7 +64,7 @@ public final class TestAuthority {
         List<byte[]> names = new ArrayList<>();
         for (String host : hosts) {
             names.add(
-                    HostNames.isAddress(host)
+                    CertificateNames.address(host) != null
                             ? Der.value(0x87, InetAddress.getByName(host).getAddress())
                             : Der.value(0x82, host.getBytes(US_ASCII)));
         }

@@ -65,7 +65,7 @@ final class StopTest {
     @Test
     void aPageSaysWhoWouldAnswerForIt() throws IOException {
         assertThat(member.done("bundle", "stop", "metrics")).contains("stopped");
-        member.awaitAnswer("/metrics", "nobody serves this page now: dev.quoin.metrics is not running");
+        member.awaitAnswer("/metrics", "this path is temporarily unavailable: dev.quoin.metrics is not running");
         assertThat(member.done("bundle", "start", "metrics")).contains("started");
         member.awaitAnswer("/metrics", "etcd_server_has_leader");
     }

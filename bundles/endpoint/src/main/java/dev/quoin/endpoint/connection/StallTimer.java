@@ -1,0 +1,76 @@
+package dev.quoin.endpoint.connection;
+
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a task when a transfer has made no progress for too long. It counts ticks instead of reading a clock, so that a pause
+ * of this process is not held against the other side. Confined to one event loop.
+ */
+public final class StallTimer {
+    private static final int TICK_MILLIS = 1_000;
+
+    private final EventExecutor loop;
+    private final LongSupplier timeoutMillis;
+    private final Runnable stalled;
+    private @Nullable ScheduledFuture<?> tick;
+    private boolean running;
+    private int ticks;
+
+    /** {@code timeoutMillis} is asked at every tick. */
+    public StallTimer(EventExecutor loop, LongSupplier timeoutMillis, Runnable stalled) {
+        this.loop = loop;
+        this.timeoutMillis = timeoutMillis;
+        this.stalled = stalled;
+    }
+
+    /** Counts from zero. */
+    public void restart() {
+        running = false;
+        run(true);
+    }
+
+    /** Starts or stops counting; a timer that runs already goes on. */
+    public void run(boolean wanted) {
+        if (wanted && !running) {
+            // The first tick of a timer that is still scheduled comes early, and does not count.
+            ticks = tick == null ? 0 : -1;
+            if (tick == null) {
+                schedule();
+            }
+        }
+        running = wanted;
+    }
+
+    /** Stops, and lets go of what the task refers to. */
+    public void cancel() {
+        running = false;
+        if (tick != null) {
+            tick.cancel(false);
+            tick = null;
+        }
+    }
+
+    private void schedule() {
+        if (!loop.isShuttingDown()) {
+            tick = loop.schedule(this::tick, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void tick() {
+        tick = null;
+        if (!running) {
+            return;
+        }
+        ticks++;
+        if ((long) ticks * TICK_MILLIS < timeoutMillis.getAsLong()) {
+            schedule();
+        } else {
+            running = false;
+            stalled.run();
+        }
+    }
+}

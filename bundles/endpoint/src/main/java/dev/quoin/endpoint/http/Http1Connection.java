@@ -1,0 +1,330 @@
+package dev.quoin.endpoint.http;
+
+import dev.quoin.endpoint.connection.Reservation;
+import dev.quoin.endpoint.connection.StallTimer;
+import dev.quoin.endpoint.connection.TransferLimits;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.TooLongFrameException;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.util.ReferenceCountUtil;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The requests of one HTTP/1.1 connection. A request begins when the response before it has been sent, so a client that
+ * pipelines and does not read holds one response. Reading goes on meanwhile, up to a limit, so that a client that goes away
+ * is noticed. Confined to the connection's event loop.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // a write or close that fails ends in channelInactive
+final class Http1Connection extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(Http1Connection.class);
+    /** Heads and body parts that are read ahead before reading stops: 16 requests without bodies. */
+    private static final int WAITING_MAX = 32;
+
+    private static final int WAITING_BYTES_MAX = 64 << 10;
+    /** The decoder keeps the buffer of its longest line, so a connection is closed after a longer head. */
+    private static final int KEPT_HEAD_BYTES_MAX = 64 << 10;
+    /** How long unwanted request bytes are read after a response. A close would reset the connection and lose it. */
+    private static final int LINGER_MILLIS = 5_000;
+    /** The same for an upload of any length; as in Go. */
+    private static final int UPLOAD_LINGER_MILLIS = 500;
+
+    @SuppressWarnings("ArrayRecordComponent") // handed through, never compared
+    private record Part(byte[] bytes, boolean last, @Nullable Throwable failure) {}
+
+    private final HttpSite site;
+    private final Channel channel;
+    private final @Nullable SSLSession session;
+    /** Heads and parts. */
+    private final Queue<Object> waiting = new ArrayDeque<>();
+    /** The bytes of a head that is not complete. */
+    private final Reservation undecoded;
+    /** Runs between requests. */
+    private final StallTimer timer;
+
+    private @Nullable Turn turn;
+    private @Nullable WebSocketSession webSocket;
+    private long waitingBytes;
+    /** Whether the decoder is between a head and the end of its body. */
+    private boolean inBody;
+    /** Whether the last response has been sent. */
+    private boolean closing;
+
+    private boolean advancing;
+
+    Http1Connection(HttpSite site, Channel channel, @Nullable SSLSession session) {
+        this.site = site;
+        this.channel = channel;
+        this.session = session;
+        TransferLimits limits = site.limits();
+        this.undecoded = new Reservation(limits.requests());
+        this.timer = new StallTimer(
+                channel.eventLoop(),
+                () -> undecoded.bytes() > 0 ? limits.stallMillis(limits.requests()) : limits.idleMillis(),
+                this::drop);
+        timer.restart();
+    }
+
+    /** Bytes are about to be decoded. */
+    void received(int bytes) {
+        if (webSocket != null) {
+            webSocket.received(bytes);
+        } else if (!inBody && !closing && bytes > 0) {
+            if (turn == null && undecoded.bytes() == 0) {
+                timer.restart();
+            }
+            // One read may hold a short head and a long body: only what earlier reads left is known to be head.
+            long head = undecoded.bytes();
+            if (!undecoded.grow(bytes) && head > 0) {
+                drop();
+            }
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        try {
+            if (webSocket != null) {
+                webSocket.frame(message);
+            } else if (channel.isActive()) {
+                enqueue(message);
+            }
+        } finally {
+            ReferenceCountUtil.release(message);
+        }
+        advance();
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        closing = true;
+        waiting.clear();
+        timer.cancel();
+        undecoded.release();
+        if (turn != null) {
+            turn.request.close(false);
+            turn = null;
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        LOG.debug("closing an HTTP connection", cause);
+        if (webSocket == null || !webSocket.violated(cause)) {
+            drop();
+        }
+    }
+
+    /** Closes after the response in progress, or at once if there is none. */
+    void closeAfterResponse(ChannelHandlerContext outside, ChannelPromise promise) {
+        if (turn == null || webSocket != null || !channel.isActive()) {
+            outside.close(promise);
+        } else {
+            turn.keepAlive = false;
+            channel.closeFuture().addListener(closed -> promise.trySuccess());
+        }
+    }
+
+    private void enqueue(Object message) {
+        if (message instanceof HttpRequest head) {
+            inBody = true;
+            undecoded.release();
+            if (!closing) {
+                waiting.add(head);
+                waitingBytes += IncomingRequest.size(head);
+            }
+        }
+        if (message instanceof HttpContent content) {
+            inBody = !(content instanceof LastHttpContent);
+            if (!closing) {
+                byte[] bytes = ByteBufUtil.getBytes(content.content());
+                waiting.add(new Part(bytes, !inBody, content.decoderResult().cause()));
+                waitingBytes += bytes.length;
+            }
+        }
+    }
+
+    /** A loop, not a recursion: a handler that responds at once ends its turn from within. */
+    private void advance() {
+        if (advancing) {
+            return;
+        }
+        advancing = true;
+        try {
+            while (!waiting.isEmpty() && (turn == null || waiting.element() instanceof Part)) {
+                take(waiting.remove());
+            }
+        } finally {
+            advancing = false;
+        }
+        boolean full = waiting.size() >= WAITING_MAX || waitingBytes >= WAITING_BYTES_MAX;
+        boolean paused = webSocket != null ? webSocket.paused() : turn != null && turn.request.paused();
+        channel.config().setAutoRead(closing || !(full || paused));
+    }
+
+    private void take(Object message) {
+        if (message instanceof HttpRequest head) {
+            waitingBytes -= IncomingRequest.size(head);
+            timer.run(false);
+            Turn next = new Turn(head);
+            turn = next;
+            if (next.request.begin() && HttpUtil.is100ContinueExpected(head)) {
+                context().writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+            }
+        } else if (message instanceof Part part) {
+            waitingBytes -= part.bytes.length;
+            if (turn != null && part.failure != null) {
+                turn.keepAlive = false;
+                turn.request.malformed(part.failure);
+            } else if (turn != null) {
+                turn.request.part(part.bytes, part.last);
+            }
+        }
+    }
+
+    private ChannelHandlerContext context() {
+        return channel.pipeline().context(this);
+    }
+
+    private void drop() {
+        if (channel.isOpen()) {
+            context().close();
+        }
+    }
+
+    /** One request's use of the connection. */
+    private final class Turn implements Transport {
+        private final ChannelHandlerContext ctx = context();
+        private final HttpRequest head;
+        private final IncomingRequest request;
+        private boolean keepAlive;
+
+        Turn(HttpRequest head) {
+            this.head = head;
+            this.keepAlive = head.decoderResult().isSuccess()
+                    && HttpUtil.isKeepAlive(head)
+                    && IncomingRequest.size(head) <= KEPT_HEAD_BYTES_MAX;
+            this.request = new IncomingRequest(site, this, head);
+        }
+
+        @Override
+        public Channel channel() {
+            return channel;
+        }
+
+        @Override
+        public @Nullable SSLSession session() {
+            return session;
+        }
+
+        @Override
+        public void writeHead(HttpResponse response) {
+            WebSocketSession upgraded = request.exchange().webSocket();
+            if (upgraded != null) {
+                keepAlive = false;
+                ctx.write(response);
+                ctx.write(LastHttpContent.EMPTY_LAST_CONTENT);
+                webSocket = upgraded;
+                undecoded.release();
+                waiting.clear();
+                waitingBytes = 0;
+                upgraded.start(ctx.pipeline());
+                return;
+            }
+            boolean http10 = head.protocolVersion().equals(HttpVersion.HTTP_1_0);
+            int status = response.status().code();
+            boolean bodiless = status == 204 || status == 304 || head.method().equals(HttpMethod.HEAD);
+            if (!bodiless && !HttpUtil.isContentLengthSet(response)) {
+                if (http10) {
+                    keepAlive = false;
+                } else {
+                    response.headers().set("Transfer-Encoding", HttpHeaderValues.CHUNKED);
+                }
+            }
+            keepAlive &= !bodyPending();
+            if (!keepAlive) {
+                response.headers().set("Connection", HttpHeaderValues.CLOSE);
+            } else if (http10) {
+                response.headers().set("Connection", HttpHeaderValues.KEEP_ALIVE);
+            }
+            ctx.write(response);
+        }
+
+        @Override
+        public ChannelFuture writeBody(ByteBuf part, boolean last) {
+            if (webSocket != null) {
+                return ctx.write(part);
+            }
+            return ctx.write(last ? new DefaultLastHttpContent(part) : new DefaultHttpContent(part));
+        }
+
+        @Override
+        public void flush() {
+            ctx.flush();
+        }
+
+        @Override
+        public void responded() {
+            turn = null;
+            request.close(true);
+            if (keepAlive) {
+                timer.restart();
+            } else {
+                closing = true;
+                waiting.clear();
+                if (bodyPending()) {
+                    // Later: a handler that responds within begin() has not returned its upload yet.
+                    ctx.executor().execute(this::linger);
+                } else {
+                    drop();
+                }
+            }
+            advance();
+        }
+
+        @Override
+        public void abort() {
+            drop();
+        }
+
+        @Override
+        public void resumeReading() {
+            advance();
+        }
+
+        private void linger() {
+            int millis = request.streamed() ? UPLOAD_LINGER_MILLIS : LINGER_MILLIS;
+            ctx.executor().schedule(Http1Connection.this::drop, millis, TimeUnit.MILLISECONDS);
+        }
+
+        private boolean bodyPending() {
+            if (head.decoderResult().isFailure()) {
+                return head.decoderResult().cause() instanceof TooLongFrameException;
+            }
+            return !request.complete()
+                    && (HttpUtil.isTransferEncodingChunked(head) || HttpUtil.getContentLength(head, 0L) > 0);
+        }
+    }
+}

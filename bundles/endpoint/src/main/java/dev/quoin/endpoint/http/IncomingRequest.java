@@ -1,0 +1,192 @@
+package dev.quoin.endpoint.http;
+
+import dev.quoin.api.endpoint.HttpUpload;
+import dev.quoin.api.endpoint.StreamingHttpHandler;
+import dev.quoin.endpoint.connection.Reservation;
+import dev.quoin.endpoint.connection.StallTimer;
+import dev.quoin.endpoint.connection.TransferLimits;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpUtil;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request from its head to the end of its body, over any transport. The body is collected within the listener's limits,
+ * or handed on in parts to a {@link StreamingHttpHandler}. Confined to the connection's event loop.
+ */
+final class IncomingRequest {
+    private static final String BUSY = "too many large requests are being received; try again\n";
+    /** What a part costs beyond its bytes: a client may send one byte at a time. */
+    private static final int PART_OVERHEAD_BYTES = 32;
+
+    private final Transport transport;
+    private final HttpRequest head;
+    private final TransferLimits limits;
+    private final HttpExchange exchange;
+    private final Router router;
+    private final Reservation held;
+    private final StallTimer timer;
+    private final List<byte[]> parts = new ArrayList<>(1);
+    private @Nullable UploadFlow upload;
+    private long size;
+    private boolean complete;
+    private boolean closed;
+
+    IncomingRequest(HttpSite site, Transport transport, HttpRequest head) {
+        this.transport = transport;
+        this.head = head;
+        this.limits = site.limits();
+        this.exchange = new HttpExchange(site, transport, head, this::responseBegun);
+        this.router = new Router(site, transport, head, exchange);
+        this.held = new Reservation(limits.requests());
+        this.timer = new StallTimer(
+                transport.channel().eventLoop(), () -> limits.stallMillis(limits.requests()), this::stalled);
+    }
+
+    /** The bytes of a request's target and headers. */
+    static long size(HttpRequest head) {
+        long bytes = head.uri().length();
+        for (var headers = head.headers().iteratorCharSequence(); headers.hasNext(); ) {
+            Map.Entry<CharSequence, CharSequence> header = headers.next();
+            bytes += header.getKey().length() + header.getValue().length() + PART_OVERHEAD_BYTES;
+        }
+        return bytes;
+    }
+
+    HttpExchange exchange() {
+        return exchange;
+    }
+
+    /** Whether the client has sent all of the request. */
+    boolean complete() {
+        return complete;
+    }
+
+    /** Whether the body goes to its handler in parts. */
+    boolean streamed() {
+        return upload != null;
+    }
+
+    /** Whether the handler wants no more of the body for now. */
+    boolean paused() {
+        return upload != null && upload.paused();
+    }
+
+    /** Routes the request; {@link #part} follows at least once. Returns false if it has been answered already. */
+    boolean begin() {
+        if (!held.grow(size(head))) {
+            exchange.fail(503, BUSY);
+        } else if (router.admit()) {
+            HttpUpload receiver = router.beginUpload();
+            if (receiver != null) {
+                upload = new UploadFlow(transport, receiver, new Reservation(limits.requests()), this::resumed);
+                if (closed) {
+                    upload.abort(new IOException("answered before the end"));
+                }
+            } else if (HttpUtil.getContentLength(head, 0L) > limits.bodyBytesMax()) {
+                tooLarge();
+            }
+        }
+        watch();
+        return !exchange.answered();
+    }
+
+    /** The next bytes of the body. */
+    void part(byte[] bytes, boolean last) {
+        complete = last;
+        if (upload != null) {
+            upload.part(bytes, last);
+        } else if (!exchange.answered()) {
+            collect(bytes);
+        }
+        watch();
+    }
+
+    /** The body cannot be decoded. */
+    void malformed(Throwable cause) {
+        if (upload != null) {
+            upload.abort(cause);
+        }
+        exchange.fail(400, "400 Bad Request\n");
+    }
+
+    /** The response has been sent, or the client is gone. */
+    void close(boolean responded) {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        timer.cancel();
+        release();
+        if (upload != null) {
+            upload.abort(new IOException(responded ? "answered before the end" : "unexpected EOF"));
+        }
+        exchange.disconnected();
+    }
+
+    private void collect(byte[] bytes) {
+        size += bytes.length;
+        if (size > limits.bodyBytesMax()) {
+            tooLarge();
+        } else if (!held.grow(bytes.length + PART_OVERHEAD_BYTES)) {
+            exchange.fail(503, BUSY);
+        } else {
+            parts.add(bytes);
+            if (complete) {
+                router.dispatch(body());
+            }
+        }
+    }
+
+    private byte[] body() {
+        byte[] body = parts.size() == 1 ? parts.get(0) : new byte[(int) size];
+        if (parts.size() > 1) {
+            int at = 0;
+            for (byte[] part : parts) {
+                System.arraycopy(part, 0, body, at, part.length);
+                at += part.length;
+            }
+        }
+        parts.clear();
+        return body;
+    }
+
+    private void tooLarge() {
+        exchange.fail(413, "request body is larger than " + limits.bodyBytesMax() + " bytes\n");
+    }
+
+    /** A request stream may be silent once its response streams too, as that of a watch is. */
+    private void watch() {
+        if (complete || closed || paused() || exchange.answered()) {
+            timer.cancel();
+        } else {
+            timer.restart();
+        }
+    }
+
+    private void resumed() {
+        watch();
+        transport.resumeReading();
+    }
+
+    private void responseBegun() {
+        timer.cancel();
+        release();
+    }
+
+    private void release() {
+        parts.clear();
+        held.release();
+    }
+
+    private void stalled() {
+        if (upload == null) {
+            exchange.fail(408, "timed out reading the request body\n");
+        } else {
+            transport.abort();
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package dev.quoin.endpoint.http;
+
+import dev.quoin.api.endpoint.HttpRequest;
+import dev.quoin.endpoint.tls.RemoteAddress;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.net.SocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Converts Netty's requests to those of the API. */
+final class RequestParser {
+    /** Parameters beyond it are ignored, against floods of colliding names. */
+    private static final int PARAMETERS_MAX = 1024;
+
+    private static final byte[] NO_BODY = {};
+
+    private RequestParser() {}
+
+    /** The same request with its body. */
+    static HttpRequest withBody(HttpRequest head, byte[] body) {
+        return new HttpRequest(
+                head.method(),
+                head.path(),
+                head.query(),
+                head.headers(),
+                body,
+                head.listener(),
+                head.remoteAddress(),
+                head.commonName());
+    }
+
+    /** A request with an empty body. Throws {@link IllegalArgumentException} if its target is malformed. */
+    static HttpRequest head(
+            io.netty.handler.codec.http.HttpRequest request, String listener, SocketAddress remote, String commonName) {
+        QueryStringDecoder address = new QueryStringDecoder(relative(request.uri()));
+        Map<String, List<String>> headers = new HashMap<>();
+        request.headers()
+                .forEach(header -> headers.computeIfAbsent(
+                                header.getKey().toLowerCase(Locale.ROOT), name -> new ArrayList<>(1))
+                        .add(header.getValue()));
+        return new HttpRequest(
+                request.method().name(),
+                address.path(),
+                parameters(address.rawQuery()),
+                headers,
+                NO_BODY,
+                listener,
+                RemoteAddress.text(remote),
+                commonName);
+    }
+
+    /** As in Go, a pair with a malformed escape is left out. */
+    private static Map<String, List<String>> parameters(String query) {
+        Map<String, List<String>> parameters = new LinkedHashMap<>();
+        String[] pairs = query.split("&", PARAMETERS_MAX + 1);
+        for (int i = 0; i < Math.min(pairs.length, PARAMETERS_MAX); i++) {
+            int equals = pairs[i].indexOf('=');
+            String name = decoded(equals < 0 ? pairs[i] : pairs[i].substring(0, equals));
+            String value = decoded(equals < 0 ? "" : pairs[i].substring(equals + 1));
+            if (!pairs[i].isEmpty() && name != null && value != null) {
+                parameters.computeIfAbsent(name, key -> new ArrayList<>(1)).add(value);
+            }
+        }
+        return parameters;
+    }
+
+    private static @Nullable String decoded(String text) {
+        try {
+            return QueryStringDecoder.decodeComponent(text, StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    /** Path and query; a client of a proxy sends an absolute URL. */
+    static String relative(String uri) {
+        if (uri.startsWith("/")) {
+            return uri;
+        }
+        URI absolute = URI.create(uri);
+        String path = absolute.getRawPath() == null || absolute.getRawPath().isEmpty() ? "/" : absolute.getRawPath();
+        return absolute.getRawQuery() == null ? path : path + '?' + absolute.getRawQuery();
+    }
+}

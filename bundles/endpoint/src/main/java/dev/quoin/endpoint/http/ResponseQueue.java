@@ -1,0 +1,249 @@
+package dev.quoin.endpoint.http;
+
+import dev.quoin.endpoint.connection.ByteBudget;
+import dev.quoin.endpoint.connection.StallTimer;
+import dev.quoin.endpoint.connection.TransferLimits;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One response on its way out. It is handed to the transport in slices, as the client reads: Netty copies what it is given
+ * into direct memory, and each slice that leaves shows that a slow client is still reading. Filled from any thread.
+ */
+final class ResponseQueue {
+    private static final Logger LOG = LoggerFactory.getLogger(ResponseQueue.class);
+    /** The largest write, and the number of unsent bytes from which a writer is asked to wait. */
+    private static final int SLICE_BYTES = 64 << 10;
+    /** Before the event loop serves other connections. */
+    private static final int FLUSHES_IN_A_ROW_MAX = 16;
+
+    /** {@code bytes} wraps arrays of the handler, and needs no release. */
+    private record Part(ByteBuf bytes, boolean last) {}
+
+    private final Transport transport;
+    private final EventLoop loop;
+    private final ByteBudget budget;
+    private final StallTimer timer;
+    /** A head, then parts. */
+    private final Queue<Object> queue = new ConcurrentLinkedQueue<>();
+    /** Queued or in flight; all of them are counted in the budget. */
+    private final AtomicLong unsent = new AtomicLong();
+
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private volatile boolean closed;
+
+    /** The fields below belong to the event loop. */
+    private final List<Runnable> waiters = new ArrayList<>(1);
+
+    private int bytesInFlight;
+    private int writesInFlight;
+    private boolean draining;
+    private boolean lastWritten;
+
+    ResponseQueue(Transport transport, TransferLimits limits) {
+        this.transport = transport;
+        this.loop = transport.channel().eventLoop();
+        this.budget = limits.responses();
+        this.timer = new StallTimer(loop, () -> limits.stallMillis(budget), this::stalled);
+    }
+
+    /** Queues a whole response, unless unread responses have used up the budget. */
+    boolean offer(HttpResponse head, ByteBuf body) {
+        int size = body.readableBytes();
+        count(size);
+        if (budget.refuses(size)) {
+            count(-size);
+            return false;
+        }
+        queue.add(head);
+        queue.add(new Part(body, true));
+        wake();
+        return true;
+    }
+
+    /** Queues the head of a response whose parts follow. */
+    void begin(HttpResponse head) {
+        queue.add(head);
+        wake();
+    }
+
+    /** Queues a part. Returns whether more may follow at once. */
+    boolean add(ByteBuf part, boolean last) {
+        if (closed) {
+            return false;
+        }
+        long before = unsent.get();
+        count(part.readableBytes());
+        queue.add(new Part(part, last));
+        wake();
+        if (before >= SLICE_BYTES && budget.refuses(before + part.readableBytes())) {
+            // The writer does not wait for a client that does not read.
+            later(this::stalled);
+        }
+        return writable();
+    }
+
+    /** Runs a task once, on the event loop, when more may be added or the response is over. */
+    void onWritable(Runnable task) {
+        onLoop(() -> {
+            if (closed || writable()) {
+                task.run();
+            } else {
+                waiters.add(task);
+            }
+        });
+    }
+
+    boolean closed() {
+        return closed;
+    }
+
+    /** Nothing more can be sent. On the event loop. */
+    void close() {
+        closed = true;
+        timer.cancel();
+        discard();
+        runWaiters();
+    }
+
+    /** Runs a task on the event loop; at once if this is it. */
+    void onLoop(Runnable task) {
+        if (loop.inEventLoop()) {
+            task.run();
+        } else {
+            later(task);
+        }
+    }
+
+    /** Runs a task on the event loop, never at once. */
+    void later(Runnable task) {
+        try {
+            loop.execute(task);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("the listener has closed", e);
+        }
+    }
+
+    private boolean writable() {
+        return !closed && unsent.get() < SLICE_BYTES;
+    }
+
+    private void count(long bytes) {
+        unsent.addAndGet(bytes);
+        budget.add(bytes);
+    }
+
+    private void wake() {
+        if (loop.inEventLoop()) {
+            drain();
+        } else {
+            drainLater();
+        }
+    }
+
+    private void drainLater() {
+        if (scheduled.compareAndSet(false, true)) {
+            later(() -> {
+                scheduled.set(false);
+                drain();
+            });
+        }
+    }
+
+    private void drain() {
+        if (draining) {
+            return;
+        }
+        draining = true;
+        try {
+            for (int flushes = 0; canWrite() && flushes < FLUSHES_IN_A_ROW_MAX; flushes++) {
+                while (canWrite()) {
+                    writeNext();
+                }
+                transport.flush();
+            }
+        } finally {
+            draining = false;
+        }
+        if (closed) {
+            discard();
+        } else if (lastWritten && writesInFlight == 0) {
+            close();
+            transport.responded();
+        } else {
+            timer.run(writesInFlight > 0);
+            if (canWrite()) {
+                drainLater();
+            }
+            if (writable()) {
+                runWaiters();
+            }
+        }
+    }
+
+    private boolean canWrite() {
+        return !closed && !lastWritten && bytesInFlight < SLICE_BYTES && !queue.isEmpty();
+    }
+
+    private void writeNext() {
+        if (!(queue.element() instanceof Part part)) {
+            transport.writeHead((HttpResponse) queue.remove());
+            return;
+        }
+        int size = Math.min(part.bytes.readableBytes(), SLICE_BYTES);
+        ByteBuf slice = part.bytes.readRetainedSlice(size);
+        if (!part.bytes.isReadable()) {
+            queue.remove();
+            lastWritten = part.last;
+        }
+        bytesInFlight += size;
+        writesInFlight++;
+        var unused = transport.writeBody(slice, lastWritten).addListener(write -> written(size, write.isSuccess()));
+    }
+
+    private void written(int size, boolean success) {
+        bytesInFlight -= size;
+        writesInFlight--;
+        count(-size);
+        timer.run(false);
+        if (!success) {
+            later(transport::abort);
+        } else if (!draining) {
+            // Not at once: Netty is in the middle of a flush.
+            drainLater();
+        }
+    }
+
+    private void stalled() {
+        if (!closed) {
+            LOG.debug("disconnecting {}, which does not read its response", transport.channel().remoteAddress());
+            transport.abort();
+        }
+    }
+
+    private void discard() {
+        for (Object item = queue.poll(); item != null; item = queue.poll()) {
+            if (item instanceof Part part) {
+                count(-part.bytes.readableBytes());
+            }
+        }
+    }
+
+    private void runWaiters() {
+        if (!waiters.isEmpty()) {
+            List<Runnable> tasks = List.copyOf(waiters);
+            waiters.clear();
+            tasks.forEach(HttpExchange::runGuarded);
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package dev.quoin.endpoint.http;
+
+import dev.quoin.api.endpoint.HttpHandler;
+import dev.quoin.api.endpoint.HttpRequest;
+import dev.quoin.api.endpoint.HttpUpload;
+import dev.quoin.api.endpoint.StreamingHttpHandler;
+import dev.quoin.endpoint.tls.ClientCertificates;
+import io.netty.handler.codec.TooLongFrameException;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMethod;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Takes one request past the host whitelist and CORS to its handler. Confined to the connection's event loop. */
+final class Router {
+    private static final Logger LOG = LoggerFactory.getLogger(Router.class);
+    private static final int LOGGED_HOST_LENGTH_MAX = 255;
+
+    private final HttpSite site;
+    private final Transport transport;
+    private final io.netty.handler.codec.http.HttpRequest head;
+    private final HttpExchange exchange;
+    private @Nullable HttpRequest parsed;
+
+    Router(HttpSite site, Transport transport, io.netty.handler.codec.http.HttpRequest head, HttpExchange exchange) {
+        this.site = site;
+        this.transport = transport;
+        this.head = head;
+        this.exchange = exchange;
+    }
+
+    /** Returns false if the request is malformed or its host is not allowed; it has been answered then. */
+    boolean admit() {
+        if (head.decoderResult().cause() instanceof TooLongFrameException) {
+            exchange.fail(431, "431 Request Header Fields Too Large");
+            return false;
+        }
+        if (head.decoderResult().isFailure()) {
+            exchange.fail(400, "400 Bad Request");
+            return false;
+        }
+        AccessRules access = site.access();
+        String host = head.headers().get(HttpHeaderNames.HOST, "");
+        if (access != null && transport.session() == null && !access.admitsHost(host)) {
+            String shown = host.substring(0, Math.min(host.length(), LOGGED_HOST_LENGTH_MAX));
+            LOG.atWarn().addKeyValue("host", shown).log("rejecting HTTP request to prevent DNS rebinding attacks");
+            exchange.withoutCors();
+            exchange.fail(421, AccessRules.refusal(shown));
+            return false;
+        }
+        try {
+            String name = ClientCertificates.commonName(transport.session());
+            parsed = RequestParser.head(head, site.listener(), transport.channel().remoteAddress(), name);
+            return true;
+        } catch (IllegalArgumentException e) {
+            exchange.fail(400, "400 Bad Request\n");
+            return false;
+        }
+    }
+
+    /** Begins the request if its handler takes the body in parts; else null. */
+    @Nullable
+    HttpUpload beginUpload() {
+        HttpRequest request = parsed;
+        if (request == null
+                || isPreflight()
+                || !(site.paths().find(site.listener(), request.path()) instanceof StreamingHttpHandler handler)
+                || !CleanPath.of(request.path()).equals(request.path())) {
+            return null;
+        }
+        try {
+            return handler.streams(request) ? handler.begin(request, exchange) : null;
+        } catch (RuntimeException | LinkageError e) {
+            failed(request, e);
+            return null;
+        }
+    }
+
+    /** Hands the whole request to its handler. */
+    void dispatch(byte[] body) {
+        HttpRequest request = parsed;
+        if (request == null) {
+            return;
+        }
+        String clean = CleanPath.of(request.path());
+        if (isPreflight()) {
+            exchange.respond(200, Map.of(), new byte[0]);
+        } else if (!clean.equals(request.path())) {
+            redirect(CleanPath.location(clean, head.uri()));
+        } else {
+            handle(RequestParser.withBody(request, body));
+        }
+    }
+
+    private boolean isPreflight() {
+        return site.access() != null && head.method().equals(HttpMethod.OPTIONS);
+    }
+
+    private void handle(HttpRequest request) {
+        PathTable paths = site.paths();
+        HttpHandler handler = paths.find(site.listener(), request.path());
+        String reason = handler == null ? paths.absence(site.listener(), request.path()) : "";
+        if (handler == null && reason.isEmpty()) {
+            // It may have been registered between the two look-ups.
+            handler = paths.find(site.listener(), request.path());
+        }
+        if (handler != null) {
+            try {
+                handler.handle(request, exchange);
+            } catch (RuntimeException | LinkageError e) {
+                failed(request, e);
+            }
+        } else if (reason.isEmpty()) {
+            exchange.fail(404, "404 page not found\n");
+        } else {
+            exchange.fail(503, "this path is temporarily unavailable: " + reason + "\n");
+        }
+    }
+
+    private void failed(HttpRequest request, Throwable cause) {
+        LOG.atError().addKeyValue("path", request.path()).setCause(cause).log("an HTTP handler failed");
+        exchange.fail(500, "");
+    }
+
+    private void redirect(String location) {
+        String link = location.replace("&", "&amp;")
+                .replace("<", "&lt;")
+                .replace(">", "&gt;")
+                .replace("\"", "&#34;")
+                .replace("'", "&#39;");
+        String body = head.method().equals(HttpMethod.GET) ? "<a href=\"" + link + "\">Moved Permanently</a>.\n\n" : "";
+        exchange.respond(
+                301,
+                Map.of("Location", location, "Content-Type", "text/html; charset=utf-8"),
+                body.getBytes(StandardCharsets.UTF_8));
+    }
+}

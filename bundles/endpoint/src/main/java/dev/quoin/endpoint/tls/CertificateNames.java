@@ -1,0 +1,104 @@
+package dev.quoin.endpoint.tls;
+
+import io.netty.util.NetUtil;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** The names in a certificate, read and matched as Go does. The JDK drops all of them if it dislikes one. */
+final class CertificateNames {
+    static final String SUBJECT_ALTERNATIVE_NAME = "2.5.29.17";
+    static final int EMAIL = 0x81;
+    static final int DNS = 0x82;
+    static final int URI = 0x86;
+    static final int IP = 0x87;
+
+    private static final byte[] COMMON_NAME = DerValue.of(Der.identifier("2.5.4.3")).content();
+
+    private CertificateNames() {}
+
+    /** Whether a name of this kind is one that Go reads. */
+    static boolean isKnown(int kind) {
+        return kind == EMAIL || kind == DNS || kind == URI || kind == IP;
+    }
+
+    /** The bytes of an IP address, or null for a host name. */
+    static byte @Nullable [] address(String host) {
+        byte[] bytes = NetUtil.createByteArrayFromIpAddressString(host);
+        return bytes == null ? null : shortest(bytes);
+    }
+
+    /** The subject's last common name, or the empty string. */
+    static String commonName(X509Certificate certificate) {
+        String name = "";
+        for (DerValue set :
+                DerValue.of(certificate.getSubjectX500Principal().getEncoded()).elements()) {
+            for (DerValue attribute : set.elements()) {
+                List<DerValue> pair = attribute.elements();
+                if (Arrays.equals(pair.get(0).content(), COMMON_NAME)) {
+                    name = pair.get(1).text();
+                }
+            }
+        }
+        return name;
+    }
+
+    /** The subject alternative names of all kinds. */
+    static List<DerValue> alternatives(X509Certificate certificate) {
+        return DerValue.extension(certificate, SUBJECT_ALTERNATIVE_NAME);
+    }
+
+    static List<String> dnsNames(X509Certificate certificate) {
+        return alternatives(certificate).stream()
+                .filter(name -> name.tag() == DNS)
+                .map(DerValue::text)
+                .toList();
+    }
+
+    static List<String> addresses(X509Certificate certificate) {
+        return alternatives(certificate).stream()
+                .filter(name -> name.tag() == IP)
+                .map(name -> NetUtil.bytesToIpAddress(shortest(name.content())))
+                .toList();
+    }
+
+    /** Whether the certificate is valid for a host: an exact name or address, or {@code *} for the first label. */
+    static boolean covers(X509Certificate certificate, String host) {
+        byte[] address = address(host);
+        if (address != null) {
+            return addresses(certificate).contains(NetUtil.bytesToIpAddress(address));
+        }
+        String lower = host.toLowerCase(Locale.ROOT);
+        String name = lower.endsWith(".") ? lower.substring(0, lower.length() - 1) : lower;
+        int dot = name.indexOf('.');
+        String wildcard = dot < 0 ? "*" : "*" + name.substring(dot);
+        return !name.isEmpty()
+                && dnsNames(certificate).stream()
+                        .map(pattern -> pattern.toLowerCase(Locale.ROOT))
+                        .anyMatch(pattern -> pattern.equals(lower) || pattern.equals(name) || pattern.equals(wildcard));
+    }
+
+    /** Go's message for a host that a certificate does not cover. */
+    static String mismatch(X509Certificate certificate, String host) {
+        boolean isAddress = address(host) != null;
+        List<String> valid = isAddress ? addresses(certificate) : dnsNames(certificate);
+        if (!valid.isEmpty()) {
+            return "x509: certificate is valid for " + String.join(", ", valid) + ", not " + host;
+        }
+        if (isAddress) {
+            return "x509: cannot validate certificate for " + host + " because it doesn't contain any IP SANs";
+        }
+        return commonName(certificate).equalsIgnoreCase(host)
+                ? "x509: certificate relies on legacy Common Name field, use SANs instead"
+                : "x509: certificate is not valid for any names, but wanted to match " + host;
+    }
+
+    /** An IPv4 address that is written as one of IPv6 has four bytes. */
+    private static byte[] shortest(byte[] address) {
+        byte[] prefix = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, -1};
+        boolean mapped = address.length == 16 && Arrays.equals(address, 0, 12, prefix, 0, 12);
+        return mapped ? Arrays.copyOfRange(address, 12, 16) : address;
+    }
+}

@@ -1,0 +1,225 @@
+package dev.quoin.endpoint.http;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.endpoint.connection.TransferLimits;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.nio.channels.ClosedChannelException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Slow, silent and greedy clients, on virtual time. */
+final class HttpLimitsTest {
+    private static final int MIB = 1 << 20;
+
+    private final PathTable paths = new PathTable();
+    private final Queue<HttpResponder> polls = new ArrayDeque<>();
+    private final List<Client> clients = new ArrayList<>();
+    /** 2 MiB for requests, 4 MiB for responses. */
+    private TransferLimits limits = TransferLimits.clients(2 * MIB, 16 * MIB);
+
+    private int handled;
+
+    @BeforeEach
+    void routes() {
+        paths.add(
+                (request, responder) -> {
+                    handled++;
+                    responder.respond(200, Map.of(), new byte[Integer.parseInt(request.parameter("n"))]);
+                },
+                List.of("/bytes"),
+                Set.of("client"));
+        paths.add((request, responder) -> polls.add(responder), List.of("/poll"), Set.of("client"));
+    }
+
+    @AfterEach
+    void everyByteIsGivenBack() {
+        clients.forEach(Client::leave);
+        assertThat(limits.requests().used()).isZero();
+        assertThat(limits.responses().used()).isZero();
+    }
+
+    @Test
+    void aClientThatPipelinesAndDoesNotReadHoldsOneResponse() {
+        Client client = new Client().send(get(100_000).repeat(2_000));
+        assertThat(handled).isEqualTo(1);
+        assertThat(client.channel.config().isAutoRead()).isFalse();
+        assertThat(limits.responses().used()).isEqualTo(100_000);
+        client.read(10);
+        assertThat(handled).isGreaterThan(1).isLessThan(10);
+    }
+
+    @Test
+    void anUnreadResponseIsDroppedAfterAMinute() {
+        Client client = new Client().send(get(MIB));
+        assertThat(client.pass(59).open()).isTrue();
+        assertThat(client.pass(2).open()).isFalse();
+    }
+
+    @Test
+    void aSlowPeerThatStillReadsOneLargeWriteStaysConnected() {
+        limits = TransferLimits.peers(64 * MIB);
+        Client peer = new Client().send("GET /poll HTTP/1.1\r\n\r\n");
+        polls.remove().stream(200, Map.of()).write(new byte[4 * MIB]);
+        for (int i = 0; i < 20; i++) {
+            assertThat(peer.pass(3).open()).isTrue();
+            peer.read(4);
+        }
+        assertThat(peer.pass(7).open()).isFalse();
+    }
+
+    @Test
+    void unreadResponsesHaveABudgetThatSparesSmallOnes() {
+        Client greedy = new Client().send(get(4 * MIB));
+        assertThat(new Client().send(get(MIB)).readAll()).startsWith("HTTP/1.1 503 ");
+        assertThat(new Client().send(get(100)).readAll()).startsWith("HTTP/1.1 200 ");
+        assertThat(greedy.pass(6).open()).isFalse();
+        assertThat(new Client().send(get(MIB)).readAll()).startsWith("HTTP/1.1 200 ");
+    }
+
+    @Test
+    void oneResponseMayExceedTheBudget() {
+        assertThat(new Client().send(get(5 * MIB)).readAll()).hasSizeGreaterThan(5 * MIB);
+    }
+
+    @Test
+    void stalledBodiesHaveABudgetAndATimeOut() {
+        String put = "PUT /bytes?n=1 HTTP/1.1\r\nContent-Length: " + 2 * MIB + "\r\n\r\n";
+        Client stalled = new Client().send(put + "x".repeat(2 * MIB - 1_000));
+        assertThat(new Client().send(put + "x".repeat(MIB)).readAll()).startsWith("HTTP/1.1 503 ");
+        assertThat(new Client().send(get(1)).readAll()).startsWith("HTTP/1.1 200 ");
+        assertThat(stalled.pass(7).readAll()).startsWith("HTTP/1.1 408 ");
+        assertThat(stalled.pass(6).open()).isFalse();
+        assertThat(new Client().send(put + "x".repeat(2 * MIB)).readAll()).startsWith("HTTP/1.1 200 ");
+    }
+
+    @Test
+    void aSlowBodyThatMakesProgressIsServed() {
+        Client client = new Client().send("PUT /bytes?n=1 HTTP/1.1\r\nContent-Length: 3\r\n\r\n");
+        client.pass(50).send("a").pass(50).send("b").pass(50).send("c");
+        assertThat(client.readAll()).startsWith("HTTP/1.1 200 ");
+    }
+
+    @Test
+    void aChunkedBodyPastTheLimitIsAnswered413() {
+        Client client = new Client().send("PUT /poll HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n");
+        client.send(("100000\r\n" + "x".repeat(MIB) + "\r\n").repeat(3));
+        assertThat(client.readAll()).startsWith("HTTP/1.1 413 ").contains("Connection: close");
+        assertThat(polls).isEmpty();
+    }
+
+    @Test
+    void aHeadMustArriveWithinAMinuteHoweverItTrickles() {
+        Client client = new Client().send("GET /poll HTTP/1.1\r\n");
+        assertThat(client.pass(40).send("A: b\r\n").open()).isTrue();
+        assertThat(client.pass(22).open()).isFalse();
+    }
+
+    @Test
+    void anOversizedHeadIsAnswered431() {
+        Client client = new Client().send("GET /poll HTTP/1.1\r\nA: " + "b".repeat(MIB) + "\r\n\r\n");
+        assertThat(client.readAll()).startsWith("HTTP/1.1 431 ");
+    }
+
+    @Test
+    void anIdleConnectionIsClosedButALongPollIsNot() {
+        Client idle = new Client().send(get(1));
+        idle.readAll();
+        assertThat(idle.pass(290).open()).isTrue();
+        assertThat(idle.pass(12).open()).isFalse();
+        assertThat(new Client().send("GET /poll HTTP/1.1\r\n\r\n").pass(3_600).open())
+                .isTrue();
+    }
+
+    private static String get(int bytes) {
+        return "GET /bytes?n=" + bytes + " HTTP/1.1\r\nHost: x\r\n\r\n";
+    }
+
+    /** The other end of a socket without buffers: a write is complete when the client has read it. */
+    private final class Client extends ChannelDuplexHandler {
+        private record Write(String text, ChannelPromise promise) {}
+
+        private final Queue<Write> unread = new ArrayDeque<>();
+        private final EmbeddedChannel channel = new EmbeddedChannel();
+
+        Client() {
+            channel.freezeTime();
+            channel.pipeline().addLast(this);
+            new HttpPipeline(new HttpSite("client", paths, null, limits, new HttpDate(() -> 0)))
+                    .addHttp1(channel.pipeline(), null);
+            clients.add(this);
+        }
+
+        @Override
+        public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+            ByteBuf bytes = (ByteBuf) message;
+            unread.add(new Write(bytes.toString(US_ASCII), promise));
+            bytes.release();
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext ctx) {
+            while (!unread.isEmpty()) {
+                unread.remove().promise.tryFailure(new ClosedChannelException());
+            }
+            ctx.fireChannelInactive();
+        }
+
+        Client send(String text) {
+            for (int at = 0; at < text.length() && open(); at += 64 << 10) {
+                String read = text.substring(at, Math.min(text.length(), at + (64 << 10)));
+                channel.writeInbound(Unpooled.copiedBuffer(read, US_ASCII));
+            }
+            return this;
+        }
+
+        Client pass(int seconds) {
+            for (int i = 0; i < seconds; i++) {
+                channel.advanceTimeBy(1, TimeUnit.SECONDS);
+                channel.runPendingTasks();
+            }
+            return this;
+        }
+
+        String read(int writes) {
+            StringBuilder text = new StringBuilder();
+            for (int i = 0; i < writes && !unread.isEmpty(); i++) {
+                Write write = unread.remove();
+                text.append(write.text);
+                write.promise.trySuccess();
+                channel.runPendingTasks();
+            }
+            return text.toString();
+        }
+
+        String readAll() {
+            return read(Integer.MAX_VALUE);
+        }
+
+        boolean open() {
+            return channel.isOpen();
+        }
+
+        void leave() {
+            if (open()) {
+                var unused = channel.pipeline().firstContext().close();
+            }
+            channel.runPendingTasks();
+        }
+    }
+}
