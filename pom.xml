@@ -42,6 +42,8 @@
     <module>bundles/v3.gateway</module>
     <module>bundles/v2</module>
     <module>bundles/client</module>
+    <module>bundles/discovery</module>
+    <module>bundles/proxy</module>
     <module>bundles/operations</module>
     <module>bundles/shell</module>
     <module>bundles/ctl</module>
@@ -76,6 +78,7 @@
     <xodus.version>2.0.1</xodus.version>
     <kotlin.version>1.6.10</kotlin.version>
     <kotlin-logging.version>1.7.9</kotlin-logging.version>
+    <dnsjava.version>3.6.3</dnsjava.version>
     <h2.version>2.4.240</h2.version>
     <slf4j.version>2.0.20</slf4j.version>
     <guava.version>33.8.0-jre</guava.version>
@@ -205,6 +208,11 @@
         <groupId>io.github.microutils</groupId>
         <artifactId>kotlin-logging</artifactId>
         <version>${kotlin-logging.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dnsjava</groupId>
+        <artifactId>dnsjava</artifactId>
+        <version>${dnsjava.version}</version>
       </dependency>
       <dependency>
         <groupId>com.h2database</groupId>

@@ -131,6 +131,24 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>client</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>discovery</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>proxy</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>v3</artifactId>
       <version>${project.version}</version>
       <scope>provided</scope>
@@ -274,6 +292,9 @@
                     <feature>commands</feature>
                     <feature>api-v3</feature>
                     <feature>api-v2</feature>
+                    <feature>client</feature>
+                    <feature>discovery</feature>
+                    <feature>proxy</feature>
                     <feature>quoin</feature>
                   </features>
                 </configuration>

@@ -104,6 +104,26 @@
     <bundle start-level="30">mvn:dev.quoin/v3.gateway/${project.version}</bundle>
   </feature>
 
+  <!-- The Java client: a library, and beside a member also a service. -->
+  <feature name="client" version="${project.version}">
+    <feature>runtime</feature>
+    <bundle start-level="10">mvn:dev.quoin/client/${project.version}</bundle>
+  </feature>
+
+  <!-- Bootstrap by a discovery service or by DNS SRV records. -->
+  <feature name="discovery" version="${project.version}">
+    <feature>client</feature>
+    <bundle start-level="10">mvn:dnsjava/dnsjava/${dnsjava.version}</bundle>
+    <bundle start-level="10">mvn:dev.quoin/discovery/${project.version}</bundle>
+  </feature>
+
+  <!-- The TCP gateway, the gRPC proxy and the v2 proxy. Each runs only where it is configured, and needs no member. -->
+  <feature name="proxy" version="${project.version}">
+    <feature>client</feature>
+    <bundle start-level="30">mvn:dev.quoin/proxy/${project.version}</bundle>
+    <bundle start-level="40">mvn:dev.quoin/endpoint/${project.version}</bundle>
+  </feature>
+
   <!-- Commands for the container's own shell, and health checks: used where it has either. Karaf has a feature "shell". -->
   <feature name="commands" version="${project.version}">
     <feature>server</feature>
@@ -121,5 +141,7 @@
     <feature>api-v2</feature>
     <feature>gateway</feature>
     <feature>commands</feature>
+    <feature>discovery</feature>
+    <feature>proxy</feature>
   </feature>
 </features>

@@ -3,6 +3,7 @@ package dev.quoin.launcher;
 import dev.quoin.launcher.flags.Build;
 import dev.quoin.launcher.flags.Launch;
 import dev.quoin.launcher.flags.LaunchLog;
+import dev.quoin.launcher.flags.ProxyMode;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FeatureList;
@@ -11,8 +12,11 @@ import dev.quoin.launcher.process.JulLines;
 import dev.quoin.launcher.process.ServerProcess;
 import dev.quoin.launcher.process.ServiceManager;
 import dev.quoin.launcher.process.WritableDirectories;
+import dev.quoin.launcher.proxy.ProxyCommand;
+import dev.quoin.launcher.proxy.ProxyPlan;
 import dev.quoin.lib.log.EtcdLog;
 import dev.quoin.lib.log.LogLevel;
+import dev.quoin.lib.log.LogSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -21,9 +25,14 @@ import java.util.Optional;
 
 /** The process: a server until it is told to stop. */
 public final class Main {
+    private static final String CLUSTER_FULL = "discovery: cluster is full";
+
     private Main() {}
 
     public static void main(String[] arguments) throws IOException {
+        if (ProxyCommand.handles(Arrays.asList(arguments))) {
+            System.exit(runCommand(Arrays.asList(arguments)));
+        }
         Launch launch = new Launch(System.out, System.err, System.getenv(), EtcdLog::open);
         Optional<Launch.Plan> plan = launch.plan(Arrays.asList(arguments));
         if (plan.isEmpty()) {
@@ -31,15 +40,35 @@ public final class Main {
             System.exit(launch.status());
         }
         plan.orElseThrow().loggingTo(System.getProperties());
+        run(plan.orElseThrow(), prepare());
+    }
+
+    /** Sets the system properties that bundles read, and returns the distribution's directory. */
+    private static Path prepare() {
         System.setProperty("java.util.logging.config.class", JulLines.Configuration.class.getName());
         System.setProperty("io.netty.jfr.enabled", "false");
-        run(plan.orElseThrow(), Path.of(System.getProperty("quoin.home", ".")).toAbsolutePath());
+        return Path.of(System.getProperty("quoin.home", ".")).toAbsolutePath();
+    }
+
+    private static int runCommand(List<String> arguments) throws IOException {
+        ProxyCommand command = new ProxyCommand(System.out, System.err, System.getenv());
+        Optional<ProxyCommand.Start> start = command.read(arguments);
+        if (start.isEmpty()) {
+            System.out.flush();
+            return command.status();
+        }
+        LogSettings logging = start.get().logging();
+        logging.to(System.getProperties());
+        return start.get().plan().run(prepare(), LaunchLog.of(EtcdLog::open, logging));
     }
 
     private static void run(Launch.Plan plan, Path home) throws IOException {
         LaunchLog log = plan.log();
         ServerProcess process;
         try {
+            if (ProxyMode.isProxy(plan.settings())) {
+                System.exit(ProxyPlan.v2(plan).run(home, log));
+            }
             String variable = System.getenv().getOrDefault("QUOIN_FEATURES", "");
             List<String> features = FeatureList.chosen(home, variable);
             FeatureList known = FeatureList.of(home);
@@ -64,12 +93,18 @@ public final class Main {
             process.whenServing(Optional.ofNullable(System.getenv(ServiceManager.SOCKET))
                     .filter(socket -> !socket.isEmpty())
                     .map(ServiceManager::new));
+            process.fallBackOn(reason -> ProxyMode.fallsBack(plan.settings()) && reason.contains(CLUSTER_FULL));
             process.start(bundles, plan.configurations());
         } catch (Refusal refusal) {
             log.fatal(refusal.reason());
             System.exit(1);
             return;
         }
-        System.exit(process.await());
+        int status = process.await();
+        if (status == ServerProcess.FALLBACK) {
+            log.write(LogLevel.WARN, "discovery cluster is full, falling back to proxy", "fallback-proxy", "proxy");
+            status = process.discard() ? ProxyPlan.v2(plan).run(home, log) : 1;
+        }
+        System.exit(status);
     }
 }

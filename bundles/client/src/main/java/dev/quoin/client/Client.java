@@ -18,9 +18,12 @@ import dev.quoin.rpc.grpc.etcdserverpb.LeaseGrpc;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,17 +43,33 @@ public final class Client implements AutoCloseable {
 
     private final Transport transport;
     private final Endpoints endpoints;
-    private final FailoverChannel channel;
+    private final FailoverChannel failover;
+    private final Channel channel;
     private final ClientBuilder settings;
-    private final Set<Runnable> closeActions = ConcurrentHashMap.newKeySet();
+    private final Set<Runnable> closeActions;
     private final boolean ownsTransport;
+    private final boolean view;
 
     Client(ClientBuilder settings, Transport transport, Map<String, Channel> channels, boolean ownsTransport) {
         this.settings = settings;
         this.transport = transport;
         this.ownsTransport = ownsTransport;
         endpoints = new Endpoints(channels, transport);
-        channel = new FailoverChannel(endpoints, transport, settings);
+        failover = new FailoverChannel(endpoints, transport, settings);
+        channel = failover;
+        closeActions = ConcurrentHashMap.newKeySet();
+        view = false;
+    }
+
+    private Client(Client parent, ClientInterceptor interceptor) {
+        settings = parent.settings;
+        transport = parent.transport;
+        endpoints = parent.endpoints;
+        failover = parent.failover;
+        channel = ClientInterceptors.intercept(parent.channel, interceptor);
+        closeActions = parent.closeActions;
+        ownsTransport = parent.ownsTransport;
+        view = true;
     }
 
     public static ClientBuilder builder() {
@@ -85,6 +104,39 @@ public final class Client implements AutoCloseable {
         return known == null
                 ? settings.copy().endpoints(List.of(endpoint)).build()
                 : new Client(settings, transport, Map.of(endpoint, known), false);
+    }
+
+    /**
+     * A view of this client whose calls, watches and leases pass an interceptor first, for example one that adds a header.
+     * It shares everything with this client; closing it does nothing.
+     */
+    public Client intercept(ClientInterceptor interceptor) {
+        return new Client(this, interceptor);
+    }
+
+    /**
+     * Replaces the endpoints. Connections to those that remain are kept, and calls in progress on the others may finish.
+     *
+     * @throws IllegalArgumentException if there is none, or one is malformed
+     * @throws IllegalStateException if this client shares the connection of another
+     */
+    public void setEndpoints(List<String> urls) {
+        if (!ownsTransport) {
+            throw new IllegalStateException("the client of a single endpoint cannot be given others");
+        }
+        if (urls.isEmpty()) {
+            throw new IllegalArgumentException("etcdclient: no available endpoints");
+        }
+        Map<String, EndpointAddress> addresses = new LinkedHashMap<>();
+        urls.forEach(url -> addresses.put(url, EndpointAddress.parse(url, settings.tls != null)));
+        synchronized (endpoints) {
+            Map<String, Channel> named = new LinkedHashMap<>();
+            addresses.forEach((url, address) -> {
+                Channel known = endpoints.channel(url);
+                named.put(url, known == null ? transport.dial(address) : known);
+            });
+            endpoints.replace(named).forEach(transport::hangUp);
+        }
     }
 
     /** Sends later calls to the next endpoint, for example because the current one returned stale data. */
@@ -141,7 +193,7 @@ public final class Client implements AutoCloseable {
      *     is not read until it returns.
      */
     public Watch watch(WatchCreateRequest request, Consumer<WatchResponse> listener) {
-        Watch watch = new Watch(channel, transport, request, listener);
+        Watch watch = new Watch(failover, channel, request, listener);
         closeWithClient(watch::close, watch.done());
         watch.open();
         return watch;
@@ -201,6 +253,9 @@ public final class Client implements AutoCloseable {
     /** Ends watches, lease renewal, and the connections and threads that this client opened. Leases are not revoked. */
     @Override
     public void close() {
+        if (view) {
+            return;
+        }
         endpoints.close();
         closeActions.forEach(Runnable::run);
         if (ownsTransport) {

@@ -1,5 +1,6 @@
 package dev.quoin.client;
 
+import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.InternalNettyChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
@@ -17,8 +18,8 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnixDomainSocketAddress;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +31,7 @@ final class Dialer {
     private final Executor blocking;
     private final Executor callbacks;
     private final EventLoopGroup loop;
-    private final List<ManagedChannel> channels = new ArrayList<>();
+    private final List<ManagedChannel> channels = new CopyOnWriteArrayList<>();
 
     Dialer(ClientBuilder settings, ThreadFactory threads, Executor blocking, Executor callbacks) {
         this.settings = settings;
@@ -63,6 +64,11 @@ final class Dialer {
         ManagedChannel channel = builder.build();
         channels.add(channel);
         return channel;
+    }
+
+    void hangUp(Channel channel) {
+        channels.removeIf(ManagedChannel::isTerminated);
+        channels.stream().filter(channel::equals).forEach(ManagedChannel::shutdown);
     }
 
     private static NettyChannelBuilder builderFor(EndpointAddress address) {

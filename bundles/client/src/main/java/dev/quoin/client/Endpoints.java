@@ -3,6 +3,7 @@ package dev.quoin.client;
 import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class Endpoints {
     private static final long RECONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    private final List<String> names;
-    private final List<Channel> channels;
+    private record Table(List<String> names, List<Channel> channels) {}
+
+    private volatile Table table;
     private final Transport transport;
     private final AtomicInteger current = new AtomicInteger();
     private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
@@ -27,25 +29,40 @@ final class Endpoints {
     private volatile boolean closed;
 
     Endpoints(Map<String, Channel> named, Transport transport) {
-        names = List.copyOf(named.keySet());
-        channels = List.copyOf(named.values());
+        table = new Table(List.copyOf(named.keySet()), List.copyOf(named.values()));
         this.transport = transport;
     }
 
     List<String> names() {
-        return names;
+        return table.names();
+    }
+
+    /** Returns the channels that are no longer used. */
+    List<Channel> replace(Map<String, Channel> named) {
+        Channel preferred = current();
+        List<Channel> dropped = new ArrayList<>(table.channels());
+        dropped.removeAll(named.values());
+        table = new Table(List.copyOf(named.keySet()), List.copyOf(named.values()));
+        current.set(Math.max(0, table.channels().indexOf(preferred)));
+        observed.removeIf(dropped::contains);
+        waiters.forEach(Waiter::wake);
+        return dropped;
     }
 
     @Nullable Channel channel(String name) {
-        return names.contains(name) ? channels.get(names.indexOf(name)) : null;
+        Table known = table;
+        int index = known.names().indexOf(name);
+        return index < 0 ? null : known.channels().get(index);
     }
 
     Channel current() {
-        return channels.get(current.get());
+        List<Channel> channels = table.channels();
+        return channels.get(current.get() % channels.size());
     }
 
     /** A connected endpoint, or null. Those that it passes over start to connect. */
     @Nullable Channel connected() {
+        List<Channel> channels = table.channels();
         int first = current.get();
         for (int i = 0; i < channels.size(); i++) {
             int index = (first + i) % channels.size();
@@ -65,6 +82,7 @@ final class Endpoints {
 
     /** Moves on from an endpoint that failed a call, unless another call has done so. */
     void failed(Channel channel) {
+        List<Channel> channels = table.channels();
         int index = channels.indexOf(channel);
         current.compareAndSet(index, (index + 1) % channels.size());
     }
@@ -76,7 +94,7 @@ final class Endpoints {
     /** Runs the action once: when an endpoint is connected, when the time is over, or when the client is closed. */
     Waiter awaitConnection(long nanos, Runnable action) {
         Waiter waiter = add(new Waiter(action, true), nanos);
-        for (Channel channel : channels) {
+        for (Channel channel : table.channels()) {
             if (channel instanceof ManagedChannel managed && observed.add(managed)) {
                 observe(managed);
             }

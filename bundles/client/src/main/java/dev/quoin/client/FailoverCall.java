@@ -2,6 +2,7 @@ package dev.quoin.client;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -42,6 +43,7 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
     private Metadata headers = new Metadata();
     private @Nullable Listener<R> listener;
     private volatile @Nullable ClientCall<Q, R> delegate;
+    private volatile @Nullable Status localStatus;
     private Endpoints.@Nullable Waiter waiter;
     private long requested;
     private boolean halfClosed;
@@ -157,6 +159,10 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
     @Override
     public void sendMessage(Q message) {
         serial.execute(() -> {
+            if (message instanceof MessageLite sized && sized.getSerializedSize() > channel.maxSendBytes) {
+                end(Status.RESOURCE_EXHAUSTED.withDescription("trying to send message larger than max ("
+                        + sized.getSerializedSize() + " vs. " + channel.maxSendBytes + ")"));
+            }
             if (!ended && (delegate == null || method.getType().clientSendsOneMessage())) {
                 messages.add(message);
             }
@@ -178,14 +184,18 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
 
     @Override
     public void cancel(@Nullable String message, @Nullable Throwable cause) {
-        serial.execute(() -> {
-            if (delegate == null) {
-                fail(Status.CANCELLED.withDescription(message).withCause(cause));
-            } else {
-                ended = true;
-                delegate.cancel(message == null ? "cancelled" : message, cause);
-            }
-        });
+        serial.execute(() -> end(Status.CANCELLED.withDescription(message).withCause(cause)));
+    }
+
+    private void end(Status status) {
+        ClientCall<Q, R> call = delegate;
+        if (call == null) {
+            fail(status);
+        } else if (!ended) {
+            ended = true;
+            localStatus = status;
+            call.cancel("cancelled by the client", status.getCause());
+        }
     }
 
     @Override
@@ -251,7 +261,8 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
         }
 
         @Override
-        public void onClose(Status status, Metadata trailers) {
+        public void onClose(Status received, Metadata trailers) {
+            Status status = localStatus == null ? received : localStatus;
             if (RetryPolicy.blamesEndpoint(status)) {
                 channel.endpoints.failed(endpoint);
             }

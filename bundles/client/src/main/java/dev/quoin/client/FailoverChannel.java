@@ -11,7 +11,7 @@ final class FailoverChannel extends Channel {
     final Transport transport;
     final Tokens tokens;
     final long failoverNanos;
-    private final int maxSendBytes;
+    final int maxSendBytes;
 
     FailoverChannel(Endpoints endpoints, Transport transport, ClientBuilder settings) {
         this.endpoints = endpoints;
@@ -23,8 +23,7 @@ final class FailoverChannel extends Channel {
 
     @Override
     public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
-        return new FailoverCall<>(
-                this, method, maxSendBytes == Integer.MAX_VALUE ? options : options.withMaxOutboundMessageSize(maxSendBytes));
+        return new FailoverCall<>(this, method, options);
     }
 
     @Override

@@ -24,7 +24,7 @@ final class Transport implements AutoCloseable {
     };
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, threads);
     private final ExecutorService pool = Executors.newCachedThreadPool(threads);
-    private @Nullable Dialer dialer;
+    private volatile @Nullable Dialer dialer;
 
     Transport(ClientBuilder settings) {
         this.settings = settings;
@@ -33,11 +33,18 @@ final class Transport implements AutoCloseable {
         timer.allowCoreThreadTimeOut(true);
     }
 
-    Channel dial(EndpointAddress address) {
+    synchronized Channel dial(EndpointAddress address) {
         if (dialer == null) {
             dialer = new Dialer(settings, threads, pool, this::callback);
         }
         return dialer.dial(address);
+    }
+
+    /** Closes a channel once its calls have ended, if it was dialled here. */
+    synchronized void hangUp(Channel channel) {
+        if (dialer != null) {
+            dialer.hangUp(channel);
+        }
     }
 
     /** Runs application code. After {@link #close} it runs on the calling thread, so that no completion is lost. */

@@ -7,6 +7,7 @@ import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.WatchGrpc;
 import dev.quoin.rpc.mvccpb.Event;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -26,8 +27,8 @@ public final class Watch implements AutoCloseable {
     private static final long REOPEN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int TOKEN_RENEWALS_MAX = 3;
 
-    private final FailoverChannel channel;
-    private final Transport transport;
+    private final FailoverChannel failover;
+    private final Channel channel;
     private final WatchCreateRequest request;
     private final Consumer<WatchResponse> listener;
     private final CompletableFuture<Long> created = new CompletableFuture<>();
@@ -36,9 +37,9 @@ public final class Watch implements AutoCloseable {
     private volatile long nextRevision;
     private final AtomicInteger renewals = new AtomicInteger();
 
-    Watch(FailoverChannel channel, Transport transport, WatchCreateRequest request, Consumer<WatchResponse> listener) {
+    Watch(FailoverChannel failover, Channel channel, WatchCreateRequest request, Consumer<WatchResponse> listener) {
         this.channel = channel;
-        this.transport = transport;
+        this.failover = failover;
         this.request = request;
         this.listener = listener;
         nextRevision = request.getStartRevision();
@@ -74,7 +75,7 @@ public final class Watch implements AutoCloseable {
         ClientCall<WatchRequest, WatchResponse> opened =
                 Calls.detached(channel, WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
         Metadata headers = new Metadata();
-        if (channel.endpoints.names().size() > 1) {
+        if (failover.endpoints.names().size() > 1) {
             headers.put(Calls.REQUIRE_LEADER, "true"); // A partitioned member then ends the stream.
         }
         opened.start(new Responses(opened), headers);
@@ -111,7 +112,7 @@ public final class Watch implements AutoCloseable {
     private boolean renewToken(@Nullable String message) {
         return Tokens.isRejection(message)
                 && renewals.incrementAndGet() <= TOKEN_RENEWALS_MAX
-                && channel.tokens.invalidate();
+                && failover.tokens.invalidate();
     }
 
     private static Status reasonOf(WatchResponse canceled) {
@@ -197,7 +198,7 @@ public final class Watch implements AutoCloseable {
                 return;
             }
             if (RetryPolicy.mayReopen(status) || renewToken(status.getDescription())) {
-                var unused = transport.schedule(Watch.this::open, REOPEN_NANOS);
+                var unused = failover.transport.schedule(Watch.this::open, REOPEN_NANOS);
             } else {
                 fail(status.asRuntimeException());
             }

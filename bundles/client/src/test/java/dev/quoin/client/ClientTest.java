@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quoin.env.fixture.EtcdProcess;
 import dev.quoin.env.fixture.Ports;
+import dev.quoin.env.fixture.TcpRelay;
 import dev.quoin.rpc.etcdserverpb.AuthDisableRequest;
 import dev.quoin.rpc.etcdserverpb.AuthEnableRequest;
 import dev.quoin.rpc.etcdserverpb.AuthUserAddRequest;
@@ -15,6 +16,7 @@ import dev.quoin.rpc.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.quoin.rpc.etcdserverpb.CompactionRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.etcdserverpb.PutResponse;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
@@ -82,6 +84,16 @@ final class ClientTest {
     }
 
     @Test
+    void movesToNewEndpointsAndLimitsTheRequestSize() {
+        try (Client client = builder("127.0.0.1:" + Ports.free()).maxMessageBytes(100, 1000).build()) {
+            CompletableFuture<PutResponse> waiting = client.put("moved", "1");
+            client.setEndpoints(List.of(etcd.url()));
+            assertThat(waiting.join().getHeader().getRevision()).isPositive();
+            assertFails(client.put("moved", "x".repeat(100)), Status.Code.RESOURCE_EXHAUSTED);
+        }
+    }
+
+    @Test
     void saysWhyNoEndpointIsReachable() {
         try (Client client = builder("127.0.0.1:" + Ports.free()).failoverTimeout(Duration.ofMillis(200)).build()) {
             assertThatThrownBy(client.put("a", "1")::join).hasStackTraceContaining("Connection refused");
@@ -91,7 +103,7 @@ final class ClientTest {
     @Test
     void watchResumesWithoutLossOrRepetition() throws Exception {
         BlockingQueue<String> values = new LinkedBlockingQueue<>();
-        try (Relay relay = new Relay(etcd.clientPort());
+        try (TcpRelay relay = new TcpRelay(etcd.clientPort());
                 Client client = builder(relay.url()).build()) {
             client.watch(Keys.watchOfPrefix(Keys.of("w/")).build(), valuesTo(values)).created().join();
             for (int round = 0; round < 3; round++) {
@@ -116,7 +128,7 @@ final class ClientTest {
 
     @Test
     void leaseIsRenewedAndLostWhenCutOff() throws Exception {
-        try (Relay relay = new Relay(etcd.clientPort());
+        try (TcpRelay relay = new TcpRelay(etcd.clientPort());
                 Client client = builder(relay.url()).build()) {
             long id = direct.call(LeaseGrpc.getLeaseGrantMethod(), LeaseGrantRequest.newBuilder().setTTL(4).build())
                     .join()

@@ -26,6 +26,7 @@ public final class Readiness {
     private volatile @Nullable Runnable launcher;
 
     private @Nullable Ready member;
+    private @Nullable Runnable proxy;
     private boolean listening;
 
     /** Wires. */
@@ -50,6 +51,22 @@ public final class Readiness {
         }
     }
 
+    /** A proxy has no member. It registers what to run once its ports are open, and logs its own ready line there. */
+    @Reference(
+            target = "(quoin.role=proxy-ready)",
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC)
+    synchronized void bindProxy(Runnable ready) {
+        proxy = ready;
+        announceIfServing();
+    }
+
+    synchronized void unbindProxy(Runnable gone) {
+        if (proxy == gone) {
+            proxy = null;
+        }
+    }
+
     synchronized void portsOpened() {
         listening = true;
         announceIfServing();
@@ -60,10 +77,14 @@ public final class Readiness {
     }
 
     private void announceIfServing() {
-        if (member == null || !listening) {
+        if ((member == null && proxy == null) || !listening) {
             return;
         }
-        LOG.info("ready to serve client requests");
+        if (proxy != null) {
+            proxy.run();
+        } else {
+            LOG.info("ready to serve client requests");
+        }
         Runnable present = launcher;
         if (present != null) {
             present.run();

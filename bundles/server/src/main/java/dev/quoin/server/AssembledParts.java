@@ -13,6 +13,7 @@ import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.SnapshotFiles;
 import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.api.wal.WriteAheadLogs;
+import dev.quoin.server.config.DiscoverySource;
 import dev.quoin.server.config.MemberParts;
 import dev.quoin.server.loop.ThreadExecutors;
 import java.util.Random;
@@ -42,6 +43,7 @@ public final class AssembledParts {
             @Reference V2Stores v2stores,
             @Reference Disk disk,
             @Reference Clock clock,
+            @Reference DiscoverySource discovery,
             @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
                     @Nullable
                     PeerTransports peers,
@@ -62,7 +64,8 @@ public final class AssembledParts {
                 peers,
                 new ThreadExecutors(),
                 new Random(),
-                auth);
+                auth,
+                discovery);
     }
 
     /** Metrics come and go without disturbing the member. */

@@ -33,7 +33,7 @@ record MemberOpening(MemberOptions options, MemberParts parts, MemberEvents.Obse
      */
     EtcdServer open(BooleanSupplier closing) throws IOException, BootException {
         Checkpoints checkpoints = new Checkpoints(options.directory(), parts.disk(), parts.images());
-        Bootstrap bootstrap = new Bootstrap(options, parts, checkpoints);
+        Bootstrap bootstrap = new Bootstrap(options, parts, checkpoints, closing);
         try {
             return build(bootstrap.boot(), checkpoints);
         } catch (EngineMissingException | StoreInUseException e) {

@@ -44,7 +44,7 @@ record OpenedDirectory(Booted booted) implements AutoCloseable {
                 new Random(0),
                 null);
         Checkpoints checkpoints = new Checkpoints(options.directory(), disk, parts.images());
-        return new OpenedDirectory(new Bootstrap(options, parts, checkpoints).boot());
+        return new OpenedDirectory(new Bootstrap(options, parts, checkpoints, () -> false).boot());
     }
 
     @Override

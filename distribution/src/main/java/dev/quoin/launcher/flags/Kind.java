@@ -1,5 +1,6 @@
 package dev.quoin.launcher.flags;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
@@ -8,7 +9,7 @@ import java.util.TreeSet;
  * What a flag takes. Values are {@link String}, {@link Long} (durations in milliseconds), {@link Boolean} or a {@link List}
  * of {@link String}.
  */
-enum Kind {
+public enum Kind {
     STRING,
     BOOL,
     UINT,
@@ -26,7 +27,8 @@ enum Kind {
     BOOLS;
 
     /** Reads a value; {@code choices} are those of a {@link #CHOICE}. */
-    Object parse(String text, List<String> choices) throws FlagValueException {
+    @CanIgnoreReturnValue
+    public Object parse(String text, List<String> choices) throws FlagValueException {
         return switch (this) {
             case STRING, BOOLS -> text;
             case BOOL -> GoNumbers.bool(text);

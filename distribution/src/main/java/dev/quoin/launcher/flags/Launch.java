@@ -28,8 +28,6 @@ public final class Launch {
         }
     }
 
-    private static final List<String> COMMANDS = List.of("gateway", "grpc-proxy");
-
     private final PrintStream out;
     private final PrintStream err;
     private final Map<String, String> variables;
@@ -69,9 +67,6 @@ public final class Launch {
     }
 
     private boolean read(List<String> arguments) throws Refusal, IOException {
-        if (!arguments.isEmpty() && COMMANDS.contains(arguments.get(0))) {
-            throw new Refusal(Form.RAW, "etcd " + arguments.get(0) + " is known, but not in Quoin yet");
-        }
         CommandLine commandLine = new CommandLine(settings);
         commandLine.parse(arguments);
         if (commandLine.isHelpAsked()) {
@@ -125,7 +120,9 @@ public final class Launch {
         openLog(packages.launcher().map(choice::withLevel).orElse(choice));
         new Completion(settings, log).nameMember();
         new CaFiles(settings).translate();
-        new InitialCluster(settings).check(Path.of(settings.text("data-dir")));
+        if (!ProxyMode.isProxy(settings)) {
+            new InitialCluster(settings).check(Path.of(settings.text("data-dir")));
+        }
         TlsFiles.ofPeers(settings, log).check();
         TlsFiles.ofClients(settings, log).check();
         return new Plan(settings, new Configurations(settings).build(), choice, packages.loggerLevels(), log);

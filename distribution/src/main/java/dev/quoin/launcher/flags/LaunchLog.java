@@ -44,7 +44,7 @@ public final class LaunchLog {
         return new LaunchLog(opener.open(new LogSettings(LogLevel.INFO, form, List.of("stderr"))), classic);
     }
 
-    static LaunchLog of(Opener opener, LogSettings settings) throws IOException {
+    public static LaunchLog of(Opener opener, LogSettings settings) throws IOException {
         return new LaunchLog(opener.open(settings), settings.form() == LineForm.CAPNSLOG);
     }
 

@@ -83,6 +83,11 @@ public final class Settings {
         }
     }
 
+    /** A {@link String}, {@link Long}, {@link Boolean} or {@link List}, by the flag's kind. */
+    public Object value(String name) {
+        return value(table.get(name));
+    }
+
     public String text(String name) {
         return (String) value(table.get(name));
     }

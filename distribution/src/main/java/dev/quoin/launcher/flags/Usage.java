@@ -17,6 +17,9 @@ final class Usage {
               etcd -h | --help
                 Explain all flags.
 
+              etcd gateway start | grpc-proxy start [flags]
+                Start a TCP gateway or a gRPC proxy; --help lists their flags.
+
               etcd --config-file FILE
                 Start a member as a YAML file says; other flags and the environment are then ignored.
             """;

@@ -25,7 +25,8 @@ final class Validation {
         bootstrap();
         timing();
         if (!settings.list("listen-client-urls").isEmpty()
-                && settings.list("advertise-client-urls").isEmpty()) {
+                && settings.list("advertise-client-urls").isEmpty()
+                && !ProxyMode.mayBeProxy(settings)) {
             throw refusal(ADVERTISE_REQUIRED);
         }
         compaction();
@@ -88,6 +89,9 @@ final class Validation {
             throw refusal("multiple discovery or bootstrap flags are set. Choose one of \"initial-cluster\", \""
                     + (v3Discovery ? "discovery-endpoints" : "discovery")
                     + "\" or \"discovery-srv\"");
+        }
+        if (settings.text("discovery-token").isEmpty() != settings.list("discovery-endpoints").isEmpty()) {
+            throw refusal("both --discovery-token and --discovery-endpoints must be set");
         }
     }
 

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.osgi.framework.BundleException;
 
@@ -26,7 +27,12 @@ public final class ServerProcess {
     /** After this, who still waits for a service is named once. */
     private static final long PATIENCE_SECONDS = 10;
 
+    /** What {@link #await} returns after a failure that {@link #fallBackOn} accepts. */
+    public static final int FALLBACK = -1;
+
     private final ServerFramework framework;
+    private final Thread hook = new Thread(this::end, "quoin-stop");
+    private Predicate<String> fallback = reason -> false;
     private final CacheDirectory cache;
     private final LaunchLog log;
     private volatile int status;
@@ -46,7 +52,7 @@ public final class ServerProcess {
                 CacheDirectory.createInFirst(temporaryDirectories(facts), System.getenv(ServiceManager.SOCKET) != null);
         ServerProcess process = new ServerProcess(ServerFramework.create(home, cache, facts), cache, log);
         // Every end comes through here: a signal, System.exit, and the last thread's return.
-        Runtime.getRuntime().addShutdownHook(new Thread(process::end, "quoin-stop"));
+        Runtime.getRuntime().addShutdownHook(process.hook);
         return process;
     }
 
@@ -118,7 +124,30 @@ public final class ServerProcess {
         return status;
     }
 
+    /** Names the failures after which the process goes on with another framework. */
+    public void fallBackOn(Predicate<String> failures) {
+        fallback = failures;
+    }
+
+    /** Stops the framework but not the process. Returns false if that failed, or if the process is ending anyway. */
+    public boolean discard() throws IOException {
+        status = 1;
+        try {
+            if (!framework.stop()) {
+                return false;
+            }
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (InterruptedException | BundleException | IllegalStateException e) {
+            return false;
+        }
+        cache.close();
+        return true;
+    }
+
     private int failed(String reason) {
+        if (fallback.test(reason)) {
+            return FALLBACK;
+        }
         log.gaveUp(reason);
         return 1;
     }

@@ -108,11 +108,4 @@ class LaunchTest {
         Files.createFile(wal.resolve("0000000000000000-0000000000000000.wal"));
         assertThat(Launched.with(directory, arguments).plan()).isPresent();
     }
-
-    @Test
-    void saysThatProxiesAreToCome() throws IOException {
-        Launched launched = Launched.with(directory, "gateway", "start");
-        assertThat(launched.status()).isEqualTo(1);
-        assertThat(launched.err()).contains("etcd gateway");
-    }
 }

@@ -33,6 +33,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,14 +53,17 @@ public final class Bootstrap {
     private final MemberOptions options;
     private final DataDirectory directory;
     private final MemberParts parts;
+    private final ClusterSource source;
     private final Checkpoints checkpoints;
     private final ReceivedDatabases received;
     private final FetchedDatabase fetched;
     private final EtcdDatabase etcdDatabase;
     private final LostEntriesMarker owed;
 
-    public Bootstrap(MemberOptions options, MemberParts parts, Checkpoints checkpoints) {
+    /** @param closing whether to stop waiting for discovery */
+    public Bootstrap(MemberOptions options, MemberParts parts, Checkpoints checkpoints, BooleanSupplier closing) {
         this.options = options;
+        this.source = new ClusterSource(options, parts.discovery(), closing);
         this.directory = options.directory();
         this.parts = parts;
         this.checkpoints = checkpoints;
@@ -72,8 +76,12 @@ public final class Bootstrap {
     /** Opens the directory. Takes as long as opening the store and reading the log takes. */
     public Booted boot() throws IOException, BootException {
         parts.logs().checkUnused(directory.wal());
+        if (!parts.logs().exists(directory.wal())) {
+            return found();
+        }
+        source.warnIfIgnored();
         createDirectories();
-        return parts.logs().exists(directory.wal()) ? restartRepaired(false) : found();
+        return restartRepaired(false);
     }
 
     /** Opens the directory with a backend that is made anew, because the one there turned out to be damaged. */
@@ -110,7 +118,8 @@ public final class Bootstrap {
         if (options.initialClusterState().equals("existing")) {
             return join();
         }
-        InitialCluster founding = founding();
+        InitialCluster founding = source.founding(true);
+        createDirectories();
         if (founding.members().size() > 1
                 && lookup("--initial-cluster names several members").bootstrapped(founding)) {
             throw new BootException("member " + MemberIds.hex(founding.memberId()) + " has already been bootstrapped");
@@ -119,7 +128,8 @@ public final class Bootstrap {
     }
 
     private Booted join() throws IOException, BootException {
-        InitialCluster configured = InitialCluster.joining(options.name(), options.initialCluster(), options.advertisePeerUrls());
+        InitialCluster configured = source.joining();
+        createDirectories();
         RemoteCluster cluster = lookup("--initial-cluster-state=existing joins a running cluster")
                 .join(configured, options.requestedRelease());
         ClusterMember self = cluster.members().stream()
@@ -156,11 +166,6 @@ public final class Bootstrap {
             log.close();
             throw e;
         }
-    }
-
-    private InitialCluster founding() throws BootException {
-        return InitialCluster.of(
-                options.name(), options.initialCluster(), options.advertisePeerUrls(), options.initialClusterToken());
     }
 
     private ClusterLookup lookup(String why) throws BootException {
@@ -385,7 +390,7 @@ public final class Bootstrap {
         if (options.initialClusterState().equals("existing")) {
             return List.of();
         }
-        InitialCluster founding = founding();
+        InitialCluster founding = source.founding(false);
         if (founding.memberId() != metadata.getNodeID() || founding.clusterId() != metadata.getClusterID()) {
             throw new BootException("the log in " + directory.wal() + " was begun for member "
                     + MemberIds.hex(metadata.getNodeID()) + " of cluster " + MemberIds.hex(metadata.getClusterID())

@@ -38,12 +38,33 @@ public record MemberParts(
         @Nullable PeerTransports peers,
         MemberExecutors lanes,
         RandomGenerator random,
-        @Nullable AuthStores auth) {
+        @Nullable AuthStores auth,
+        DiscoverySource discovery) {
+
+    /** Without discovery. */
+    public MemberParts(
+            Rafts rafts,
+            WriteAheadLogs logs,
+            SnapshotFiles snapshots,
+            DatabaseImages images,
+            ActiveBackend backend,
+            MvccStores keyValues,
+            V2Stores v2stores,
+            Disk disk,
+            Clock clock,
+            Meters meters,
+            @Nullable PeerTransports peers,
+            MemberExecutors lanes,
+            RandomGenerator random,
+            @Nullable AuthStores auth) {
+        this(rafts, logs, snapshots, images, backend, keyValues, v2stores, disk, clock, meters, peers, lanes, random,
+                auth, new DiscoverySource());
+    }
 
     /** The same with another way to open key-value states. */
     public MemberParts with(MvccStores others) {
         return new MemberParts(
                 rafts, logs, snapshots, images, backend, others, v2stores, disk, clock, meters, peers, lanes, random,
-                auth);
+                auth, discovery);
     }
 }

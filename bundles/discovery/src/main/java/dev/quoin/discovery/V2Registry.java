@@ -1,0 +1,182 @@
+package dev.quoin.discovery;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import dev.quoin.api.discovery.DiscoveryException;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.URLEncoder;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** A directory of the v2 keys API, given by its URL. */
+final class V2Registry implements Registry {
+    private static final int CONNECT_MILLIS_MAX = 30_000;
+    /** Also ends a long poll, after which the directory is listed again. */
+    private static final int READ_MILLIS_MAX = 10_000;
+
+    private static final int BODY_BYTES_MAX = 4 << 20;
+    private static final int REDIRECTS_MAX = 10;
+    private static final int KEY_NOT_FOUND = 100;
+    private static final int NODE_EXISTS = 105;
+    private static final int INDEX_CLEARED = 401;
+
+    private record Answer(JsonObject body, long index) {
+        int errorCode() {
+            return body.has("errorCode") ? body.get("errorCode").getAsInt() : 0;
+        }
+
+        JsonObject node() throws DiscoveryException {
+            if (errorCode() != 0) {
+                throw new DiscoveryException("discovery: the service refused the request: " + body);
+            }
+            if (!(body.get("node") instanceof JsonObject node)) {
+                throw badEndpoint();
+            }
+            return node;
+        }
+    }
+
+    private final String directory;
+    private final Proxy proxy;
+
+    private V2Registry(String directory, Proxy proxy) {
+        this.directory = directory;
+        this.proxy = proxy;
+    }
+
+    static V2Registry open(String url, String proxy) throws DiscoveryException {
+        URI directory = parse(url, "discovery: invalid URL \"" + url + "\"");
+        String base = directory.getScheme() + "://" + directory.getRawAuthority() + directory.getRawPath().replaceAll("/+$", "");
+        if (proxy.isEmpty()) {
+            return new V2Registry(base, Proxy.NO_PROXY);
+        }
+        URI via = parse(proxy.contains("://") ? proxy : "http://" + proxy, "invalid proxy address \"" + proxy + "\"");
+        InetSocketAddress address = InetSocketAddress.createUnresolved(via.getHost(), via.getPort() < 0 ? 80 : via.getPort());
+        if (!via.getScheme().equals("http") || via.getUserInfo() != null) {
+            throw new DiscoveryException("--discovery-proxy must be a plain http:// proxy without credentials");
+        }
+        return new V2Registry(base, new Proxy(Proxy.Type.HTTP, address));
+    }
+
+    private static URI parse(String text, String error) throws DiscoveryException {
+        try {
+            URI url = new URI(text);
+            if (url.getHost() == null || !List.of("http", "https").contains(String.valueOf(url.getScheme()))) {
+                throw new DiscoveryException(error);
+            }
+            return url;
+        } catch (URISyntaxException e) {
+            throw new DiscoveryException(error, e);
+        }
+    }
+
+    private static DiscoveryException badEndpoint() {
+        return new DiscoveryException("discovery: bad discovery endpoint");
+    }
+
+    @Override
+    public Optional<String> size() throws IOException, DiscoveryException {
+        Answer answer = send("/_config/size", null);
+        return answer.errorCode() == KEY_NOT_FOUND ? Optional.empty() : Optional.of(text(answer.node(), "value"));
+    }
+
+    @Override
+    public Listing list() throws IOException, DiscoveryException {
+        Answer answer = send("", null);
+        JsonArray nodes = answer.node().get("nodes") instanceof JsonArray array ? array : new JsonArray();
+        List<Entry> entries = nodes.asList().stream()
+                .map(JsonElement::getAsJsonObject)
+                .sorted(Comparator.comparingLong(node -> node.get("createdIndex").getAsLong()))
+                .map(node -> new Entry(text(node, "key").replaceAll(".*/", ""), text(node, "value")))
+                .filter(entry -> !entry.id().equals("_config"))
+                .toList();
+        return new Listing(entries, answer.index());
+    }
+
+    @Override
+    public boolean register(Entry entry) throws IOException, DiscoveryException {
+        Answer answer = send("/" + entry.id() + "?prevExist=false", "value=" + URLEncoder.encode(entry.urls(), UTF_8));
+        return answer.errorCode() != NODE_EXISTS && answer.node().has("key");
+    }
+
+    @Override
+    public void awaitChange(Listing since) throws IOException, DiscoveryException {
+        String from = since.position() > 0 ? "&waitIndex=" + (since.position() + 1) : "";
+        try {
+            Answer answer = send("?recursive=true&wait=true" + from, null);
+            if (answer.errorCode() != 0 && answer.errorCode() != INDEX_CLEARED) {
+                answer.node();
+            }
+        } catch (SocketTimeoutException | EOFException quiet) {
+            // The caller lists the directory again.
+        }
+    }
+
+    private static String text(JsonObject node, String field) {
+        return node.has(field) ? node.get(field).getAsString() : "";
+    }
+
+    /** A GET, or with a form a PUT. */
+    private Answer send(String path, @Nullable String form) throws IOException, DiscoveryException {
+        URI url = URI.create(directory + path);
+        for (int redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
+            HttpURLConnection connection = (HttpURLConnection) url.toURL().openConnection(proxy);
+            try {
+                connection.setConnectTimeout(CONNECT_MILLIS_MAX);
+                connection.setReadTimeout(READ_MILLIS_MAX);
+                connection.setInstanceFollowRedirects(false);
+                if (form != null) {
+                    connection.setRequestMethod("PUT");
+                    connection.setRequestProperty("Content-Type", "application/x-www-form-urlencoded");
+                    connection.setDoOutput(true);
+                    connection.setFixedLengthStreamingMode(form.length());
+                    connection.getOutputStream().write(form.getBytes(UTF_8));
+                }
+                String location = connection.getResponseCode() / 100 == 3 ? connection.getHeaderField("Location") : null;
+                if (location == null) {
+                    return read(connection);
+                }
+                url = parse(url.resolve(location).toString(), "discovery: bad discovery endpoint");
+            } finally {
+                connection.disconnect();
+            }
+        }
+        throw badEndpoint();
+    }
+
+    private static Answer read(HttpURLConnection connection) throws IOException, DiscoveryException {
+        int status = connection.getResponseCode();
+        if (status >= 500) {
+            throw new IOException("the discovery service answered with status " + status);
+        }
+        try (InputStream in = status >= 400 ? connection.getErrorStream() : connection.getInputStream()) {
+            byte[] body = in == null ? new byte[0] : in.readNBytes(BODY_BYTES_MAX);
+            if (body.length == 0 && status == HttpURLConnection.HTTP_OK) {
+                throw new EOFException("the discovery service sent an empty response");
+            }
+            return new Answer(
+                    JsonParser.parseString(new String(body, UTF_8)).getAsJsonObject(),
+                    connection.getHeaderFieldLong("X-Etcd-Index", 0));
+        } catch (JsonParseException | IllegalStateException e) {
+            throw badEndpoint();
+        }
+    }
+
+    @Override
+    public void close() {}
+}

@@ -1,0 +1,31 @@
+package dev.quoin.proxy.grpc;
+
+import dev.quoin.proxy.host.ProxyHost;
+import dev.quoin.proxy.host.ProxyRun;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.metatype.annotations.Designate;
+
+/** Runs the gRPC proxy while it is configured. */
+@Component(
+        service = {},
+        immediate = true,
+        configurationPid = GrpcProxyConfig.PID,
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
+@Designate(ocd = GrpcProxyConfig.class)
+public final class GrpcProxyComponent {
+    private final ProxyRun run;
+
+    @Activate
+    public GrpcProxyComponent(@Reference ProxyHost host, GrpcProxyConfig config) {
+        run = ProxyRun.start(host, new GrpcProxy(config));
+    }
+
+    @Deactivate
+    void stop() {
+        run.close();
+    }
+}

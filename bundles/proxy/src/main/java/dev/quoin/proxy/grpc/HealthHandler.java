@@ -1,0 +1,71 @@
+package dev.quoin.proxy.grpc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonObject;
+import dev.quoin.api.endpoint.HttpHandler;
+import dev.quoin.api.endpoint.HttpRequest;
+import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.client.Client;
+import dev.quoin.client.Keys;
+import dev.quoin.proxy.grpc.call.Futures;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
+import io.grpc.CallOptions;
+import io.grpc.Status;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** {@code /health} reads a key from the cluster. {@code /proxy/health} also checks that the thread of watches responds. */
+final class HealthHandler implements HttpHandler {
+    static final String PROXY_PATH = "/proxy/health";
+    private static final RangeRequest PROBE = RangeRequest.newBuilder().setKey(Keys.of("a")).setCountOnly(true).build();
+    private static final int READ_SECONDS_MAX = 1;
+    private static final int WATCH_SECONDS_MAX = 3;
+
+    private final Client backend;
+    private final Executor watchLoop;
+    private final boolean withReason;
+
+    HealthHandler(Client backend, Executor watchLoop, boolean withReason) {
+        this.backend = backend;
+        this.watchLoop = watchLoop;
+        this.withReason = withReason;
+    }
+
+    @Override
+    public void handle(HttpRequest request, HttpResponder responder) {
+        if (!request.method().equals("GET")) {
+            responder.respond(
+                    405, Map.of("Allow", "GET", "Content-Type", "text/plain; charset=utf-8"), "Method Not Allowed\n".getBytes(UTF_8));
+            return;
+        }
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(READ_SECONDS_MAX, TimeUnit.SECONDS);
+        CompletableFuture<String> problem = backend.call(KVGrpc.getRangeMethod(), PROBE, options)
+                .handle((response, failure) -> failure == null ? "" : problem(Status.fromThrowable(failure)));
+        if (request.path().equals(PROXY_PATH)) {
+            problem = problem.thenApplyAsync(Function.identity(), watchLoop)
+                    .completeOnTimeout("WATCH TIMEOUT", READ_SECONDS_MAX + WATCH_SECONDS_MAX, TimeUnit.SECONDS);
+        }
+        Futures.onDone(problem, (reason, failure) -> respond(responder, failure == null ? reason : failure.toString()));
+    }
+
+    /** A cluster that asks for credentials is up. */
+    private static String problem(Status status) {
+        boolean denied = status.getCode() == Status.Code.PERMISSION_DENIED
+                || "etcdserver: user name is empty".equals(status.getDescription());
+        return denied ? "" : "GET ERROR:" + Futures.describe(status);
+    }
+
+    private void respond(HttpResponder responder, String reason) {
+        JsonObject health = new JsonObject();
+        health.addProperty("health", Boolean.toString(reason.isEmpty()));
+        if (withReason) {
+            health.addProperty("reason", reason);
+        }
+        responder.respond(reason.isEmpty() ? 200 : 503, "text/plain; charset=utf-8", health + (reason.isEmpty() ? "" : "\n"));
+    }
+}

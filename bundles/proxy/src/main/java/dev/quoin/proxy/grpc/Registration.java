@@ -1,0 +1,115 @@
+package dev.quoin.proxy.grpc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.quoin.client.Client;
+import dev.quoin.client.Keys;
+import dev.quoin.client.Lease;
+import dev.quoin.proxy.grpc.call.Session;
+import dev.quoin.rpc.etcdserverpb.Member;
+import dev.quoin.rpc.etcdserverpb.MemberListResponse;
+import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.mvccpb.KeyValue;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The proxy's entry under {@code --resolver-prefix}, in the format of etcd's gRPC resolver, and the member list made of it. */
+final class Registration implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
+
+    record Options(String address, String prefix, long ttlSeconds) {}
+
+    private final Client backend;
+    private final Options options;
+    private final Session session;
+    private final String hostname = hostname();
+
+    Registration(Client backend, ScheduledExecutorService loop, Options options) {
+        this.backend = backend;
+        this.options = options;
+        session = new Session(backend, loop, Duration.ofSeconds(options.ttlSeconds()), this::register);
+    }
+
+    private static String hostname() {
+        try (InputStream name = Files.newInputStream(Path.of("/proc/sys/kernel/hostname"))) {
+            return new String(name.readNBytes(256), UTF_8).strip();
+        } catch (IOException notLinux) {
+            try {
+                return InetAddress.getLocalHost().getHostName();
+            } catch (UnknownHostException e) {
+                return "";
+            }
+        }
+    }
+
+    void start() {
+        if (!options.prefix().isEmpty()) {
+            session.start();
+        }
+    }
+
+    private CompletableFuture<?> register(Lease lease) {
+        JsonObject metadata = new JsonObject();
+        metadata.addProperty("name", hostname);
+        JsonObject entry = new JsonObject();
+        entry.addProperty("Op", 0);
+        entry.addProperty("Addr", options.address());
+        entry.addProperty("Metadata", metadata.toString());
+        PutRequest put = PutRequest.newBuilder()
+                .setKey(Keys.of(options.prefix() + "/" + options.address()))
+                .setValue(Keys.of(entry.toString()))
+                .setLease(lease.id())
+                .build();
+        return backend.put(put).thenRun(() -> LOG.atInfo()
+                .addKeyValue("addr", options.address())
+                .addKeyValue("lease-ttl", options.ttlSeconds())
+                .log("registered session with lease"));
+    }
+
+    /** The registered proxies, or this one alone if none is known. */
+    CompletableFuture<MemberListResponse> members() {
+        MemberListResponse alone =
+                MemberListResponse.newBuilder().addMembers(member(hostname, options.address())).build();
+        if (options.prefix().isEmpty()) {
+            return CompletableFuture.completedFuture(alone);
+        }
+        return backend.range(Keys.rangeOfPrefix(Keys.of(options.prefix() + "/")).setSerializable(true).build())
+                .thenApply(entries -> {
+                    MemberListResponse.Builder list = MemberListResponse.newBuilder();
+                    entries.getKvsList().forEach(entry -> parse(entry).ifPresent(list::addMembers));
+                    return list.getMembersCount() == 0 ? alone : list.build();
+                })
+                .exceptionally(failure -> alone);
+    }
+
+    private static Optional<Member> parse(KeyValue stored) {
+        try {
+            JsonObject entry = JsonParser.parseString(stored.getValue().toStringUtf8()).getAsJsonObject();
+            JsonObject metadata = JsonParser.parseString(entry.get("Metadata").getAsString()).getAsJsonObject();
+            return Optional.of(member(metadata.get("name").getAsString(), entry.get("Addr").getAsString()));
+        } catch (RuntimeException notAProxy) {
+            return Optional.empty();
+        }
+    }
+
+    private static Member member(String name, String address) {
+        return Member.newBuilder().setName(name).addClientURLs(address).build();
+    }
+
+    @Override
+    public void close() {
+        session.close();
+    }
+}

@@ -1,0 +1,45 @@
+package dev.quoin.proxy.grpc.call;
+
+import io.grpc.Status;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+
+/** Small operations on futures and on the statuses that they fail with. */
+public final class Futures {
+    private Futures() {}
+
+    /** Runs an action with the result or with the failure; the other is null. */
+    public static <T> void onDone(CompletableFuture<T> future, BiConsumer<T, Throwable> action) {
+        var unused = future.whenComplete(action);
+    }
+
+    /** As {@link #onDone}, on an executor. */
+    public static <T> void onDone(CompletableFuture<T> future, Executor executor, BiConsumer<T, Throwable> action) {
+        var unused = future.whenCompleteAsync(action, executor);
+    }
+
+    /** Completes after a delay. */
+    public static CompletableFuture<Void> after(ScheduledExecutorService timer, long millis) {
+        CompletableFuture<Void> elapsed = new CompletableFuture<>();
+        var unused = timer.schedule(() -> elapsed.complete(null), millis, TimeUnit.MILLISECONDS);
+        return elapsed;
+    }
+
+    /** A status as Go prints it. etcd's client compares the reason of a canceled watch with such texts. */
+    public static String describe(Status status) {
+        StringBuilder code = new StringBuilder();
+        for (String word : status.getCode().name().split("_", -1)) {
+            code.append(word.charAt(0)).append(word.substring(1).toLowerCase(Locale.ROOT));
+        }
+        return "rpc error: code = " + code + " desc = " + Objects.toString(status.getDescription(), "");
+    }
+
+    public static boolean isNoLeader(Status status) {
+        return "etcdserver: no leader".equals(status.getDescription());
+    }
+}

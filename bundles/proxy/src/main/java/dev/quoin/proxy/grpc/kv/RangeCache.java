@@ -1,0 +1,156 @@
+package dev.quoin.proxy.grpc.kv;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.api.metrics.Meters;
+import dev.quoin.proxy.grpc.call.Identity;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import dev.quoin.rpc.etcdserverpb.RangeResponse;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Responses to serializable ranges, by caller and request, least recently used first out.
+ *
+ * <p>A read reserves its entry before it is sent and fills it afterwards. A write that ends in between removes the
+ * reservation, so a response from before the write is never stored after it.
+ */
+public final class RangeCache {
+    static final int ENTRIES_MAX = 2048;
+    static final long BYTES_MAX = 64 << 20;
+    /** Bounds how long a change that did not pass this proxy, also one of permissions, can go unnoticed. */
+    static final long AGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long ENTRY_BYTES_MAX = BYTES_MAX / 8;
+
+    record Key(Identity identity, RangeRequest request) {}
+
+    static final class Entry {
+        private final Key key;
+        private final long reserved;
+        private @Nullable RangeResponse response;
+        private long bytes;
+
+        private Entry(Key key, long reserved) {
+            this.key = key;
+            this.reserved = reserved;
+        }
+    }
+
+    private final LongSupplier clock;
+    private final LinkedHashMap<Key, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+    private final NavigableMap<ByteString, Set<Entry>> singles = new TreeMap<>(KeyRange.ORDER);
+    private final Set<Entry> ranges = new HashSet<>();
+    private final LongAdder hits = new LongAdder();
+    private final LongAdder misses = new LongAdder();
+    private long bytes;
+
+    public RangeCache(Meters meters, LongSupplier clock) {
+        this.clock = clock;
+        meters.gauge("etcd_grpc_proxy_cache_keys_total", "Ranges in the cache.", this::size);
+        meters.gauge("etcd_grpc_proxy_cache_hits_total", "Serializable ranges answered from the cache.", hits::sum);
+        meters.gauge("etcd_grpc_proxy_cache_misses_total", "Serializable ranges sent to the cluster.", misses::sum);
+    }
+
+    synchronized int size() {
+        return entries.size();
+    }
+
+    /** The stored response, unless it is too old or from before the given revision. */
+    synchronized @Nullable RangeResponse get(Key key, long revisionMin) {
+        Entry entry = entries.get(key);
+        if (entry != null && entry.response != null) {
+            if (clock.getAsLong() - entry.reserved < AGE_NANOS_MAX && entry.response.getHeader().getRevision() >= revisionMin) {
+                hits.increment();
+                return entry.response;
+            }
+            remove(entry);
+        }
+        misses.increment();
+        return null;
+    }
+
+    synchronized Entry reserve(Key key) {
+        Entry entry = entries.get(key);
+        if (entry == null) {
+            entry = new Entry(key, clock.getAsLong());
+            entries.put(key, entry);
+            if (key.request().getRangeEnd().isEmpty()) {
+                singles.computeIfAbsent(key.request().getKey(), single -> new HashSet<>()).add(entry);
+            } else {
+                ranges.add(entry);
+            }
+            charge(entry, key.request().getSerializedSize() + key.identity().token().length() + key.identity().authorization().length());
+        }
+        return entry;
+    }
+
+    /** Stores the response of a reservation; null if the read failed. */
+    synchronized void fill(Entry entry, @Nullable RangeResponse response) {
+        if (!entry.equals(entries.get(entry.key)) || entry.response != null) {
+            return;
+        }
+        if (response == null || response.getSerializedSize() > ENTRY_BYTES_MAX) {
+            remove(entry);
+        } else {
+            entry.response = response;
+            charge(entry, response.getSerializedSize());
+        }
+    }
+
+    private void charge(Entry entry, long more) {
+        entry.bytes += more;
+        bytes += more;
+        while (entries.size() > ENTRIES_MAX || bytes > BYTES_MAX) {
+            remove(entries.values().iterator().next());
+        }
+    }
+
+    /** Drops an entry that a newer read has shown to be out of date. */
+    synchronized void revalidate(Key key, RangeResponse newer) {
+        Entry entry = entries.get(key);
+        if (entry != null
+                && (entry.response == null
+                        || entry.response.getCount() != newer.getCount()
+                        || !entry.response.getKvsList().equals(newer.getKvsList()))) {
+            remove(entry);
+        }
+    }
+
+    synchronized void invalidate(KeyRange written) {
+        if (entries.isEmpty()) {
+            return;
+        }
+        List<Entry> stale = new ArrayList<>();
+        written.within(singles).values().forEach(stale::addAll);
+        for (Entry entry : ranges) {
+            if (written.overlaps(KeyRange.of(entry.key.request()))) {
+                stale.add(entry);
+            }
+        }
+        stale.forEach(this::remove);
+    }
+
+    synchronized void clear() {
+        entries.clear();
+        singles.clear();
+        ranges.clear();
+        bytes = 0;
+    }
+
+    private void remove(Entry entry) {
+        entries.remove(entry.key);
+        bytes -= entry.bytes;
+        if (!ranges.remove(entry)) {
+            singles.computeIfPresent(entry.key.request().getKey(), (key, same) -> same.remove(entry) && same.isEmpty() ? null : same);
+        }
+    }
+}

@@ -1,0 +1,273 @@
+package dev.quoin.proxy.grpc.watch;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.client.Keys;
+import dev.quoin.proxy.grpc.call.Caller;
+import dev.quoin.proxy.grpc.call.Futures;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import dev.quoin.rpc.etcdserverpb.ResponseHeader;
+import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
+import dev.quoin.rpc.etcdserverpb.WatchRequest;
+import dev.quoin.rpc.etcdserverpb.WatchResponse;
+import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One client's stream. It handles one request at a time, and reads the next only when its responses have left. */
+final class WatchStream extends ServerCall.Listener<WatchRequest> {
+    private static final int WATCHERS_MAX = 1_000_000;
+    private static final long RETRY_MILLIS = 100;
+
+    final WatchProxy proxy;
+    private final ServerCall<WatchRequest, Frame> call;
+    private final Caller caller;
+    private final Outbox outbox;
+    private final Map<Long, Watcher> watchers = new HashMap<>();
+    private final Set<Watcher> paused = new LinkedHashSet<>();
+    private ResponseHeader header = ResponseHeader.getDefaultInstance();
+    private @Nullable ProgressRequest progress;
+    private long nextId;
+    private long newestEvent;
+    private boolean wantsRequest;
+    private boolean closed;
+
+    WatchStream(WatchProxy proxy, ServerCall<WatchRequest, Frame> call, Caller caller) {
+        this.proxy = proxy;
+        this.call = call;
+        this.caller = caller;
+        outbox = new Outbox(proxy, call);
+    }
+
+    WatchStream start() {
+        call.sendHeaders(new Metadata());
+        call.request(1);
+        if (caller.requireLeader()) {
+            proxy.execute(() -> proxy.leader.add(this));
+        }
+        return this;
+    }
+
+    @Override
+    public void onMessage(WatchRequest request) {
+        proxy.execute(() -> {
+            switch (request.getRequestUnionCase()) {
+                case CREATE_REQUEST -> create(request.getCreateRequest());
+                case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
+                case PROGRESS_REQUEST -> requestProgress();
+                case REQUESTUNION_NOT_SET -> readNext();
+            }
+        });
+    }
+
+    @Override
+    public void onReady() {
+        proxy.execute(this::resume);
+    }
+
+    @Override
+    public void onCancel() {
+        proxy.execute(this::release);
+    }
+
+    private void readNext() {
+        wantsRequest = true;
+        resume();
+    }
+
+    private void resume() {
+        outbox.flush();
+        if (closed || !outbox.isEmpty()) {
+            return;
+        }
+        paused.stream().sorted(Comparator.comparingLong(watcher -> watcher.next)).forEach(proxy.feeds::attach);
+        paused.clear();
+        if (wantsRequest) {
+            wantsRequest = false;
+            call.request(1);
+        }
+    }
+
+    /** Reads the range with the caller's credentials, which checks the permission and yields the current revision. */
+    private void probe(ByteString key, ByteString end, Runnable allowed, Consumer<Status> denied) {
+        RangeRequest range =
+                RangeRequest.newBuilder().setKey(key).setRangeEnd(end).setSerializable(true).setCountOnly(true).setLimit(1).build();
+        Futures.onDone(proxy.probes.call(caller, KVGrpc.getRangeMethod(), range), proxy.loop, (response, failure) -> {
+            Status status = failure == null ? Status.OK : Status.fromThrowable(failure);
+            if (closed || call.isCancelled()) {
+                return;
+            }
+            if (status.isOk()) {
+                header = response.getHeader();
+                allowed.run();
+                readNext();
+            } else if (caller.requireLeader() && Futures.isNoLeader(status)) {
+                close(status);
+            } else if (status.getCode() == Status.Code.UNAVAILABLE || status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+                Futures.onDone(Futures.after(proxy.loop, RETRY_MILLIS), (elapsed, never) -> probe(key, end, allowed, denied));
+            } else {
+                denied.accept(status);
+                readNext();
+            }
+        });
+    }
+
+    private void create(WatchCreateRequest request) {
+        ByteString key = request.getKey().isEmpty() ? Keys.UNBOUNDED : request.getKey();
+        Feeds.Key range = new Feeds.Key(caller.identity(), key, request.getRangeEnd());
+        probe(key, range.end(), () -> add(range, request), status -> refuse(Futures.describe(status)));
+    }
+
+    private void add(Feeds.Key range, WatchCreateRequest request) {
+        boolean bounded = !range.end().isEmpty() && !range.end().equals(Keys.UNBOUNDED);
+        if (bounded && ByteString.unsignedLexicographicalComparator().compare(range.key(), range.end()) >= 0) {
+            refuse("mvcc: watcher range is empty");
+        } else if (request.getStartRevision() < 0) {
+            refuse("etcdserver: mvcc: required revision has been compacted");
+        } else if (request.getWatchId() != 0 && watchers.containsKey(request.getWatchId())) {
+            refuse("mvcc: duplicate watch ID provided on the WatchStream");
+        } else if (watchers.size() >= WATCHERS_MAX) {
+            refuse("grpc-proxy: a stream may have at most " + WATCHERS_MAX + " watches");
+        } else {
+            Watcher watcher = new Watcher(this, request.getWatchId() == 0 ? freeId() : request.getWatchId(), range, request);
+            if (watcher.next == 0) {
+                watcher.next = proxy.feeds.now(range, header.getRevision());
+                header = header.toBuilder().setRevision(watcher.next - 1).build();
+            }
+            watchers.put(watcher.id, watcher);
+            progress = null;
+            send(WatchResponse.newBuilder().setWatchId(watcher.id).setCreated(true));
+            proxy.feeds.attach(watcher);
+        }
+    }
+
+    private long freeId() {
+        while (watchers.containsKey(nextId)) {
+            nextId++;
+        }
+        return nextId++;
+    }
+
+    private void refuse(String reason) {
+        send(WatchResponse.newBuilder().setWatchId(Feed.ALL_WATCHES).setCreated(true).setCanceled(true).setCancelReason(reason));
+    }
+
+    private void cancel(long id) {
+        Watcher watcher = watchers.get(id);
+        if (watcher != null) {
+            end(watcher, WatchResponse.newBuilder());
+        }
+        readNext();
+    }
+
+    private void end(Watcher watcher, WatchResponse.Builder response) {
+        watchers.remove(watcher.id);
+        paused.remove(watcher);
+        proxy.feeds.detach(watcher);
+        send(response.setWatchId(watcher.id).setCanceled(true));
+    }
+
+    void compacted(Watcher watcher, long compactRevision) {
+        end(watcher, WatchResponse.newBuilder().setCompactRevision(compactRevision));
+    }
+
+    /** A feed with an expired token cannot resume. The client can: it opens a new stream with a fresh token. */
+    void fail(Watcher watcher, Status status) {
+        String reason = Objects.toString(status.getDescription(), "");
+        if (status.getCode() == Status.Code.PERMISSION_DENIED) {
+            end(watcher, WatchResponse.newBuilder().setCancelReason(reason));
+        } else {
+            close(Status.UNAVAILABLE.withDescription("grpc-proxy: the watch must be opened again: " + reason));
+        }
+    }
+
+    void deliver(Watcher watcher, Batch batch) {
+        if (closed || batch.lastRevision < watcher.next) {
+            return;
+        }
+        if (outbox.isFull()) {
+            watcher.next = Math.max(watcher.next, batch.firstRevision);
+            proxy.feeds.detach(watcher);
+            paused.add(watcher);
+            progress = null;
+            return;
+        }
+        for (ByteString body : batch.bodies(watcher.view, watcher.next)) {
+            outbox.add(new Frame(body, watcher.id));
+        }
+        watcher.next = batch.lastRevision + 1;
+        newestEvent = Math.max(newestEvent, batch.lastRevision);
+    }
+
+    private void requestProgress() {
+        if (watchers.isEmpty()) {
+            probe(Keys.UNBOUNDED, ByteString.EMPTY, () -> send(WatchResponse.newBuilder().setWatchId(Feed.ALL_WATCHES)), denied -> {});
+            return;
+        }
+        ProgressRequest request = new ProgressRequest();
+        progress = request.ask(watchers.values()) ? request : null;
+        readNext();
+    }
+
+    void progress(Watcher watcher, WatchResponse response) {
+        if (closed || outbox.isFull()) {
+            return;
+        }
+        if (response.getWatchId() != Feed.ALL_WATCHES) {
+            if (watcher.progressNotify && response.getHeader().getRevision() + 1 >= watcher.next) {
+                outbox.add(Frame.of(WatchResponse.newBuilder().setHeader(response.getHeader()).setWatchId(watcher.id)));
+            }
+            return;
+        }
+        ProgressRequest request = progress;
+        ResponseHeader reached = request == null ? null : request.report(watcher, response.getHeader());
+        if (request == null || reached == null) {
+            return;
+        }
+        // Clients resume all their watches after this revision, so it must not be older than an event they have.
+        if (reached.getRevision() >= newestEvent) {
+            outbox.add(Frame.of(WatchResponse.newBuilder().setHeader(reached).setWatchId(Feed.ALL_WATCHES)));
+            progress = null;
+        } else if (!request.ask(watchers.values())) {
+            progress = null;
+        }
+    }
+
+    private void send(WatchResponse.Builder response) {
+        if (!closed) {
+            ResponseHeader.Builder current = header.toBuilder();
+            if (!response.getCreated()) {
+                current.setRevision(Math.max(header.getRevision(), newestEvent));
+            }
+            outbox.add(Frame.of(response.setHeader(current)));
+        }
+    }
+
+    boolean isOpen() {
+        return !closed;
+    }
+
+    void close(Status status) {
+        if (!closed) {
+            release();
+            call.close(status, new Metadata());
+        }
+    }
+
+    private void release() {
+        closed = true;
+        watchers.values().forEach(proxy.feeds::detach);
+        watchers.clear();
+        paused.clear();
+        outbox.clear();
+        proxy.leader.remove(this);
+    }
+}

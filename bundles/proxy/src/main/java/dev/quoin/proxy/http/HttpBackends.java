@@ -1,0 +1,187 @@
+package dev.quoin.proxy.http;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.quoin.api.endpoint.MemberUrl;
+import dev.quoin.client.ClientTls;
+import dev.quoin.proxy.host.Network;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpClientCodec;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.timeout.WriteTimeoutHandler;
+import io.netty.util.concurrent.Promise;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import io.netty.handler.codec.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+
+/** Pooled HTTP/1.1 connections to members. All state belongs to one event loop. */
+public final class HttpBackends {
+    private static final int IDLE_PER_MEMBER_MAX = 1024;
+    private static final int HEADER_BYTES_MAX = 1 << 20;
+    private static final int CHUNK_BYTES_MAX = 64 << 10;
+
+    /** In milliseconds; 0 for none. */
+    public record Timeouts(int dial, long write, long read) {}
+
+    /** Receives one response, on the loop. It ends with {@link #end} or {@link #failed}, unless it is cancelled. */
+    public interface Receiver {
+        void head(HttpResponse response, Exchange exchange);
+
+        void body(byte[] part);
+
+        void end();
+
+        /** @param sent whether the member may have received the request */
+        void failed(Throwable cause, boolean sent);
+    }
+
+    private final Network network;
+    private final EventLoop loop;
+    private final ClientTls tls;
+    private final Timeouts timeouts;
+    private final Map<MemberUrl, Deque<Channel>> idle = new HashMap<>();
+
+    public HttpBackends(Network network, ClientTls tls, Timeouts timeouts) {
+        this.network = network;
+        this.tls = tls;
+        this.timeouts = timeouts;
+        loop = network.loops().next();
+    }
+
+    /** Sends a request. Any thread. */
+    public Exchange send(MemberUrl member, FullHttpRequest request, Receiver receiver) {
+        Exchange exchange = new Exchange(loop, request, receiver, timeouts.read(), channel -> release(member, channel));
+        loop.execute(() -> {
+            Channel pooled = idle.computeIfAbsent(member, url -> new ArrayDeque<>()).poll();
+            if (pooled != null) {
+                exchange.start(pooled);
+            } else {
+                dial(member, exchange);
+            }
+        });
+        return exchange;
+    }
+
+    /** Fetches a page. The future fails unless the status is 200 and the body is within the limit. */
+    public CompletableFuture<byte[]> get(MemberUrl member, String path, int bytesMax, Duration timeout) {
+        FullHttpRequest request =
+                new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, path, Unpooled.EMPTY_BUFFER);
+        request.headers().set(HttpHeaderNames.HOST, member.place());
+        Download download = new Download(bytesMax);
+        Exchange exchange = send(member, request, download);
+        var deadline = loop.schedule(
+                () -> download.failed(new IOException("no response in " + timeout.toSeconds() + " s"), true),
+                timeout.toMillis(),
+                TimeUnit.MILLISECONDS);
+        return download.result.whenComplete((body, failure) -> {
+            deadline.cancel(false);
+            exchange.cancel();
+        });
+    }
+
+    private void dial(MemberUrl member, Exchange exchange) {
+        int port = member.port() >= 0 ? member.port() : member.secure() ? 443 : 80;
+        Promise<Channel> dialled = network.connect(loop, member.host(), port, timeouts.dial());
+        Network.whenDone(dialled, () -> {
+            if (!dialled.isSuccess()) {
+                exchange.fail(dialled.cause());
+                return;
+            }
+            Channel channel = dialled.getNow();
+            SslHandler handshake = member.secure() ? handshake(member.host(), port) : null;
+            if (handshake != null) {
+                channel.pipeline().addLast(handshake);
+            }
+            if (timeouts.write() > 0) {
+                channel.pipeline().addLast(new WriteTimeoutHandler(timeouts.write(), TimeUnit.MILLISECONDS));
+            }
+            channel.pipeline()
+                    .addLast(new HttpClientCodec(HEADER_BYTES_MAX, HEADER_BYTES_MAX, CHUNK_BYTES_MAX), new Exchange.Slot());
+            Network.whenDone(channel.closeFuture(), () -> requireNonNull(idle.get(member)).remove(channel));
+            channel.config().setAutoRead(true);
+            if (handshake == null) {
+                exchange.start(channel);
+                return;
+            }
+            Network.whenDone(handshake.handshakeFuture(), () -> {
+                if (handshake.handshakeFuture().isSuccess()) {
+                    exchange.start(channel);
+                } else {
+                    exchange.fail(handshake.handshakeFuture().cause());
+                }
+            });
+        });
+    }
+
+    private SslHandler handshake(String host, int port) {
+        SSLEngine engine = tls.sslContext().createSSLEngine(host, port);
+        engine.setUseClientMode(true);
+        SSLParameters parameters = engine.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        engine.setSSLParameters(parameters);
+        return new SslHandler(engine);
+    }
+
+    private void release(MemberUrl member, Channel channel) {
+        Deque<Channel> pool = requireNonNull(idle.get(member));
+        if (channel.isActive() && pool.size() < IDLE_PER_MEMBER_MAX) {
+            channel.config().setAutoRead(true);
+            pool.push(channel);
+        } else {
+            var unused = channel.close();
+        }
+    }
+
+    private static final class Download implements Receiver {
+        final CompletableFuture<byte[]> result = new CompletableFuture<>();
+        private final ByteArrayOutputStream body = new ByteArrayOutputStream();
+        private final int bytesMax;
+
+        Download(int bytesMax) {
+            this.bytesMax = bytesMax;
+        }
+
+        @Override
+        public void head(HttpResponse response, Exchange exchange) {
+            if (!response.status().equals(HttpResponseStatus.OK)) {
+                failed(new IOException("unexpected status " + response.status().code()), true);
+            }
+        }
+
+        @Override
+        public void body(byte[] part) {
+            if (body.size() + part.length > bytesMax) {
+                failed(new IOException("the response is larger than " + bytesMax + " bytes"), true);
+            } else {
+                body.writeBytes(part);
+            }
+        }
+
+        @Override
+        public void end() {
+            result.complete(body.toByteArray());
+        }
+
+        @Override
+        public void failed(Throwable cause, boolean sent) {
+            result.completeExceptionally(cause);
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package dev.quoin.proxy.v2;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** {@code <data-dir>/proxy/cluster}, in etcd's format: <code>{"PeerURLs":[...]}</code>. */
+final class ClusterFile {
+    private static final String FIELD = "PeerURLs";
+    private static final int BYTES_MAX = 1 << 20;
+
+    private final Path file;
+
+    private ClusterFile(Path file) {
+        this.file = file;
+    }
+
+    static ClusterFile in(Path dataDirectory) throws IOException {
+        Path directory = dataDirectory.resolve("proxy");
+        try {
+            if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+                Files.createDirectories(
+                        directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            } else {
+                Files.createDirectories(directory);
+            }
+        } catch (IOException e) {
+            throw new IOException("cannot create the proxy's directory " + directory + ": " + e, e);
+        }
+        return new ClusterFile(directory.resolve("cluster"));
+    }
+
+    Optional<List<String>> read() throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            JsonObject saved = JsonParser.parseString(new String(in.readNBytes(BYTES_MAX), UTF_8)).getAsJsonObject();
+            return Optional.of(strings(saved.get(FIELD))).filter(urls -> !urls.isEmpty());
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (IOException | RuntimeException e) {
+            throw new IOException("cannot read " + file + "; delete it to start from --initial-cluster again: " + e, e);
+        }
+    }
+
+    void write(List<String> peerUrls) throws IOException {
+        Path next = file.resolveSibling("cluster.bak");
+        Files.writeString(next, json(FIELD, peerUrls));
+        try (FileChannel channel = FileChannel.open(next, StandardOpenOption.WRITE)) {
+            channel.force(true);
+        }
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** An object with one list of strings. */
+    static String json(String field, List<String> values) {
+        JsonArray array = new JsonArray();
+        values.forEach(array::add);
+        JsonObject object = new JsonObject();
+        object.add(field, array);
+        return object.toString();
+    }
+
+    /** Go writes an empty list as null, or leaves it out. */
+    static List<String> strings(@Nullable JsonElement array) {
+        return array == null || array.isJsonNull()
+                ? List.of()
+                : array.getAsJsonArray().asList().stream().map(JsonElement::getAsString).toList();
+    }
+}

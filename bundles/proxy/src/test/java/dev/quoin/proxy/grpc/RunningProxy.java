@@ -1,0 +1,79 @@
+package dev.quoin.proxy.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.api.metrics.Meters;
+import dev.quoin.client.Client;
+import dev.quoin.client.ClientBuilder;
+import dev.quoin.env.fixture.EtcdProcess;
+import dev.quoin.env.fixture.TcpRelay;
+import dev.quoin.proxy.host.Network;
+import io.grpc.Server;
+import io.grpc.Status;
+import io.grpc.netty.NettyServerBuilder;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** The proxy's services on a loopback port, in front of a member that a relay can cut off. */
+final class RunningProxy implements AutoCloseable {
+    final TcpRelay relay;
+    final Client client;
+    private final Network network = new Network("test-proxy", 1);
+    private final Client cluster;
+    private final Services services;
+    private final Server server;
+
+    RunningProxy(EtcdProcess member, String namespace, String leasingPrefix, Registration.Options registration) throws IOException {
+        relay = new TcpRelay(member.clientPort());
+        cluster = Client.builder().endpoints(relay.url()).executor(Runnable::run).failoverTimeout(Duration.ofSeconds(60)).build();
+        services = new Services(
+                cluster,
+                network.loops().next(),
+                Meters.NONE,
+                new Services.Options(namespace, false, leasingPrefix, registration, 1 << 20, false));
+        server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .directExecutor()
+                .addServices(services.definitions())
+                .build()
+                .start();
+        services.register();
+        client = builder().build();
+    }
+
+    static RunningProxy of(EtcdProcess member, String namespace, String leasingPrefix) throws IOException {
+        return new RunningProxy(member, namespace, leasingPrefix, new Registration.Options("", "", 0));
+    }
+
+    static EtcdProcess member(Path directory) throws IOException {
+        EtcdProcess.assumeInstalled();
+        return EtcdProcess.start(directory, "--heartbeat-interval=10", "--election-timeout=100", "--bcrypt-cost=4", "--unsafe-no-fsync");
+    }
+
+    static Client direct(EtcdProcess member) {
+        return Client.builder().endpoints(member.url()).failoverTimeout(Duration.ofSeconds(60)).build();
+    }
+
+    static void assertFails(CompletableFuture<?> future, Status.Code code) {
+        assertThatThrownBy(future::join).satisfies(e -> assertThat(Status.fromThrowable(e).getCode()).isEqualTo(code));
+    }
+
+    ClientBuilder builder() {
+        return Client.builder().endpoints("127.0.0.1:" + server.getPort()).failoverTimeout(Duration.ofSeconds(60));
+    }
+
+    @Override
+    public void close() throws IOException {
+        relay.restore();
+        client.close();
+        server.shutdownNow();
+        services.close();
+        cluster.close();
+        network.close();
+        relay.close();
+    }
+}

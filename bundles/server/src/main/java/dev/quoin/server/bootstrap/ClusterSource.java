@@ -1,0 +1,112 @@
+package dev.quoin.server.bootstrap;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.quoin.api.discovery.Discovery;
+import dev.quoin.api.discovery.DiscoverySettings;
+import dev.quoin.server.config.DiscoverySource;
+import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.membership.MemberIds;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Where a new member's list of members comes from: {@code --initial-cluster}, DNS, or a discovery service. */
+final class ClusterSource {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterSource.class);
+    private static final long POLL_MILLIS = 100;
+    /** The discovery bundle may start after this one. */
+    private static final long SERVICE_WAIT_MILLIS = 30_000;
+
+    private final MemberOptions options;
+    private final DiscoverySource source;
+    private final DiscoverySettings settings;
+    private final BooleanSupplier closing;
+
+    ClusterSource(MemberOptions options, DiscoverySource source, BooleanSupplier closing) {
+        this.options = options;
+        this.source = source;
+        this.closing = closing;
+        settings = source.settings();
+    }
+
+    /** @param register false for a member that has registered before */
+    InitialCluster founding(boolean register) throws BootException {
+        String token = settings.clusterToken(options.initialClusterToken());
+        long id = MemberIds.founding(options.advertisePeerUrls(), token);
+        String members = register && settings.usesService()
+                ? await(service().join(settings, id, options.name(), options.advertisePeerUrls()))
+                : members();
+        return InitialCluster.of(options.name(), members, options.advertisePeerUrls(), token);
+    }
+
+    InitialCluster joining() throws BootException {
+        if (settings.usesService()) {
+            throw new BootException("a discovery service only bootstraps new clusters; with"
+                    + " --initial-cluster-state=existing use --initial-cluster or --discovery-srv");
+        }
+        return InitialCluster.joining(options.name(), members(), options.advertisePeerUrls());
+    }
+
+    /** Says that the flags of a discovery service have no effect on a member with a log. */
+    void warnIfIgnored() {
+        if (settings.usesService()) {
+            LOG.atWarn()
+                    .addKeyValue("wal-dir", options.directory().wal())
+                    .log("discovery token is ignored since cluster already initialized; valid logs are found");
+        }
+    }
+
+    private String members() throws BootException {
+        return settings.usesService() || settings.usesDns()
+                ? await(service().members(settings, options.name(), options.advertisePeerUrls()))
+                : options.initialCluster();
+    }
+
+    private Discovery service() throws BootException {
+        for (long waited = 0; waited < SERVICE_WAIT_MILLIS; waited += POLL_MILLIS) {
+            Discovery service = source.service();
+            if (service != null) {
+                return service;
+            }
+            poll(new CompletableFuture<>());
+        }
+        throw new BootException("discovery is configured but not installed; install the feature \"discovery\"");
+    }
+
+    private String await(CompletableFuture<String> members) throws BootException {
+        try {
+            Optional<String> found = Optional.empty();
+            while (found.isEmpty()) {
+                found = poll(members);
+            }
+            return found.get();
+        } finally {
+            members.cancel(true);
+        }
+    }
+
+    /** The member's thread is never interrupted, so it looks at intervals whether it is to stop. */
+    @CanIgnoreReturnValue
+    private Optional<String> poll(CompletableFuture<String> members) throws BootException {
+        if (closing.getAsBoolean()) {
+            throw new BootException("the member was stopped during discovery");
+        }
+        try {
+            return Optional.of(members.get(POLL_MILLIS, TimeUnit.MILLISECONDS));
+        } catch (TimeoutException e) {
+            return Optional.empty();
+        } catch (ExecutionException e) {
+            throw new BootException(String.valueOf(requireNonNull(e.getCause()).getMessage()), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new BootException("discovery was interrupted", e);
+        }
+    }
+}
