@@ -42,7 +42,12 @@ public record ProxyPlan(List<String> features, Map<String, Map<String, Object>> 
             "peer-auto-tls");
 
     static ProxyPlan of(Map<String, Map<String, Object>> configurations, boolean discovers) {
-        return new ProxyPlan(discovers ? List.of("proxy", "discovery") : List.of("proxy"), configurations);
+        Map<String, Map<String, Object>> all = new TreeMap<>(configurations);
+        if (all.containsKey(ENDPOINT)) {
+            // The ports open after the proxy's services exist, and close before they go: clients do not retry UNIMPLEMENTED.
+            all.put("dev.quoin.endpoint.Readiness", Map.of("Proxy.cardinality.minimum", 1));
+        }
+        return new ProxyPlan(discovers ? List.of("proxy", "discovery") : List.of("proxy"), all);
     }
 
     /** Runs the proxy until it is stopped or fails, and returns the exit status. */

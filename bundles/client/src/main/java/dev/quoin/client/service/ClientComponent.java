@@ -3,6 +3,7 @@ package dev.quoin.client.service;
 import dev.quoin.client.Client;
 import io.grpc.Channel;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -11,10 +12,14 @@ import org.osgi.framework.ServiceFactory;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
-import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 
-/** Publishes a {@link Client} over the member's in-process channel. Each bundle gets its own, closed when it is released. */
+/**
+ * Publishes a {@link Client} over the member's in-process channel. Each bundle gets its own, closed when it is released. The
+ * channel is optional, because a proxy's framework never has one.
+ */
 @Component(
         service = {},
         immediate = true)
@@ -22,10 +27,16 @@ import org.osgi.service.component.annotations.Reference;
 public final class ClientComponent {
     static final String PUBLISHED = "objectClass:List<String>=\"dev.quoin.client.Client\"";
 
-    private final ServiceRegistration<Client> registration;
+    private final BundleContext context;
+    private final Map<Channel, ServiceRegistration<Client>> registrations = new ConcurrentHashMap<>();
 
     @Activate
-    public ClientComponent(@Reference(target = "(quoin.role=member)") Channel channel, BundleContext context) {
+    public ClientComponent(BundleContext context) {
+        this.context = context;
+    }
+
+    @Reference(target = "(quoin.role=member)", cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void bindChannel(Channel channel) {
         ServiceFactory<Client> clients = new ServiceFactory<>() {
             @Override
             public Client getService(Bundle bundle, ServiceRegistration<Client> registered) {
@@ -37,12 +48,14 @@ public final class ClientComponent {
                 client.close();
             }
         };
-        registration = context.registerService(
-                Client.class, clients, FrameworkUtil.asDictionary(Map.of("quoin.role", "member")));
+        registrations.put(
+                channel, context.registerService(Client.class, clients, FrameworkUtil.asDictionary(Map.of("quoin.role", "member"))));
     }
 
-    @Deactivate
-    void stop() {
-        registration.unregister();
+    void unbindChannel(Channel channel) {
+        ServiceRegistration<Client> registration = registrations.remove(channel);
+        if (registration != null) {
+            registration.unregister();
+        }
     }
 }
