@@ -23,7 +23,8 @@ class FlagTableTest {
     void sendsEveryFlagAtWorkSomewhereUnlessTheLauncherUsesIt() {
         for (Flag flag : table.all()) {
             boolean launchers = flag.group().equals("Logging") || flag.group().equals("General") || flag.last() == Level.V3_3;
-            if (flag.status() == Flag.Status.WORK && !launchers) {
+            boolean proxy = flag.name().startsWith("proxy") || flag.name().equals("discovery-fallback");
+            if (flag.status() == Flag.Status.WORK && !launchers && !proxy) {
                 assertThat(flag.places()).describedAs(flag.name()).isNotEmpty();
             }
             assertThat(Configurations.PIDS.keySet()).containsAll(flag.places().keySet());

@@ -128,6 +128,9 @@ final class Forwarding implements HttpBackends.Receiver {
         boolean bodiless = status == 204 || status == 304;
         if (!bodiless && HttpUtil.getContentLength(response, Long.MAX_VALUE) > BUFFERED_BYTES_MAX) {
             stream = responder.stream(status, headers);
+        } else if (!bodiless && request.method().equals("HEAD")) {
+            // The listener derives Content-Length from the body, and sends none for HEAD.
+            buffered.writeBytes(new byte[(int) HttpUtil.getContentLength(response, 0L)]);
         }
     }
 
