@@ -1,10 +1,13 @@
 package dev.quoin.compat.session;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -14,7 +17,7 @@ import java.util.stream.Collectors;
 /** HTTP/1.1 requests and what is to be compared of their answers. */
 final class Pages {
 
-    private static final Set<String> LEFT_OUT = Set.of("date", "content-length", "transfer-encoding", "connection", "trailer");
+    private static final Set<String> LEFT_OUT = Set.of("date", "content-length", "transfer-encoding", "connection");
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -45,6 +48,31 @@ final class Pages {
                 .collect(Collectors.joining("\n"));
         String page = first[1].equals("/metrics") ? "(metrics)" : Normal.text(response.body());
         return response.statusCode() + "\n" + headers + "\n\n" + page;
+    }
+
+    /**
+     * Posts {@code PATH BODY} to the JSON gateway, with headers in further lines. Not through {@link HttpClient}, which fails
+     * on the trailers of etcd 3.4.
+     */
+    String post(String text) throws IOException {
+        List<String> lines = text.lines().toList();
+        String[] first = lines.get(0).split(" ", 2);
+        HttpURLConnection connection =
+                (HttpURLConnection) URI.create(endpoint + first[0]).toURL().openConnection();
+        for (String header : lines.subList(1, lines.size())) {
+            String[] parts = header.split(": ", 2);
+            connection.addRequestProperty(parts[0], parts[1]);
+        }
+        connection.setDoOutput(true);
+        connection.getOutputStream().write((first.length == 2 ? first[1] : "").getBytes(StandardCharsets.UTF_8));
+        int status = connection.getResponseCode();
+        try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
+            // Go's protojson varies its white space from build to build, on purpose.
+            String body = new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .replaceAll(", (?=[\"{])", ",")
+                    .replace('\u00a0', ' ');
+            return status + " " + connection.getContentType() + "\n" + Normal.text(body);
+        }
     }
 
     /** Names and types of the metrics that begin with a prefix. */

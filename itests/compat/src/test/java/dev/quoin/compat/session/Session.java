@@ -82,6 +82,7 @@ final class Session implements AutoCloseable {
             case "etcdctl" -> etcdctl(calls.filled(step.rest()));
             case "http" -> pages.ask(step.rest());
             case "await" -> await(step.word(), step.tail());
+            case "json" -> pages.post(step.rest());
             case "metrics" -> pages.metrics(step.rest());
             default -> calls.call(step.verb(), step.rest());
         };
