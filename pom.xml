@@ -41,6 +41,8 @@
     <module>bundles/v3</module>
     <module>bundles/v3.gateway</module>
     <module>bundles/v2</module>
+    <module>bundles/profiling</module>
+    <module>bundles/tracing</module>
     <module>bundles/client</module>
     <module>bundles/discovery</module>
     <module>bundles/proxy</module>

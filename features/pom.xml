@@ -167,6 +167,18 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>profiling</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>tracing</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>operations</artifactId>
       <version>${project.version}</version>
       <scope>provided</scope>

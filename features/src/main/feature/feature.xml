@@ -124,6 +124,18 @@
     <bundle start-level="40">mvn:dev.quoin/endpoint/${project.version}</bundle>
   </feature>
 
+  <!-- Profiles of the JVM under /debug/pprof/, where enable-pprof is set. -->
+  <feature name="profiling" version="${project.version}">
+    <feature>runtime</feature>
+    <bundle start-level="30">mvn:dev.quoin/profiling/${project.version}</bundle>
+  </feature>
+
+  <!-- OpenTelemetry spans of gRPC calls, where enable-distributed-tracing is set. -->
+  <feature name="tracing" version="${project.version}">
+    <feature>runtime</feature>
+    <bundle start-level="30">mvn:dev.quoin/tracing/${project.version}</bundle>
+  </feature>
+
   <!-- Commands for the container's own shell, and health checks: used where it has either. Karaf has a feature "shell". -->
   <feature name="commands" version="${project.version}">
     <feature>server</feature>
@@ -140,6 +152,8 @@
     <feature>api-v3</feature>
     <feature>api-v2</feature>
     <feature>gateway</feature>
+    <feature>profiling</feature>
+    <feature>tracing</feature>
     <feature>commands</feature>
     <feature>discovery</feature>
     <feature>proxy</feature>

@@ -4,6 +4,9 @@ import dev.quoin.endpoint.grpc.Metering;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 
 /** Counts calls: those of the port, and as a service those that come another way. */
 @Component(
@@ -11,6 +14,18 @@ import org.osgi.service.component.annotations.Component;
         property = "quoin.role=metering")
 public final class CallMetering extends ServerStreamTracer.Factory {
     private final Metering metering = new Metering();
+
+    @Reference(
+            target = "(quoin.role=tracing)",
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC)
+    void bindTracing(ServerStreamTracer.Factory tracing) {
+        metering.trace(tracing);
+    }
+
+    void unbindTracing(ServerStreamTracer.Factory tracing) {
+        metering.trace(null);
+    }
 
     Metering metering() {
         return metering;

@@ -69,6 +69,9 @@ final class Completion {
     }
 
     void complete() {
+        if (settings.isOn("debug") || settings.text("log-level").equals("debug")) {
+            settings.replace("enable-pprof", true);
+        }
         if (settings.level() == Level.V3_3 && settings.list("cors").isEmpty()) {
             // An empty list allows no origin in 3.3, and all from 3.4 on. No browser sends this origin.
             settings.replace("cors", List.of("none"));

@@ -9,12 +9,13 @@ import java.util.List;
 final class LogChoice {
     private LogChoice() {}
 
-    static LogSettings of(Settings settings) {
+    static LogSettings of(Settings settings) throws Refusal {
         LogLevel level = settings.isOn("debug")
                 ? LogLevel.DEBUG
                 : LogLevel.named(settings.text("log-level")).orElse(LogLevel.INFO);
-        List<String> outputs = settings.list("log-outputs");
-        return new LogSettings(level, form(settings), outputs.isEmpty() ? List.of("default") : outputs);
+        List<String> given = settings.list("log-outputs");
+        List<String> outputs = given.isEmpty() ? List.of("default") : given;
+        return new LogSettings(level, form(settings), outputs, RotationFlags.of(settings, outputs));
     }
 
     private static LineForm form(Settings settings) {

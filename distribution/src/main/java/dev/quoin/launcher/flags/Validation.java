@@ -33,6 +33,7 @@ final class Validation {
         leaseCheckpoints();
         compactionHashes();
         tlsVersions();
+        tracing();
         v2Api();
     }
 
@@ -157,6 +158,23 @@ final class Validation {
         }
         if (min.equals("TLS1.3") && !settings.list("cipher-suites").isEmpty()) {
             throw refusal("cipher suites cannot be configured when only TLS1.3 is enabled");
+        }
+    }
+
+    private void tracing() throws Refusal {
+        if (!settings.isOn("enable-distributed-tracing") && !settings.isOn("experimental-enable-distributed-tracing")) {
+            return;
+        }
+        for (String prefix : List.of("", "experimental-")) {
+            long rate = settings.number(prefix + "distributed-tracing-sampling-rate");
+            if (rate < 0 || rate > 1_000_000) {
+                throw refusal("distributed tracing configuration is not valid: (tracing sampling rate must be "
+                        + (rate < 0 ? "positive)" : "less than 1000000)"));
+            }
+            String flag = prefix + "distributed-tracing-address";
+            if (!settings.text(flag).matches("([A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+])(:[0-9]{1,5})?")) {
+                throw refusal("--" + flag + " must be host:port (set to " + Quoted.text(settings.text(flag)) + ")");
+            }
         }
     }
 

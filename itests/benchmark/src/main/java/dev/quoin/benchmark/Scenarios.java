@@ -28,6 +28,8 @@ final class Scenarios {
         rows.add(new KeepAlives("lease keep-alive 100/1000", 100, 1000, scaled(150_000, scale)));
         rows.add(new FanOut("watch 1 → 1,000", 10, 1_000, (int) scaled(1_000, scale)));
         rows.add(new FanOut("watch 1 → 10,000", 100, 10_000, (int) scaled(150, scale)));
+        rows.add(new GatewayOperation("JSON gateway put 100/100", true, 100, scaled(60_000, scale), KEYS));
+        rows.add(new GatewayOperation("JSON gateway range 100/100", false, 100, scaled(60_000, scale), KEYS));
         rows.add(unary("range over TLS", many, scaled(100_000, scale), requests.ranges(true), true));
         return rows;
     }

@@ -10,6 +10,12 @@ public final class Metering extends ServerStreamTracer.Factory {
     private static final ServerStreamTracer UNCOUNTED = new ServerStreamTracer() {};
 
     private volatile @Nullable CallMeters meters;
+    private volatile ServerStreamTracer.@Nullable Factory tracing;
+
+    /** Also reports calls to this tracer from now on, or to none. */
+    public void trace(ServerStreamTracer.@Nullable Factory next) {
+        tracing = next;
+    }
 
     /** Counts here from now on, or no more. */
     public void use(@Nullable CallMeters next) {
@@ -27,6 +33,8 @@ public final class Metering extends ServerStreamTracer.Factory {
     @Override
     public ServerStreamTracer newServerStreamTracer(String fullMethodName, Metadata headers) {
         CallMeters current = meters;
-        return current == null ? UNCOUNTED : current.newServerStreamTracer(fullMethodName, headers);
+        ServerStreamTracer counter = current == null ? UNCOUNTED : current.newServerStreamTracer(fullMethodName, headers);
+        ServerStreamTracer.Factory spans = tracing;
+        return spans == null ? counter : new TracerPair(counter, spans.newServerStreamTracer(fullMethodName, headers));
     }
 }

@@ -36,7 +36,7 @@ public final class EtcdLog implements AutoCloseable {
         return new EtcdLog(
                 settings.level(),
                 LineFormat.of(settings.form()),
-                LogOutput.open(settings.outputs()),
+                LogOutput.open(settings.outputs(), settings.rotation()),
                 Clock.systemUTC());
     }
 
@@ -95,7 +95,7 @@ public final class EtcdLog implements AutoCloseable {
         buffer.setLength(0);
         format.append(
                 buffer, new LogLine(lineLevel, now.getEpochSecond(), now.getNano(), caller, message, fields, cause));
-        output.write(buffer);
+        output.write(lineLevel, buffer);
         if (buffer.capacity() > BUFFER_CHARS_MAX) {
             BUFFER.remove();
         }

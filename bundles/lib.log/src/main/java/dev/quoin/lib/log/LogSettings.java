@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Properties;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What is logged, how and to where.
@@ -11,9 +12,10 @@ import java.util.Properties;
  * @param level the lowest level written; of third-party loggers nothing below {@code warn} is written unless this is
  *     {@code debug}
  * @param form the form of a line
- * @param outputs {@code default} and {@code stderr}, {@code stdout}, or file paths; never empty
+ * @param outputs {@code default} and {@code stderr}, {@code stdout}, {@link #JOURNAL}, or file paths; never empty
+ * @param rotation how the files among the outputs are rotated; null for not at all
  */
-public record LogSettings(LogLevel level, LineForm form, List<String> outputs) {
+public record LogSettings(LogLevel level, LineForm form, List<String> outputs, @Nullable LogRotation rotation) {
 
     /** System property: a name of {@link LogLevel}. */
     public static final String LEVEL = "dev.quoin.log.level";
@@ -21,6 +23,11 @@ public record LogSettings(LogLevel level, LineForm form, List<String> outputs) {
     public static final String FORM = "dev.quoin.log.form";
     /** System property: outputs, separated by commas. */
     public static final String OUTPUTS = "dev.quoin.log.outputs";
+    /** System property: the components of a {@link LogRotation}, separated by commas; empty for no rotation. */
+    public static final String ROTATION = "dev.quoin.log.rotation";
+
+    /** The output that stands for systemd's journal. */
+    public static final String JOURNAL = "systemd/journal";
 
     /** System property: levels of single loggers or packages, such as {@code dev.quoin.wal=debug,dev.quoin.peer=error}. */
     public static final String LOGGER_LEVELS = "dev.quoin.log.loggers";
@@ -35,7 +42,12 @@ public record LogSettings(LogLevel level, LineForm form, List<String> outputs) {
         }
     }
 
-    /** Reads the three properties; a name that is not known counts as absent, since there is no log to say so in. */
+    /** Without rotation. */
+    public LogSettings(LogLevel level, LineForm form, List<String> outputs) {
+        this(level, form, outputs, null);
+    }
+
+    /** Reads the properties; a name that is not known counts as absent, since there is no log to say so in. */
     public static LogSettings from(Properties properties) {
         LogLevel level = LogLevel.named(properties.getProperty(LEVEL, "")).orElse(DEFAULT.level);
         String form = properties.getProperty(FORM, "").toUpperCase(Locale.ROOT);
@@ -44,18 +56,23 @@ public record LogSettings(LogLevel level, LineForm form, List<String> outputs) {
                 .findFirst()
                 .orElse(DEFAULT.form);
         String outputs = properties.getProperty(OUTPUTS, "");
-        return new LogSettings(level, lineForm, outputs.isBlank() ? DEFAULT.outputs : List.of(outputs.split(",")));
+        return new LogSettings(
+                level,
+                lineForm,
+                outputs.isBlank() ? DEFAULT.outputs : List.of(outputs.split(",")),
+                LogRotation.decode(properties.getProperty(ROTATION, "")));
     }
 
     /** The same with another level. */
     public LogSettings withLevel(LogLevel other) {
-        return new LogSettings(other, form, outputs);
+        return new LogSettings(other, form, outputs, rotation);
     }
 
-    /** Writes the three properties, for the provider in the framework to read. */
+    /** Writes the properties, for the provider in the framework to read. */
     public void to(Properties properties) {
         properties.setProperty(LEVEL, level.lower());
         properties.setProperty(FORM, form.name());
         properties.setProperty(OUTPUTS, String.join(",", outputs));
+        properties.setProperty(ROTATION, rotation == null ? "" : rotation.encoded());
     }
 }

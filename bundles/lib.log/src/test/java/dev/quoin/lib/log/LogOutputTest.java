@@ -16,12 +16,12 @@ class LogOutputTest {
     @Test
     void whatIsWrittenAfterTheCloseIsLostUntilItIsOpenedAgain() throws IOException {
         Path file = directory.resolve("etcd.log");
-        LogOutput output = LogOutput.open(List.of(file.toString()));
-        output.write("before\n");
+        LogOutput output = LogOutput.open(List.of(file.toString()), null);
+        output.write(LogLevel.INFO, "before\n");
         output.close();
-        output.write("between\n");
+        output.write(LogLevel.INFO, "between\n");
         output.reopen();
-        output.write("after\n");
+        output.write(LogLevel.INFO, "after\n");
         output.close();
         assertThat(Files.readAllLines(file)).containsExactly("before", "after");
     }

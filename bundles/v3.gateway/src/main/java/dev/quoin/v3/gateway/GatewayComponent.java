@@ -35,7 +35,7 @@ public final class GatewayComponent implements StreamingHttpHandler {
     private volatile GatewayConfig config;
 
     @Reference(
-            target = "(|(quoin.role=member)(quoin.role=proxy))",
+            target = "(|(quoin.role=api)(quoin.role=proxy))",
             cardinality = ReferenceCardinality.OPTIONAL,
             policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable Channel channel;

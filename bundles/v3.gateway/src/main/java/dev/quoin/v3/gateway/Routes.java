@@ -12,9 +12,11 @@ import dev.quoin.rpc.grpc.v3lockpb.LockGrpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The gateway's paths. Loaded with the first request: most members never get one. */
@@ -101,6 +103,11 @@ final class Routes {
     }
 
     private Routes() {}
+
+    /** All routes, by path. */
+    static Collection<Route> all() {
+        return new TreeMap<>(ROUTES).values();
+    }
 
     /** The route of a path such as {@code /v3/kv/put}, whatever its first segment. */
     static @Nullable Route find(String path, Version version) {

@@ -19,7 +19,10 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** Offers an {@link io.grpc.Channel} with the property {@code quoin.role=member} while the member serves. */
+/**
+ * Offers an {@link io.grpc.Channel} with the property {@code quoin.role=member} while the member serves. One with {@code
+ * quoin.role=api} is always there, for bundles that relay clients' calls: it answers as the port does, also without a member.
+ */
 @Component(
         service = {},
         immediate = true)
@@ -30,6 +33,8 @@ public final class InProcessComponent {
     private static final ServerStreamTracer UNCOUNTED = new ServerStreamTracer() {};
 
     private final OfferedServices services = new OfferedServices();
+    private final InProcessApi permanent = new InProcessApi(services, new Relay());
+    private final ServiceRegistration<Channel> permanentRegistration;
     private final ChannelOffer offer;
     private volatile ServerStreamTracer.@Nullable Factory metering;
 
@@ -40,10 +45,14 @@ public final class InProcessComponent {
                     Channel.class, channel, FrameworkUtil.asDictionary(Map.of("quoin.role", "member")));
             return registration::unregister;
         });
+        permanentRegistration = context.registerService(
+                Channel.class, permanent, FrameworkUtil.asDictionary(Map.of("quoin.role", "api")));
     }
 
     @Deactivate
     void stop() {
+        permanentRegistration.unregister();
+        permanent.close();
         offer.close();
     }
 

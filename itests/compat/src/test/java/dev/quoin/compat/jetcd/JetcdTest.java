@@ -7,15 +7,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.compat.Server;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
+import io.etcd.jetcd.Election;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.Lease;
 import io.etcd.jetcd.Watch;
 import io.etcd.jetcd.common.exception.CompactedException;
+import io.etcd.jetcd.election.CampaignResponse;
+import io.etcd.jetcd.election.NotLeaderException;
 import io.etcd.jetcd.kv.GetResponse;
 import io.etcd.jetcd.kv.TxnResponse;
 import io.etcd.jetcd.lease.LeaseKeepAliveResponse;
 import io.etcd.jetcd.lease.LeaseTimeToLiveResponse;
+import io.etcd.jetcd.lock.LockResponse;
 import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.CmpTarget;
 import io.etcd.jetcd.op.Op;
@@ -28,9 +32,15 @@ import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -190,6 +200,51 @@ class JetcdTest {
                     .containsExactly(WatchEvent.EventType.PUT, WatchEvent.EventType.DELETE);
             assertThat(watcher.isClosed()).isFalse();
         }
+    }
+
+    @Test
+    void aLockExcludesOthersAndItsRevisionsIncrease() throws Exception {
+        int workers = 4;
+        int rounds = 5;
+        List<Long> tokens = new CopyOnWriteArrayList<>();
+        Callable<Boolean> worker = () -> {
+            long lease = get(client.getLeaseClient().grant(600)).getID();
+            for (int i = 0; i < rounds; i++) {
+                LockResponse held = get(client.getLockClient().lock(bytes("lock"), lease));
+                tokens.add(get(kv.get(held.getKey())).getKvs().get(0).getCreateRevision());
+                // A read and a write that only the lock makes atomic.
+                List<KeyValue> before = get(kv.get(bytes("locked"))).getKvs();
+                get(kv.put(bytes("locked"), before.isEmpty() ? bytes("x") : before.get(0).getValue().concat(bytes("x"))));
+                get(client.getLockClient().unlock(held.getKey()));
+            }
+            return true;
+        };
+        ExecutorService threads = Executors.newFixedThreadPool(workers);
+        try {
+            for (Future<Boolean> done : threads.invokeAll(Collections.nCopies(workers, worker))) {
+                assertThat(done.get()).isTrue();
+            }
+        } finally {
+            threads.shutdownNow();
+        }
+        assertThat(get(kv.get(bytes("locked"))).getKvs().get(0).getValue().size()).isEqualTo(workers * rounds);
+        assertThat(tokens).isSorted().doesNotHaveDuplicates();
+    }
+
+    @Test
+    void theNextCandidateLeadsWhenTheLeaderResigns() throws Exception {
+        Election election = client.getElectionClient();
+        long first = get(client.getLeaseClient().grant(600)).getID();
+        long second = get(client.getLeaseClient().grant(600)).getID();
+        CampaignResponse leader = get(election.campaign(bytes("election"), first, bytes("one")));
+        CompletableFuture<CampaignResponse> next = election.campaign(bytes("election"), second, bytes("two"));
+        get(election.proclaim(leader.getLeader(), bytes("uno")));
+        assertThat(get(election.leader(bytes("election"))).getKv().getValue()).isEqualTo(bytes("uno"));
+        assertThat(next).isNotDone();
+        get(election.resign(leader.getLeader()));
+        assertThat(get(next).getLeader().getLease()).isEqualTo(second);
+        assertThatThrownBy(() -> get(election.proclaim(leader.getLeader(), bytes("late"))))
+                .hasCauseInstanceOf(NotLeaderException.class);
     }
 
     @Test

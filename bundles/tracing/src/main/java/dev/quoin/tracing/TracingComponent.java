@@ -1,0 +1,47 @@
+package dev.quoin.tracing;
+
+import io.grpc.ServerStreamTracer;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+
+/** Offers the endpoint a tracer while tracing is enabled. Otherwise no class of OpenTelemetry is loaded. */
+@Component(
+        service = {},
+        configurationPid = TracingConfig.PID)
+public final class TracingComponent {
+
+    private @Nullable CallTracing tracing;
+    private @Nullable ServiceRegistration<ServerStreamTracer.Factory> registration;
+
+    @Activate
+    void activate(BundleContext context, TracingConfig config) {
+        if (config.enable$_$distributed$_$tracing()) {
+            CallTracing opened = new CallTracing(
+                    config.distributed$_$tracing$_$address(),
+                    config.distributed$_$tracing$_$service$_$name(),
+                    config.distributed$_$tracing$_$instance$_$id(),
+                    config.distributed$_$tracing$_$sampling$_$rate());
+            tracing = opened;
+            registration = context.registerService(
+                    ServerStreamTracer.Factory.class,
+                    opened.tracers(),
+                    FrameworkUtil.asDictionary(Map.of("quoin.role", "tracing")));
+        }
+    }
+
+    @Deactivate
+    void deactivate() {
+        if (registration != null) {
+            registration.unregister();
+        }
+        if (tracing != null) {
+            tracing.close();
+        }
+    }
+}

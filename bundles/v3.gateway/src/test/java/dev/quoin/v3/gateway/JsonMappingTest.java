@@ -1,0 +1,191 @@
+package dev.quoin.v3.gateway;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.gson.JsonParser;
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
+import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.etcdserverpb.TxnRequest;
+import dev.quoin.v3.gateway.json.Dialect;
+import dev.quoin.v3.gateway.json.JsonException;
+import dev.quoin.v3.gateway.json.JsonScanner;
+import dev.quoin.v3.gateway.json.MessagePrinter;
+import io.grpc.StatusException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The gateway's JSON against protobuf-java-util and Gson, on seeded random messages of every route. */
+class JsonMappingTest {
+
+    private static final int SEEDS = System.getProperty("full") == null ? 10 : 1000;
+    private static final int MESSAGE_BYTES_MAX = 1 << 20;
+
+    private static final List<Message> PROTOTYPES = Routes.all().stream()
+            .flatMap(route -> Stream.of(route.request(), route.response()))
+            .toList();
+
+    @Test
+    void printsWhatProtobufPrintsWhateverThePieceSize() throws IOException {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            Random random = new Random(seed);
+            for (Message prototype : PROTOTYPES) {
+                Message message = random(prototype.newBuilderForType(), random, 0);
+                MessagePrinter printer = new MessagePrinter("", message, "");
+                ByteArrayOutputStream printed = new ByteArrayOutputStream();
+                while (!printer.done()) {
+                    printed.writeBytes(printer.next(random.nextInt(100)));
+                }
+                String expected =
+                        JsonFormat.printer().preservingProtoFieldNames().print(message);
+                assertThat(JsonParser.parseString(printed.toString(UTF_8)))
+                        .as("seed %d", seed)
+                        .isEqualTo(JsonParser.parseString(expected));
+            }
+        }
+    }
+
+    @Test
+    void readsWhatProtobufPrintsWhereverTheBodyIsCut() throws Exception {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            Random random = new Random(seed);
+            for (Message prototype : PROTOTYPES) {
+                Message first = random(prototype.newBuilderForType(), random, 0);
+                Message second = random(prototype.newBuilderForType(), random, 0);
+                String body = JsonFormat.printer().print(first)
+                        + JsonFormat.printer()
+                                .preservingProtoFieldNames()
+                                .printingEnumsAsInts()
+                                .omittingInsignificantWhitespace()
+                                .print(second);
+                Dialect dialect = Dialect.values()[random.nextInt(Dialect.values().length)];
+                assertThat(decode(body, prototype, dialect, 1 + random.nextInt(200)))
+                        .as("seed %d", seed)
+                        .containsExactly(first, second);
+            }
+        }
+    }
+
+    @Test
+    void acceptsExactlyTheSyntaxThatStrictGsonAccepts() throws Exception {
+        String valid = "{\"success\":[{\"request_put\":{\"key\":\"YQ==\",\"lease\":-10}}],"
+                + "\"x\":[1.5e-3,0,true,null,\"\\u00e9\\n\",{},[]]}";
+        String noise = "{}[]\",:\\ -+.e01tu/";
+        Random random = new Random(1);
+        for (int round = 0; round < SEEDS * 500; round++) {
+            StringBuilder text = new StringBuilder(valid);
+            for (int edits = 1 + random.nextInt(2); edits > 0; edits--) {
+                int at = 1 + random.nextInt(text.length() - 1);
+                String put = random.nextInt(4) == 0 ? "" : "" + noise.charAt(random.nextInt(noise.length()));
+                text.replace(at, at + random.nextInt(2), put);
+            }
+            assertThat(scans(text.toString())).as("%s", text).isEqualTo(gsonReads(text.toString()));
+            try {
+                decode(text.toString(), TxnRequest.getDefaultInstance(), Dialect.GOGO, 7);
+            } catch (JsonException e) {
+                // Any other exception would be a status 500.
+                assertThat(e.getMessage()).isNotBlank();
+            }
+        }
+    }
+
+    @Test
+    void refusesDeepNestingWithoutOverflowingTheStack() {
+        Message txn = TxnRequest.getDefaultInstance();
+        assertThatThrownBy(() -> decode("{\"x\":" + "[".repeat(1_000_000), txn, Dialect.JSONPB, 4096))
+                .hasMessage("invalid character '[' exceeded max depth");
+        String nested = "{\"success\":[{\"request_txn\":".repeat(3000) + "{}" + "}]}".repeat(3000);
+        assertThatThrownBy(() -> decode(nested, txn, Dialect.PROTOJSON, 4096))
+                .hasMessage("proto: exceeded max recursion depth");
+    }
+
+    @Test
+    void refusesAnEndlessValueAsSoonAsItIsTooLong() {
+        String endless = "{\"value\":\"" + "A".repeat(3 * MESSAGE_BYTES_MAX);
+        assertThatThrownBy(() -> decode(endless, PutRequest.getDefaultInstance(), Dialect.JSONPB, 65_536))
+                .hasMessage("RESOURCE_EXHAUSTED: grpc: received message larger than max (2162688 vs. 1048576)");
+    }
+
+    @Test
+    void readsBase64WithTheLineBreaksOfTheBase64Command() throws Exception {
+        for (Dialect dialect : Dialect.values()) {
+            assertThat(decode("{\"key\":\"YWJj\\nZA==\\n\"}", PutRequest.getDefaultInstance(), dialect, 64))
+                    .containsExactly(PutRequest.newBuilder()
+                            .setKey(ByteString.copyFromUtf8("abcd"))
+                            .build());
+        }
+    }
+
+    private static List<Message> decode(String body, Message prototype, Dialect dialect, int partBytes)
+            throws JsonException, StatusException {
+        RequestDecoder decoder = new RequestDecoder(prototype, dialect, MESSAGE_BYTES_MAX);
+        byte[] bytes = body.getBytes(UTF_8);
+        List<Message> requests = new ArrayList<>();
+        for (int at = 0; at < bytes.length; at += partBytes) {
+            decoder.decode(Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + partBytes)), requests::add);
+        }
+        assertThat(decoder.finish()).isNull();
+        return requests;
+    }
+
+    private static boolean scans(String text) {
+        byte[] bytes = text.getBytes(UTF_8);
+        try {
+            return new JsonScanner().scan(bytes, 0, bytes.length) > 0;
+        } catch (JsonException e) {
+            return false;
+        }
+    }
+
+    private static boolean gsonReads(String text) {
+        JsonReader reader = new JsonReader(new StringReader(text));
+        reader.setStrictness(Strictness.STRICT);
+        try {
+            return JsonParser.parseReader(reader).isJsonObject();
+        } catch (RuntimeException e) {
+            return false;
+        }
+    }
+
+    private static Message random(Message.Builder builder, Random random, int depth) {
+        for (FieldDescriptor field : builder.getDescriptorForType().getFields()) {
+            for (int n = depth > 3 ? 0 : random.nextInt(3); n > 0; n--) {
+                Object value = value(builder, field, random, depth);
+                if (field.isRepeated()) {
+                    builder.addRepeatedField(field, value);
+                } else {
+                    builder.setField(field, value);
+                }
+            }
+        }
+        return builder.build();
+    }
+
+    private static Object value(Message.Builder parent, FieldDescriptor field, Random random, int depth) {
+        byte[] bytes = new byte[random.nextInt(8)];
+        random.nextBytes(bytes);
+        return switch (field.getJavaType()) {
+            case MESSAGE -> random(parent.newBuilderForField(field), random, depth + 1);
+            case LONG -> random.nextLong() >> random.nextInt(64);
+            case INT -> random.nextInt() >> random.nextInt(32);
+            case BOOLEAN -> random.nextBoolean();
+            case BYTE_STRING -> ByteString.copyFrom(bytes);
+            case STRING -> new String(bytes, UTF_8) + "\"<é😀\\";
+            case ENUM -> field.getEnumType().findValueByNumberCreatingIfUnknown(random.nextInt(6));
+            default -> throw new AssertionError("the gateway has no mapping for " + field);
+        };
+    }
+}

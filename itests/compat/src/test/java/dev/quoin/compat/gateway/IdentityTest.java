@@ -1,0 +1,174 @@
+package dev.quoin.compat.gateway;
+
+import static dev.quoin.compat.gateway.Web.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonParser;
+import dev.quoin.compat.Authority;
+import dev.quoin.compat.Server;
+import dev.quoin.env.fixture.Ports;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** With authentication on, the gateway, locks, elections and profiles act as their caller and as nobody else. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class IdentityTest {
+
+    private static final String OWN = json("{'key':%s}", "app/a");
+    private static final String FOREIGN = json("{'key':%s}", "other/a");
+
+    private Server server;
+    private Web web;
+    private String secureEndpoint;
+    private Authority authority;
+    private Authority.Issued aliceCertificate;
+    private String alice;
+    private String root;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws Exception {
+        authority = Authority.create(directory, "authority");
+        GeneralNames loopback = new GeneralNames(new GeneralName(GeneralName.iPAddress, "127.0.0.1"));
+        // If the gateway lent the member's own name to its callers, they would be root.
+        Authority.Issued own = authority.issue("root", loopback);
+        aliceCertificate = authority.issue("alice", loopback);
+        secureEndpoint = "https://127.0.0.1:" + Ports.free();
+        String plain = "http://127.0.0.1:" + Ports.free();
+        server = Server.launch(
+                Server.Kind.QUOIN,
+                directory.resolve("data"),
+                Map.of(),
+                "--listen-client-urls=" + plain + "," + secureEndpoint,
+                "--cert-file=" + own.certificate(),
+                "--key-file=" + own.key(),
+                "--trusted-ca-file=" + authority.certificate(),
+                "--client-cert-auth",
+                "--enable-pprof",
+                "--bcrypt-cost=4");
+        web = new Web(plain);
+        web.awaitGateway();
+        for (String user : List.of("root", "alice")) {
+            web.ok("/v3/auth/user/add", json("{'name':'" + user + "','password':'secret'}"));
+            web.ok("/v3/auth/role/add", json("{'name':'" + user + "'}"));
+            web.ok("/v3/auth/user/grant", json("{'user':'" + user + "','role':'" + user + "'}"));
+        }
+        web.ok(
+                "/v3/auth/role/grant",
+                json("{'name':'alice','perm':{'permType':'READWRITE','key':%s,'range_end':%s}}", "app/", "app0"));
+        web.ok("/v3/auth/enable", "");
+        alice = login("alice");
+        root = login("root");
+    }
+
+    @AfterAll
+    void stop() throws Exception {
+        server.close();
+    }
+
+    @Test
+    void aTokenGivesItsUsersRightsOnly() throws Exception {
+        assertThat(web.post("/v3/kv/put", OWN).body()).contains("user name is empty");
+        assertThat(status("/v3/kv/put", OWN, "Authorization", "wrong.1")).isEqualTo(401);
+        assertThat(status("/v3/kv/put", OWN, "Authorization", alice)).isEqualTo(200);
+        assertThat(status("/v3/kv/put", OWN, "Grpc-Metadata-Token", alice)).isEqualTo(200);
+        assertThat(status("/v3/kv/put", FOREIGN, "Authorization", alice)).isEqualTo(403);
+        HttpResponse<String> snapshot = web.post("/v3/maintenance/snapshot", "", "Authorization", alice);
+        assertThat(snapshot.statusCode()).isEqualTo(403);
+        assertThat(snapshot.body()).startsWith(json("{'error':{'grpc_code':7,'http_code':403,"));
+    }
+
+    @Test
+    void aWebSocketTakesItsTokenFromTheSubprotocol() throws Exception {
+        try (Web.Socket socket = web.open("/v3/watch", alice)) {
+            socket.send("{\"create_request\":" + OWN + "}");
+            assertThat(socket.next()).endsWith("\"created\":true}}");
+            socket.send("{\"create_request\":" + FOREIGN + "}");
+            assertThat(socket.next()).contains("permission denied");
+        }
+    }
+
+    @Test
+    void aCertificateNamesTheCallerUnlessAForeignPageMakesTheRequest() throws Exception {
+        assertThat(withCertificate(OWN, "Accept: */*")).startsWith("{\"header\":");
+        assertThat(withCertificate(OWN, "Origin: " + secureEndpoint)).startsWith("{\"header\":");
+        assertThat(withCertificate(FOREIGN, "Accept: */*")).contains("permission denied");
+        assertThat(withCertificate(OWN, "Origin: https://elsewhere.example")).contains("user name is empty");
+    }
+
+    @Test
+    void noHeaderCanClaimACertificateName() throws Exception {
+        for (String header : List.of("Quoin-Common-Name-Bin", "Grpc-Metadata-Quoin-Common-Name-Bin")) {
+            assertThat(web.post("/v3/kv/put", FOREIGN, header, Web.base64("root")).body())
+                    .contains("user name is empty");
+        }
+    }
+
+    @Test
+    void locksAndElectionsNeedPermissionOnTheirKeys() throws Exception {
+        for (String path : List.of("lock/lock", "election/campaign")) {
+            assertThat(status("/v3/" + path, json("{'name':%s}", "app/" + path), "Authorization", alice))
+                    .isEqualTo(200);
+        }
+        assertThat(status("/v3/lock/lock", json("{'name':%s}", "other/held"), "Authorization", root))
+                .isEqualTo(200);
+        for (String path : List.of("lock/lock", "election/campaign", "election/leader", "election/observe")) {
+            assertThat(web.post("/v3/" + path, json("{'name':%s}", "other/held"), "Authorization", alice)
+                            .body())
+                    .as(path)
+                    .contains("permission denied");
+        }
+        String leader = "{\"leader\":" + FOREIGN + "}";
+        for (List<String> call : List.of(
+                List.of("lock/unlock", FOREIGN),
+                List.of("election/proclaim", leader),
+                List.of("election/resign", leader))) {
+            assertThat(web.post("/v3/" + call.get(0), call.get(1), "Authorization", alice)
+                            .body())
+                    .as(call.get(0))
+                    .contains("permission denied");
+        }
+    }
+
+    @Test
+    void profilesAreForRoot() throws Exception {
+        String path = "/debug/pprof/threads?debug=1";
+        assertThat(web.get(path).statusCode()).isEqualTo(401);
+        assertThat(web.get(path, "Authorization", alice).statusCode()).isEqualTo(403);
+        assertThat(web.get(path, "Authorization", root).statusCode()).isEqualTo(200);
+    }
+
+    private String login(String user) throws Exception {
+        String body = web.ok("/v3/auth/authenticate", json("{'name':'" + user + "','password':'secret'}"));
+        return JsonParser.parseString(body).getAsJsonObject().get("token").getAsString();
+    }
+
+    private int status(String path, String body, String... headers) throws Exception {
+        return web.post(path, body, headers).statusCode();
+    }
+
+    private String withCertificate(String put, String header) throws Exception {
+        return Command.run(
+                "curl",
+                "-sS",
+                "--cacert",
+                authority.certificate(),
+                "--cert",
+                aliceCertificate.certificate(),
+                "--key",
+                aliceCertificate.key(),
+                "-H",
+                header,
+                "-d",
+                put,
+                secureEndpoint + "/v3/kv/put");
+    }
+}
