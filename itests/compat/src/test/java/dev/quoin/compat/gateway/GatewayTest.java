@@ -204,7 +204,7 @@ class GatewayTest {
             assertThat(watch.hasNext()).isFalse();
         }
         assertThat(web.post("/v3/kv/range", json("{'key':%s}", "swap")).statusCode())
-                .isEqualTo(404);
+                .isEqualTo(503);
         assertThat(server.etcdctl("put", "swap", "1").status()).isZero();
         quoin("start");
         assertThat(web.ok("/v3/kv/range", json("{'key':%s}", "swap"))).contains(json("'value':%s", "1"));

@@ -20,6 +20,7 @@
  * reset w                              drops the stream
  * etcdctl get a -w json                runs etcdctl (v3); further lines are its input, "." an empty one
  * http GET /version                    a page; further lines are headers
+ * json /v3/kv/put {"key":"YQ=="}       a request to the JSON gateway; further lines are headers
  * await /version 3.6.0                 waits until a page contains a text
  * metrics etcd_                        names and types of the metrics that begin so
  * </pre>
