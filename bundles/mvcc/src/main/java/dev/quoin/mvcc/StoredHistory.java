@@ -23,6 +23,11 @@ final class StoredHistory implements History {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(StoredHistory.class);
 
+    /** A revision that takes more heap than this is read from the store, one record at a time. */
+    private static final long FROM_RING_BYTES_MAX = 4 << 20;
+
+    private static final int EVENT_BYTES = 160;
+
     private final Revisions revisions;
     private final KeyIndex index;
     private final RevisionValues values;
@@ -49,37 +54,37 @@ final class StoredHistory implements History {
     public long read(long fromRevision, long toRevision, Portion portion) throws BackendException {
         long main = fromRevision;
         while (main <= toRevision && !portion.full()) {
-            List<Event> revision = fromMemory(main);
-            if (revision == null) {
-                main = fromStore(main, toRevision, portion);
-            } else {
-                revision.forEach(portion::add);
-                main++;
-            }
+            main = fromMemory(main, portion) ? main + 1 : fromStore(main, toRevision, portion);
         }
         return main - 1;
     }
 
-    /** A whole revision, or null. */
-    private @Nullable List<Event> fromMemory(long main) throws BackendException {
-        List<Event> events = new ArrayList<>(1);
+    /** Adds a whole revision where it is in memory, else nothing. */
+    private boolean fromMemory(long main, Portion portion) throws BackendException {
         List<KeyValue> changes = values.unstored(main);
         if (changes != null) {
-            for (KeyValue change : changes) {
-                events.add(event(change.getVersion() == 0, change));
+            for (int sub = 0; sub < changes.size() && !portion.cut(); sub++) {
+                KeyValue change = changes.get(sub);
+                portion.add(event(change.getVersion() == 0, change));
             }
-            return events;
+            return true;
         }
-        for (int sub = 0; ; sub++) {
+        // The ring may lose a record at any time, so that nothing is added until all are at hand.
+        List<Event> events = new ArrayList<>(1);
+        long bytes = 0;
+        for (int sub = 0; bytes < FROM_RING_BYTES_MAX; sub++) {
             ValueRing.Copy copy = values.recent(main, sub);
             if (copy == null) {
-                return null;
+                return false;
             }
             events.add(stored(main, copy.tombstone(), copy.bytes()));
+            bytes += (long) copy.bytes().length + EVENT_BYTES;
             if (copy.last()) {
-                return events;
+                events.forEach(portion::add);
+                return true;
             }
         }
+        return false;
     }
 
     /**
@@ -94,6 +99,9 @@ final class StoredHistory implements History {
                 BackendSnapshot.Cursor cursor = snapshot.scan(Bucket.KEY, first, end)) {
             while (cursor.next()) {
                 RevisionKey revision = RevisionKey.decode(cursor.key());
+                if (portion.cut()) {
+                    return last + 1;
+                }
                 if (revision.main() != last && portion.full()) {
                     return revision.main();
                 }

@@ -5,19 +5,27 @@ import dev.quoin.mvcc.values.ValueRing;
 /** How much direct memory a store may take for values. */
 record ValueMemory(int recentMebibytes, int rereadMebibytes) {
 
+    /** The direct memory of the process in MiB, as {@code bin/etcd} sets it. Most of it is left to the connections. */
+    private static final String DIRECT_PROPERTY = "quoin.direct-mib";
+
     private static final int MEBIBYTES_MIN = 2;
     private static final int MEBIBYTES_MAX = 1024;
     private static final int SLAB_BYTES_MAX = 4 << 20;
 
     /**
-     * As configured.
+     * As configured, or less where direct memory is small.
      *
      * @throws IllegalArgumentException where a number is out of range
      */
     static ValueMemory of(KeyValueConfig config) {
+        int direct = Integer.getInteger(DIRECT_PROPERTY, Integer.MAX_VALUE);
         return new ValueMemory(
-                inRange("recent-values-mib", config.recent$_$values$_$mib()),
-                inRange("reread-values-mib", config.reread$_$values$_$mib()));
+                atMost(inRange("recent-values-mib", config.recent$_$values$_$mib()), direct / 5),
+                atMost(inRange("reread-values-mib", config.reread$_$values$_$mib()), direct / 16));
+    }
+
+    private static int atMost(int mebibytes, int share) {
+        return Math.max(MEBIBYTES_MIN, Math.min(mebibytes, share));
     }
 
     private static int inRange(String name, int mebibytes) {

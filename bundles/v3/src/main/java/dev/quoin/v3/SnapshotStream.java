@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.quoin.api.snapshot.DatabaseImage;
 import dev.quoin.rpc.etcdserverpb.SnapshotResponse;
+import dev.quoin.v3.call.MessageWriter;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -13,6 +14,8 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.WritableByteChannel;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,9 +25,16 @@ final class SnapshotStream {
     /** Bytes of the database in one message, as in etcd. */
     private static final int PIECE_BYTES = 32 * 1024;
 
+    /** A client that reads nothing for so long is cut off. */
+    private static final int STALL_SECONDS_MAX = 60;
+
+    /** The same while others wait for a snapshot. */
+    private static final int CONTENDED_STALL_SECONDS_MAX = 5;
+
     private static final Logger LOGGER = LoggerFactory.getLogger(SnapshotStream.class);
 
     private final ServerCall<?, SnapshotResponse> call;
+    private final BooleanSupplier contended;
 
     /** Guards what follows, and is notified when the connection takes more or is gone. */
     private final Object lock = new Object();
@@ -32,8 +42,10 @@ final class SnapshotStream {
     private boolean cancelled;
     private boolean ended;
 
-    SnapshotStream(ServerCall<?, SnapshotResponse> call) {
+    /** @param contended whether others wait for this one to end */
+    SnapshotStream(ServerCall<?, SnapshotResponse> call, BooleanSupplier contended) {
         this.call = call;
+        this.contended = contended;
     }
 
     /** Sends the whole image and ends the call; returns when that is done or the client is gone. */
@@ -81,9 +93,17 @@ final class SnapshotStream {
 
     private void awaitReady() throws IOException {
         synchronized (lock) {
+            long began = System.nanoTime();
             while (!cancelled && !call.isReady()) {
+                long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began);
+                if (seconds >= (contended.getAsBoolean() ? CONTENDED_STALL_SECONDS_MAX : STALL_SECONDS_MAX)) {
+                    String reason = "the client has not read the snapshot for " + seconds + " seconds";
+                    cancelled = true;
+                    MessageWriter.reset(call, Status.RESOURCE_EXHAUSTED.withDescription(reason));
+                    throw new IOException(reason);
+                }
                 try {
-                    lock.wait();
+                    TimeUnit.SECONDS.timedWait(lock, 1);
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                     throw new IOException("interrupted while the client was slow", e);

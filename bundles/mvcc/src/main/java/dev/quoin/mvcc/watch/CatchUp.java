@@ -1,6 +1,7 @@
 package dev.quoin.mvcc.watch;
 
 import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.mvcc.WatchEvents;
 import dev.quoin.mvcc.work.Workers;
 import dev.quoin.mvcc.work.Workers.Worker;
 import java.util.ArrayList;
@@ -36,6 +37,9 @@ final class CatchUp {
     /** Revisions that a watcher may be behind to be synced under the lock. */
     private static final long LAST_STEP = 16;
 
+    /** Most encoded bytes of one revision for one watcher. A response cannot be cut within a revision. */
+    static final long REVISION_BYTES_MAX = Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 12);
+
     private static final Logger LOGGER = LoggerFactory.getLogger(CatchUp.class);
 
     private final WatchHub hub;
@@ -45,6 +49,9 @@ final class CatchUp {
     private @Nullable Worker worker;
 
     private boolean failed;
+
+    /** Tests lower it. */
+    long revisionBytesMax = REVISION_BYTES_MAX;
 
     CatchUp(WatchHub hub, History history) {
         this.hub = hub;
@@ -128,8 +135,28 @@ final class CatchUp {
             run = read(from, target);
         }
         Selections selections = new Selections(run, target);
-        for (int start = 0; start < taken.size(); start += CHUNK) {
-            handOver(taken.subList(start, Math.min(taken.size(), start + CHUNK)), selections);
+        List<Watcher> stuck = new ArrayList<>();
+        List<Watcher> chunk = new ArrayList<>();
+        List<Selections.Selection> chosen = new ArrayList<>();
+        for (Watcher watcher : taken) {
+            Selections.Selection selection = selections.of(watcher);
+            if (watcher.next == from && selection.upTo() < from) {
+                stuck.add(watcher);
+                continue;
+            }
+            if (selection.batch() != null) {
+                // Before the lock is taken, so that nobody encodes a large batch while it is held.
+                selection.batch().encoded();
+            }
+            chunk.add(watcher);
+            chosen.add(selection);
+            if (chunk.size() == CHUNK || selections.full()) {
+                handOver(chunk, chosen);
+            }
+        }
+        handOver(chunk, chosen);
+        while (!stuck.isEmpty()) {
+            stuck = serveLarge(stuck, from, target);
         }
         return true;
     }
@@ -137,19 +164,50 @@ final class CatchUp {
     private EventRun read(long from, long target) throws BackendException {
         Portion portion = new Portion(EVENTS_MAX, BYTES_MAX);
         long upTo = history.read(from, target, portion);
-        return new EventRun(history, from, upTo, portion.events());
+        return new EventRun(history, from, portion.upTo(upTo), portion.events());
     }
 
-    private void handOver(List<Watcher> chunk, Selections selections) {
-        List<@Nullable SharedEvents> batches = new ArrayList<>(chunk.size());
-        for (Watcher watcher : chunk) {
-            SharedEvents batch = selections.of(watcher);
-            if (batch != null) {
-                // Before the lock is taken, so that nobody encodes a large batch while it is held.
-                batch.encoded();
+    /** Serves watchers whose next revision is too large for a portion; returns those that need another pass. */
+    private List<Watcher> serveLarge(List<Watcher> watchers, long revision, long target) throws BackendException {
+        List<Watcher> putOff = new ArrayList<>();
+        for (LargeRevision.Group group : new LargeRevision(history, watchers, revisionBytesMax).read(revision)) {
+            if (group.events == null && !group.tooLarge) {
+                putOff.addAll(group.watchers);
+                continue;
             }
-            batches.add(batch);
+            WatchEvents batch = group.events == null ? null : group.events.build(target);
+            group.events = null;
+            hub.lock();
+            try {
+                for (Watcher watcher : group.watchers) {
+                    if (watcher.state != Watcher.State.TAKEN || endIfCompacted(watcher)) {
+                        continue;
+                    }
+                    if (group.tooLarge) {
+                        endAsTooLarge(watcher, revision);
+                    } else if (advance(watcher, batch, revision)) {
+                        putBack(watcher);
+                    }
+                }
+            } finally {
+                hub.unlock();
+            }
         }
+        return putOff;
+    }
+
+    /** To the client the revision is compacted: it lists the keys again and watches from there, as it would then. */
+    private void endAsTooLarge(Watcher watcher, long revision) {
+        LOGGER.atWarn()
+                .addKeyValue("revision", revision)
+                .addKeyValue("limit-bytes", revisionBytesMax)
+                .log("canceled a watcher as compacted: the events of one revision do not fit into memory");
+        hub.move(watcher, Watcher.State.ENDED);
+        watcher.stream.listener.compacted(watcher.id, revision + 1);
+    }
+
+    /** Hands each watcher its selection, and empties both lists. */
+    private void handOver(List<Watcher> chunk, List<Selections.Selection> chosen) {
         hub.lock();
         try {
             Selections lastStep = null;
@@ -159,20 +217,27 @@ final class CatchUp {
                 if (watcher.state != Watcher.State.TAKEN || endIfCompacted(watcher)) {
                     continue;
                 }
-                if (!advance(watcher, batches.get(i), selections.upTo())) {
+                if (!advance(watcher, chosen.get(i).batch(), chosen.get(i).upTo())) {
                     continue;
                 }
                 if (watcher.next <= hub.current() && hub.current() - watcher.next < LAST_STEP) {
                     lastStep = lastStep(watcher, lastStep);
-                    if (lastStep != null && !advance(watcher, lastStep.of(watcher), hub.current())) {
+                    Selections.Selection rest = lastStep == null ? null : lastStep.of(watcher);
+                    if (rest != null && !advance(watcher, rest.batch(), rest.upTo())) {
                         continue;
                     }
                 }
-                hub.move(watcher, watcher.next > hub.current() ? Watcher.State.SYNCED : Watcher.State.WAITING);
+                putBack(watcher);
             }
         } finally {
             hub.unlock();
         }
+        chunk.clear();
+        chosen.clear();
+    }
+
+    private void putBack(Watcher watcher) {
+        hub.move(watcher, watcher.next > hub.current() ? Watcher.State.SYNCED : Watcher.State.WAITING);
     }
 
     /** The last published revisions from where a watcher stands; null where they are not in memory, or too much. */
@@ -185,7 +250,7 @@ final class CatchUp {
     }
 
     /** Offers a batch and counts the watcher on; false where the listener refused. */
-    private boolean advance(Watcher watcher, @Nullable SharedEvents batch, long upTo) {
+    private boolean advance(Watcher watcher, @Nullable WatchEvents batch, long upTo) {
         if (batch != null) {
             if (!watcher.stream.listener.offer(watcher.id, batch)) {
                 hub.move(watcher, Watcher.State.STALLED);

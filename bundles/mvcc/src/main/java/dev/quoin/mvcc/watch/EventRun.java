@@ -2,7 +2,6 @@ package dev.quoin.mvcc.watch;
 
 import dev.quoin.rpc.mvccpb.Event;
 import dev.quoin.rpc.mvccpb.KeyValue;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +13,14 @@ final class EventRun {
     private final long upTo;
     private final List<Event> events;
     private final @Nullable Event[] withPrevious;
+    private long previousBytes;
+
+    /**
+     * What a watcher is to see of a run.
+     *
+     * @param upTo the last revision that it covers
+     */
+    record Selected(List<Event> events, long upTo, long bytes) {}
 
     /**
      * @param from first revision that the run covers
@@ -45,31 +52,49 @@ final class EventRun {
         return flavour.previous() ? withPrevious(index) : event;
     }
 
-    /** What a watcher of a range that has seen everything below {@code fromRevision} is to see; may be empty. */
-    List<Event> select(WatchRange range, Flavour flavour, long fromRevision) {
-        List<Event> selected = new ArrayList<>();
-        for (int i = 0; i < events.size(); i++) {
+    /**
+     * What a watcher of a range that has seen everything below {@code fromRevision} is to see next; may be empty. Previous values
+     * can make that much larger than the run, so that it may end before the run does, or even before its first revision.
+     */
+    Selected select(WatchRange range, Flavour flavour, long fromRevision) {
+        Portion portion = new Portion(Integer.MAX_VALUE, flavour.previous() ? CatchUp.BYTES_MAX : Long.MAX_VALUE);
+        long last = upTo;
+        long revision = 0;
+        for (int i = 0; i < events.size() && !portion.cut(); i++) {
             KeyValue kv = events.get(i).getKv();
-            if (kv.getModRevision() >= fromRevision && range.contains(kv.getKey())) {
-                Event event = event(i, flavour);
-                if (event != null) {
-                    selected.add(event);
-                }
+            if (kv.getModRevision() != revision && portion.full()) {
+                last = kv.getModRevision() - 1;
+                break;
+            }
+            revision = kv.getModRevision();
+            Event event = revision >= fromRevision && range.contains(kv.getKey()) ? event(i, flavour) : null;
+            if (event != null) {
+                portion.add(event);
             }
         }
-        return selected;
+        long bytes = portion.events().stream().mapToLong(Event::getSerializedSize).sum();
+        return new Selected(portion.events(), portion.upTo(last), bytes);
+    }
+
+    /** Bytes of the previous key-values that were read for this run so far. */
+    long previousBytes() {
+        return previousBytes;
     }
 
     private Event withPrevious(int index) {
         Event event = withPrevious[index];
         if (event == null) {
-            event = withPrevious(events.get(index));
-            withPrevious[index] = event;
+            event = withPrevious(events.get(index), history);
+            previousBytes += event.getPrevKv().getSerializedSize();
+            if (previousBytes <= Portion.HEAP_BYTES_MAX) {
+                withPrevious[index] = event;
+            }
         }
         return event;
     }
 
-    private Event withPrevious(Event event) {
+    /** An event with the key-value before it, where there is one. */
+    static Event withPrevious(Event event, History history) {
         KeyValue kv = event.getKv();
         boolean creates = event.getType() == Event.EventType.PUT && kv.getCreateRevision() == kv.getModRevision();
         KeyValue previous = creates ? null : history.previous(kv.getKey(), kv.getModRevision());

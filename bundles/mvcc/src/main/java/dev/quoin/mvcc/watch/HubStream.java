@@ -27,6 +27,9 @@ final class HubStream implements WatchStream {
     private int unsynced;
     private boolean progressPending;
 
+    /** The revision that a pending request for progress waits for. */
+    private long awaited;
+
     HubStream(WatchHub hub, WatchListener listener) {
         this.hub = hub;
         this.listener = listener;
@@ -84,7 +87,7 @@ final class HubStream implements WatchStream {
                 return;
             }
             Watcher watcher = watchers.get(watchId);
-            if (watcher != null && watcher.state == Watcher.State.SYNCED) {
+            if (watcher != null && watcher.state == Watcher.State.SYNCED && hub.current() >= watcher.progressFloor) {
                 // A refused one is simply dropped: it says nothing that is lost.
                 listener.offer(watchId, hub.progress());
             }
@@ -129,8 +132,25 @@ final class HubStream implements WatchStream {
         offerPendingProgress();
     }
 
+    /** Called by the hub after each revision while this stream waits for one. */
+    void published() {
+        if (hub.current() >= awaited) {
+            hub.awaitingRevision.remove(this);
+            offerPendingProgress();
+        }
+    }
+
     private void offerPendingProgress() {
-        if (progressPending && unsynced == 0) {
+        if (!progressPending || unsynced > 0) {
+            return;
+        }
+        awaited = 0;
+        for (Watcher watcher : watchers.values()) {
+            awaited = Math.max(awaited, watcher.progressFloor);
+        }
+        if (hub.current() < awaited) {
+            hub.awaitingRevision.add(this);
+        } else {
             progressPending = !listener.offer(WHOLE_STREAM, hub.progress());
         }
     }

@@ -39,7 +39,15 @@ final class Publication {
         return matches;
     }
 
-    /** What watchers of a flavour see of some of the changes, or null where they leave all of them out. */
+    /** Whether so many previous values were read that the remaining watchers who want them are left to catch up. */
+    boolean exhausted() {
+        return run.previousBytes() > Portion.HEAP_BYTES_MAX;
+    }
+
+    /**
+     * What watchers of a flavour see of some of the changes, or null where they leave all of them out. With previous values it is
+     * incomplete where the publication is {@link #exhausted} afterwards.
+     */
     @Nullable
     SharedEvents events(BitSet changes, Flavour flavour) {
         Content content = new Content(changes, flavour);
@@ -54,6 +62,9 @@ final class Publication {
     private List<Event> select(BitSet changes, Flavour flavour) {
         List<Event> selected = new ArrayList<>(changes.cardinality());
         for (int i = changes.nextSetBit(0); i >= 0; i = changes.nextSetBit(i + 1)) {
+            if (flavour.previous() && exhausted()) {
+                break;
+            }
             Event event = run.event(i, flavour);
             if (event != null) {
                 selected.add(event);

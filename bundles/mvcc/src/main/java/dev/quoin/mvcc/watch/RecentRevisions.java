@@ -68,6 +68,6 @@ final class RecentRevisions {
                 break;
             }
         }
-        return new EventRun(history, fromRevision, upTo, portion.events());
+        return new EventRun(history, fromRevision, portion.upTo(upTo), portion.events());
     }
 }

@@ -9,9 +9,18 @@ final class Selections {
 
     private record Wanted(WatchRange range, Flavour flavour, long next) {}
 
+    /**
+     * What a watcher is handed.
+     *
+     * @param batch null where it wants none of these events
+     * @param upTo the last revision that it has seen afterwards
+     */
+    record Selection(@Nullable SharedEvents batch, long upTo) {}
+
     private final EventRun run;
     private final long revision;
-    private final Map<Wanted, SharedEvents> shared = new HashMap<>();
+    private final Map<Wanted, Selection> shared = new HashMap<>();
+    private long bytes;
 
     /** @param revision the store's revision, for the header */
     Selections(EventRun run, long revision) {
@@ -23,19 +32,26 @@ final class Selections {
         return run.from();
     }
 
-    long upTo() {
-        return run.upTo();
+    /** Whether the selections so far take so much memory that they are to be handed over before more are made. */
+    boolean full() {
+        return bytes > Portion.HEAP_BYTES_MAX;
     }
 
-    /** What a watcher has still to see of the run, or null where that is nothing. */
-    @Nullable
-    SharedEvents of(Watcher watcher) {
+    /** What a watcher is to see next of the run. */
+    Selection of(Watcher watcher) {
         Wanted wanted = new Wanted(watcher.range, watcher.flavour, watcher.next);
-        SharedEvents known = shared.get(wanted);
+        Selection known = shared.get(wanted);
         if (known == null) {
-            known = new SharedEvents(revision, run.select(watcher.range, watcher.flavour, watcher.next));
+            if (full()) {
+                shared.clear();
+                bytes = 0;
+            }
+            EventRun.Selected selected = run.select(watcher.range, watcher.flavour, watcher.next);
+            known = new Selection(
+                    selected.events().isEmpty() ? null : new SharedEvents(revision, selected.events()), selected.upTo());
             shared.put(wanted, known);
+            bytes += selected.bytes();
         }
-        return known.events().isEmpty() ? null : known;
+        return known;
     }
 }

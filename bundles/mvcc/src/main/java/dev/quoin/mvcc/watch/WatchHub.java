@@ -47,6 +47,10 @@ public final class WatchHub implements AutoCloseable {
     private final RecentRevisions recent = new RecentRevisions();
     private final Set<Watcher> waiting = new LinkedHashSet<>();
     private final Set<HubStream> streams = new HashSet<>();
+
+    /** Streams whose request for progress waits for a revision that the store has not reached. */
+    final Set<HubStream> awaitingRevision = new LinkedHashSet<>();
+
     private long current;
     private int watchers;
     private int unsynced;
@@ -94,10 +98,18 @@ public final class WatchHub implements AutoCloseable {
                 recent.clear();
                 return;
             }
-            List<Event> events = events(changes);
-            recent.add(revision, events);
-            if (!index.isEmpty()) {
-                publish(new Publication(revision, events, history), events, revision);
+            if (isLarge(changes)) {
+                recent.clear();
+                leaveToCatchUp(changes, revision);
+            } else {
+                List<Event> events = events(changes);
+                recent.add(revision, events);
+                if (!index.isEmpty()) {
+                    publish(new Publication(revision, events, history), events, revision);
+                }
+            }
+            if (!awaitingRevision.isEmpty()) {
+                List.copyOf(awaitingRevision).forEach(HubStream::published);
             }
         } finally {
             lock.unlock();
@@ -127,13 +139,50 @@ public final class WatchHub implements AutoCloseable {
                     continue;
                 }
                 SharedEvents batch = publication.events(match.getValue(), Flavour.at(flavour));
-                if (batch != null) {
+                if (Flavour.at(flavour).previous() && publication.exhausted()) {
+                    fallBehind(group, revision);
+                } else if (batch != null) {
                     offered += (long) offer(group, batch, revision)
                             * batch.events().size();
                 }
             }
         }
         meters.offered(offered);
+    }
+
+    private static boolean isLarge(List<KeyValue> changes) {
+        long bytes = 0;
+        for (int i = 0; i < changes.size(); i++) {
+            KeyValue change = changes.get(i);
+            bytes += (long) change.getKey().size() + change.getValue().size();
+            if (Portion.heapBytes(i + 1, bytes) > Portion.HEAP_BYTES_MAX) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The apply thread makes no events of a large revision: the watchers of its keys get them as if they were behind. */
+    private void leaveToCatchUp(List<KeyValue> changes, long revision) {
+        Set<WatcherGroup> concerned = new LinkedHashSet<>();
+        for (int i = 0; i < changes.size() && !index.isEmpty(); i++) {
+            index.watching(changes.get(i).getKey(), concerned::add);
+        }
+        for (WatcherGroup group : concerned) {
+            for (int flavour = 0; flavour < Flavour.COUNT; flavour++) {
+                fallBehind(group.watchers(flavour), revision);
+            }
+        }
+    }
+
+    private void fallBehind(List<Watcher> group, long revision) {
+        for (int i = group.size() - 1; i >= 0; i--) {
+            Watcher watcher = group.get(i);
+            if (watcher.next <= revision) {
+                watcher.next = revision;
+                move(watcher, Watcher.State.WAITING);
+            }
+        }
     }
 
     /** Offers a batch to a group; those that refuse leave it. */
@@ -203,10 +252,16 @@ public final class WatchHub implements AutoCloseable {
         return startRevision != 0 ? startRevision : Math.max(history.revision(), current) + 1;
     }
 
+    /** The lowest revision that a new watcher may be told as progress: its client knows of this one already. */
+    private long progressFloor(long firstWanted) {
+        return Math.max(firstWanted - 1, history.revision());
+    }
+
     void begin(Watcher watcher) {
         if (closed || !streams.contains(watcher.stream)) {
             throw new IllegalStateException("watch stream is closed");
         }
+        watcher.progressFloor = progressFloor(watcher.next);
         watchers++;
         unsynced++;
         waiting.add(watcher);
@@ -216,6 +271,7 @@ public final class WatchHub implements AutoCloseable {
 
     void left(HubStream stream) {
         streams.remove(stream);
+        awaitingRevision.remove(stream);
         if (streams.isEmpty()) {
             recent.clear();
         }

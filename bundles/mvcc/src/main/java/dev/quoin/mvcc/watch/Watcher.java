@@ -28,6 +28,9 @@ final class Watcher {
      */
     long next;
 
+    /** No progress below this revision is reported: a client resumes from it, and would see events twice. */
+    long progressFloor;
+
     State state = State.WAITING;
 
     /** Index in its group's list while synced. */

@@ -248,6 +248,84 @@ class WatchHubTest {
         assertThatThrownBy(() -> stream.create(key("a", 0))).isInstanceOf(IllegalStateException.class);
     }
 
+    @Test
+    void reportsNoProgressBelowTheRevisionThatAWatcherStartsAfter() throws Exception {
+        long id = stream.create(key("a", 4));
+        stream.requestProgress(id);
+        stream.requestProgress(-1);
+        put("b", "1");
+        stream.requestProgress(id);
+        assertThat(listener.batches).isEmpty();
+        put("b", "2");
+        stream.requestProgress(id);
+        assertThat(listener.batches)
+                .extracting(batch -> batch.watchId() + "@" + batch.events().revision())
+                .containsExactly("-1@3", id + "@3");
+    }
+
+    @Test
+    void leavesALargeRevisionToCatchUpWhichSendsItAsOneBatch() throws Exception {
+        long all = stream.create(range("k", "l", 0));
+        long one = stream.create(key("k7", 0));
+        long other = stream.create(key("z", 0));
+        putMany("v".repeat(100_000));
+        put("z", "1");
+        put("k7", "2");
+        assertThat(listener.eventsOf(all)).isEmpty();
+        assertThat(listener.seen(other)).containsExactly("PUT z=1@3");
+        rounds();
+        assertThat(listener.eventsOf(all))
+                .isEqualTo(history.all().stream()
+                        .filter(event -> event.getKv().getModRevision() != 3)
+                        .toList());
+        assertThat(listener.batches)
+                .filteredOn(batch -> batch.watchId() == all)
+                .extracting(batch -> batch.events().events().size())
+                .containsExactly(60, 1);
+        assertThat(listener.eventsOf(one)).hasSize(2);
+    }
+
+    @Test
+    void endsOnlyTheWatcherWhoseShareOfARevisionDoesNotFit() throws Exception {
+        hub.catchUp().revisionBytesMax = 5_600_000;
+        putMany("v".repeat(100_000));
+        long all = stream.create(withPrevious("k", "l"));
+        long most = stream.create(withPrevious("k1", "k6"));
+        long others = stream.create(withPrevious("k2", "l"));
+        putMany("w");
+        rounds();
+        assertThat(listener.compacted).containsOnly(Map.entry(all, 4L));
+        assertThat(listener.eventsOf(all)).isEmpty();
+        assertThat(listener.eventsOf(most)).hasSize(55);
+        assertThat(listener.eventsOf(others))
+                .hasSize(48)
+                .allMatch(event -> event.getPrevKv().getValue().size() == 100_000);
+    }
+
+    @Test
+    void boundsABatchOfTheHistoryByItsPreviousValuesToo() throws Exception {
+        putMany("v".repeat(100_000));
+        for (int i = 0; i < 60; i++) {
+            delete("k" + i);
+        }
+        long id = stream.create(new WatchSpec(0, bytes("k"), bytes("l"), 3, false, false, true));
+        rounds();
+        assertThat(listener.eventsOf(id)).hasSize(60).allMatch(event -> event.hasPrevKv());
+        assertThat(listener.batches).allMatch(batch -> batch.events().encoded().length < 2 * CatchUp.BYTES_MAX);
+    }
+
+    private void putMany(String value) {
+        Map<String, @Nullable String> changes = new LinkedHashMap<>();
+        for (int i = 0; i < 60; i++) {
+            changes.put("k" + i, value);
+        }
+        publish(changes);
+    }
+
+    private static WatchSpec withPrevious(String key, String end) {
+        return new WatchSpec(0, bytes(key), bytes(end), 0, false, false, true);
+    }
+
     private int rounds() throws Exception {
         int rounds = 0;
         while (hub.catchUp().round()) {

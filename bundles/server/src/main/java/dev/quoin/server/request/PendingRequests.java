@@ -13,7 +13,7 @@ final class PendingRequests {
     static final int COUNT_MAX = 100_000;
 
     /** Most bytes of them, encoded. Each is there twice, parsed and as an entry. */
-    static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
+    static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
 
     private final ConcurrentHashMap<Long, Pending> pending = new ConcurrentHashMap<>();
     private final AtomicLong bytes = new AtomicLong();

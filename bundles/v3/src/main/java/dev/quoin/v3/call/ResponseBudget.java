@@ -179,13 +179,15 @@ public final class ResponseBudget {
     }
 
     private boolean isStalled(Account account, long now) {
-        long idle = now - account.writingSince - account.bytes * NANOS_PER_BYTE;
-        if (idle > STALL_NANOS_MAX && !account.patient) {
+        long idle = now - account.writingSince;
+        long writeNanos = account.bytes * NANOS_PER_BYTE;
+        if (idle > STALL_NANOS_MAX + writeNanos && !account.patient) {
             return true;
         }
         Share share = shares.get(account.holder.connection());
         boolean needed = (used >= limit && !waiting.isEmpty()) || (share != null && share.waiting > 0);
-        return idle > CONTENDED_STALL_NANOS_MAX && (needed || used >= 2 * limit);
+        return idle > CONTENDED_STALL_NANOS_MAX + Math.min(writeNanos, CONTENDED_STALL_NANOS_MAX)
+                && (needed || used >= 2 * limit);
     }
 
     /** What one call holds of the budget. */
@@ -235,8 +237,12 @@ public final class ResponseBudget {
             }
         }
 
-        /** Holds this much in total, with or without room, for bytes that exist already. */
-        public void hold(long total) {
+        /**
+         * Holds this much in total, with or without room, for bytes that exist already. One call counts as half of the budget at
+         * most: it uses up its connection's share, and not the others'.
+         */
+        public void hold(long size) {
+            long total = Math.min(size, limit / 2);
             boolean freed;
             synchronized (ResponseBudget.this) {
                 if (closed) {

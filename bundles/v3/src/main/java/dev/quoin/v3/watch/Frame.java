@@ -1,5 +1,7 @@
 package dev.quoin.v3.watch;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import java.io.IOException;
@@ -14,14 +16,28 @@ final class Frame {
 
     private final byte[] head;
     private final byte[] events;
+    private final int from;
+    private final int to;
 
     Frame(byte[] head, byte[] events) {
+        this(head, events, 0, events.length);
+    }
+
+    /** With the events from one offset up to another. */
+    Frame(byte[] head, byte[] events, int from, int to) {
         this.head = head;
         this.events = events;
+        this.from = from;
+        this.to = to;
     }
 
     int size() {
-        return head.length + events.length;
+        return head.length + to - from;
+    }
+
+    /** All bytes, without a copy. */
+    ByteString bytes() {
+        return UnsafeByteOperations.unsafeWrap(head).concat(UnsafeByteOperations.unsafeWrap(events, from, to - from));
     }
 
     InputStream stream() {
@@ -49,7 +65,7 @@ final class Frame {
                 return -1;
             }
             int inEvents = position - frame.head.length;
-            byte value = inEvents < 0 ? frame.head[position] : frame.events[inEvents];
+            byte value = inEvents < 0 ? frame.head[position] : frame.events[frame.from + inEvents];
             position++;
             return value & 0xff;
         }
@@ -61,8 +77,8 @@ final class Frame {
             }
             int inEvents = position - frame.head.length;
             byte[] source = inEvents < 0 ? frame.head : frame.events;
-            int from = inEvents < 0 ? position : inEvents;
-            int count = Math.min(length, source.length - from);
+            int from = inEvents < 0 ? position : frame.from + inEvents;
+            int count = Math.min(length, inEvents < 0 ? -inEvents : available());
             System.arraycopy(source, from, target, offset, count);
             position += count;
             return count;
@@ -76,7 +92,7 @@ final class Frame {
                 target.write(frame.head, position, -inEvents);
                 inEvents = 0;
             }
-            target.write(frame.events, inEvents, frame.events.length - inEvents);
+            target.write(frame.events, frame.from + inEvents, frame.to - frame.from - inEvents);
             position = frame.size();
             return drained;
         }

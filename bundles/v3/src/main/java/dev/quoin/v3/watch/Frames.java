@@ -1,11 +1,11 @@
 package dev.quoin.v3.watch;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import dev.quoin.api.mvcc.WatchEvents;
 import dev.quoin.api.server.Member;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
-import dev.quoin.rpc.mvccpb.Event;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -21,7 +21,6 @@ final class Frames {
     private static final byte[] NO_EVENTS = {};
     private static final int WATCH_ID = 2;
     private static final int FRAGMENT = 7;
-    private static final int EVENTS = 11;
 
     /** Tag and value of a true boolean with a field number below 16. */
     private static final int BOOL_BYTES = 2;
@@ -63,28 +62,29 @@ final class Frames {
      * says that more of the same follows.
      */
     List<Frame> pieces(long watchId, List<WatchEvents> batches, Member member, int bytesMax) {
-        Frame whole = of(watchId, batches, member);
-        if (whole.size() < bytesMax) {
-            return List.of(whole);
-        }
         byte[] header = header(last(batches), member);
         byte[] head = head(header, watchId, false);
-        List<Frame> pieces = new ArrayList<>();
-        List<Event> piece = new ArrayList<>();
-        int size = head.length + BOOL_BYTES;
-        List<Event> events =
-                batches.stream().flatMap(batch -> batch.events().stream()).toList();
-        for (Event event : events) {
-            int eventSize = CodedOutputStream.computeMessageSize(EVENTS, event);
-            if (!piece.isEmpty() && size + eventSize >= bytesMax) {
-                pieces.add(new Frame(head(header, watchId, true), encode(piece)));
-                piece.clear();
-                size = head.length + BOOL_BYTES;
-            }
-            piece.add(event);
-            size += eventSize;
+        byte[] events = encoded(batches);
+        if (head.length + events.length < bytesMax) {
+            return List.of(new Frame(head, events));
         }
-        pieces.add(new Frame(head, encode(piece)));
+        byte[] fragmentHead = head(header, watchId, true);
+        List<Frame> pieces = new ArrayList<>();
+        CodedInputStream in = CodedInputStream.newInstance(events);
+        int from = 0;
+        try {
+            while (!in.isAtEnd()) {
+                int start = in.getTotalBytesRead();
+                in.skipField(in.readTag());
+                if (start > from && fragmentHead.length + in.getTotalBytesRead() - from >= bytesMax) {
+                    pieces.add(new Frame(fragmentHead, events, from, start));
+                    from = start;
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("the member's encoding of events is damaged", e);
+        }
+        pieces.add(new Frame(head, events, from, events.length));
         return pieces;
     }
 
@@ -118,9 +118,5 @@ final class Frames {
             throw new UncheckedIOException("an array of the computed size was too small", e);
         }
         return head;
-    }
-
-    private static byte[] encode(List<Event> events) {
-        return WatchResponse.newBuilder().addAllEvents(events).build().toByteArray();
     }
 }

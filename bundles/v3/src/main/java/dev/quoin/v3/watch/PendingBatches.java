@@ -72,6 +72,16 @@ final class PendingBatches {
         return true;
     }
 
+    /** Notes that a batch was refused before it came here. */
+    synchronized void refuse() {
+        refused = true;
+    }
+
+    /** About as many bytes as the waiting batches take. */
+    synchronized long bytes() {
+        return bytes;
+    }
+
     /** Takes the end of a watcher; there are no more of these than watchers. */
     synchronized void compacted(long watchId, long compactRevision) {
         if (!closed) {
@@ -81,7 +91,7 @@ final class PendingBatches {
 
     /** Whether the loop has to be told: true once until {@link #poll()} has found the queue empty or was held up. */
     synchronized boolean announce() {
-        if (announced || closed || queue.isEmpty()) {
+        if (announced || closed || (queue.isEmpty() && !refused)) {
             return false;
         }
         announced = true;
@@ -122,9 +132,9 @@ final class PendingBatches {
         return next.watchId() == first.watchId() && next.hasEvents() && sum + next.bytes() <= SHARED_BYTES_MAX;
     }
 
-    /** Drops what is left for a watcher that was cancelled. */
-    synchronized void drop(long watchId) {
-        queue.removeIf(batch -> {
+    /** Drops what is left for a watcher that was cancelled; whether there was anything. */
+    synchronized boolean drop(long watchId) {
+        return queue.removeIf(batch -> {
             boolean its = batch.watchId() == watchId;
             bytes -= its ? batch.bytes() : 0;
             return its;
@@ -147,7 +157,8 @@ final class PendingBatches {
         bytes = 0;
     }
 
-    private static long size(WatchEvents batch) {
+    /** About as many bytes as the events take. */
+    static long size(WatchEvents batch) {
         if (batch.events().size() > FEW) {
             return batch.encoded().length;
         }

@@ -40,9 +40,6 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
     /** Watch id in answers that belong to no watcher. */
     private static final long NO_WATCHER = -1;
 
-    /** Bytes that may wait in the transport before the stream holds back. */
-    private static final int READY_BYTES = 256 * 1024;
-
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
     /** A watcher of this stream, and whether it allows pieces. */
@@ -53,6 +50,8 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
     private final WatchSettings settings;
     private final Caller caller;
     private final PendingBatches pending = new PendingBatches();
+    private final Outbox outbox;
+    private final StreamMemory memory;
     private final ProgressTimer progress;
     private final Map<Long, Watching> watchers = new HashMap<>();
 
@@ -66,13 +65,15 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         this.shared = shared;
         this.settings = settings;
         this.caller = caller;
+        this.outbox = new Outbox(call);
+        this.memory = new StreamMemory(call, shared.loop, pending, this::onCancel);
         this.progress = new ProgressTimer(shared.loop, settings.progressMillis(), this::requestProgress);
     }
 
     void start(MemberSlot slot, boolean requiresLeader) {
         try {
             Member present = slot.require(requiresLeader);
-            stream = present.watches().open(this, () -> shared.loop.later(() -> end(Statuses.of(EtcdError.STOPPED))));
+            stream = present.watches().open(this, () -> shared.loop.later(() -> end(whyStopped(present))));
             member = present;
         } catch (MemberException e) {
             end(Statuses.of(e));
@@ -81,16 +82,31 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         if (requiresLeader) {
             shared.leader.add(this);
         }
-        call.setOnReadyThreshold(READY_BYTES);
+        call.setOnReadyThreshold(Outbox.READY_BYTES);
         call.sendHeaders(new Metadata());
         readOn();
+    }
+
+    /** A member ends its streams when it stops and when it is fenced. They are told what a new stream would be. */
+    private Status whyStopped(Member present) {
+        try {
+            present.watches().open(this, () -> {}).close();
+            return Statuses.of(EtcdError.STOPPED);
+        } catch (MemberException e) {
+            return Statuses.of(e.code() == EtcdError.CORRUPT.code() ? EtcdError.CORRUPT : EtcdError.STOPPED);
+        }
     }
 
     // From the member, on its threads.
 
     @Override
     public boolean offer(long watchId, WatchEvents events) {
-        boolean taken = pending.offer(watchId, events);
+        boolean taken = memory.admits(events) && pending.offer(watchId, events);
+        if (taken) {
+            memory.count();
+        } else {
+            pending.refuse();
+        }
         announce();
         return taken;
     }
@@ -124,13 +140,13 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
             // etcd passes over what it does not know.
             case REQUESTUNION_NOT_SET -> {}
         }
-        readOn();
+        flush();
     }
 
     @Override
     public void onReady() {
+        memory.progressed();
         flush();
-        readOn();
     }
 
     @Override
@@ -183,6 +199,10 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
             }
             long id = open.create(spec(request, header.getRevision()));
             watchers.put(id, new Watching(request.getFragment()));
+            if (pending.drop(NO_WATCHER)) {
+                // Clients apply it to all their watchers, and it does not hold for this one.
+                open.requestProgress(NO_WATCHER);
+            }
             if (request.getProgressNotify()) {
                 progress.add(id);
             }
@@ -225,9 +245,6 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         open.cancel(watchId);
         watchers.remove(watchId);
         pending.drop(watchId);
-        if (pending.takeResume()) {
-            open.resume();
-        }
         progress.remove(watchId);
         send(WatchResponse.newBuilder()
                 .setHeader(present.header())
@@ -250,16 +267,29 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         if (ended || present == null || open == null) {
             return;
         }
-        while (call.isReady()) {
+        boolean drained = outbox.write();
+        while (drained) {
             PendingBatches.Batch batch = pending.poll();
             if (batch == null) {
                 break;
             }
             long began = System.nanoTime();
             write(batch, present);
+            drained = outbox.write();
             shared.meters.sent(batch.eventCount(), System.nanoTime() - began);
         }
-        if (pending.takeResume()) {
+        memory.flushed(drained ? 0 : outbox.heldBytes());
+        if (drained) {
+            if (pending.takeResume()) {
+                memory.whenRoom(this::resume);
+            }
+            readOn();
+        }
+    }
+
+    private void resume() {
+        WatchStream open = stream;
+        if (open != null) {
             open.resume();
         }
     }
@@ -273,9 +303,9 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         } else if (watching != null && watching.fragment()) {
             shared.frames
                     .pieces(watchId, events, present, settings.fragmentBytes())
-                    .forEach(call::sendMessage);
+                    .forEach(outbox::add);
         } else if (watching != null || watchId == NO_WATCHER) {
-            call.sendMessage(shared.frames.of(watchId, events, present));
+            outbox.add(shared.frames.of(watchId, events, present));
         }
         if (batch.hasEvents()) {
             progress.sent(watchId);
@@ -297,7 +327,8 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 
     private void send(WatchResponse.Builder response) {
         long began = System.nanoTime();
-        call.sendMessage(Frames.of(response.build()));
+        outbox.add(Frames.of(response.build()));
+        outbox.write();
         shared.meters.sentControl(System.nanoTime() - began);
     }
 
@@ -319,6 +350,8 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 
     private void release() {
         pending.close();
+        outbox.clear();
+        memory.close();
         progress.stop();
         shared.leader.remove(this);
         watchers.clear();

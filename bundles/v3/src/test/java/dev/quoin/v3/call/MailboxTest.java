@@ -43,4 +43,14 @@ class MailboxTest {
         ended.put(() -> ran.add(2));
         assertThat(ran).isEmpty();
     }
+
+    @Test
+    void runsTheOtherTasksWhereOneThrows() {
+        mailbox.put(() -> {
+            throw new OutOfMemoryError("Cannot reserve direct buffer memory");
+        });
+        mailbox.put(() -> ran.add(1));
+        wakeUps.remove(0).run();
+        assertThat(ran).containsExactly(1);
+    }
 }

@@ -1,0 +1,55 @@
+package dev.quoin.v3;
+
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/**
+ * Limits the snapshots that are sent at the same time. Each holds a maintenance thread and a pinned state of the store for as long
+ * as its client takes. Any thread.
+ */
+final class SnapshotSlots {
+    /** Half of the member's maintenance threads. */
+    static final int SENDING_MAX = 2;
+
+    static final int WAITING_MAX = 16;
+
+    private final Set<Runnable> sending = new HashSet<>();
+    private final Set<Runnable> waiting = new LinkedHashSet<>();
+
+    /** Runs {@code start} now or when a slot becomes free; false where too many wait. */
+    boolean enter(Runnable start) {
+        synchronized (this) {
+            if (sending.size() >= SENDING_MAX) {
+                return waiting.size() < WAITING_MAX && waiting.add(start);
+            }
+            sending.add(start);
+        }
+        start.run();
+        return true;
+    }
+
+    /** Stops waiting; false where it did not wait any more. */
+    synchronized boolean withdraw(Runnable start) {
+        return waiting.remove(start);
+    }
+
+    /** Passes a slot on. */
+    void leave(Runnable start) {
+        Runnable next;
+        synchronized (this) {
+            if (!sending.remove(start) || waiting.isEmpty()) {
+                return;
+            }
+            next = waiting.iterator().next();
+            waiting.remove(next);
+            sending.add(next);
+        }
+        next.run();
+    }
+
+    /** Whether somebody waits for a slot. */
+    synchronized boolean contended() {
+        return !waiting.isEmpty();
+    }
+}

@@ -1,0 +1,86 @@
+# Sourced by bin/etcd: sizes the heap and the direct memory. All numbers are MiB. docs/sizing-and-tuning.md has a table.
+
+# lower_to FILE: lowers $memory to the limit in a cgroup file, unless that is missing or "max".
+lower_to() {
+  [ -r "$1" ] && read -r limit <"$1" || return 0
+  case $limit in
+    '' | *[!0-9]* | ???????????????????*) ;; # 19 digits and more are cgroup v1's "no limit"
+    *) [ $((limit / 1048576)) -ge "$memory" ] || memory=$((limit / 1048576)) ;;
+  esac
+}
+
+# lower_to_cgroup MOUNT PATH FILE: the limits of a cgroup and of all its parents count. In a container the path may not exist,
+# and the limit is at the mount point.
+lower_to_cgroup() {
+  group=${2%/}
+  while :; do
+    lower_to "$1$group/$3"
+    case $group in
+      */*) group=${group%/*} ;;
+      *) break ;;
+    esac
+  done
+}
+
+# find_memory ROOT: sets $memory to what the machine has, or to the process's cgroup limit where that is less.
+find_memory() {
+  memory=
+  if [ -r "$1/proc/meminfo" ]; then
+    while read -r name amount _; do
+      [ "$name" != MemTotal: ] || { memory=$((amount / 1024)) && break; }
+    done <"$1/proc/meminfo"
+  elif amount=$(sysctl -n hw.memsize 2>/dev/null); then
+    memory=$((amount / 1048576))
+  fi
+  memory=${memory:-2048}
+  [ -r "$1/proc/self/cgroup" ] || return 0
+  while IFS=: read -r _ controllers cgroup; do
+    case ,$controllers, in
+      ,,)
+        lower_to_cgroup "$1/sys/fs/cgroup" "$cgroup" memory.max
+        lower_to_cgroup "$1/sys/fs/cgroup" "$cgroup" memory.high
+        ;;
+      *,memory,*) lower_to_cgroup "$1/sys/fs/cgroup/memory" "$cgroup" memory.limit_in_bytes ;;
+    esac
+  done <"$1/proc/self/cgroup"
+}
+
+# parse_size NAME VALUE: sets $size from a size as the JVM takes it.
+parse_size() {
+  size=${2%[kKmMgGtT]}
+  case $size in
+    '' | *[!0-9]* | 0*) size=0 ;;
+  esac
+  case $2 in
+    *[kK]) size=$((size / 1024)) ;;
+    *[mM]) ;;
+    *[gG]) size=$((size * 1024)) ;;
+    *[tT]) size=$((size * 1048576)) ;;
+    *) size=$((size / 1048576)) ;;
+  esac
+  [ "$size" -ge 16 ] && return 0
+  printf 'etcd: %s is "%s": give a size of at least 16m, such as 512m or 4g\n' "$1" "$2" >&2
+  exit 2
+}
+
+# size_memory ROOT: sets $memory, $heap and $direct. ROOT is empty but in tests.
+size_memory() {
+  find_memory "$1"
+  if [ -n "${QUOIN_DIRECT:-}" ]; then
+    parse_size QUOIN_DIRECT "$QUOIN_DIRECT"
+    direct=$size
+  else
+    direct=$((memory / 6))
+    direct=$((direct < 48 ? 48 : direct > 4096 ? 4096 : direct))
+  fi
+  if [ -n "${QUOIN_HEAP:-}" ]; then
+    parse_size QUOIN_HEAP "$QUOIN_HEAP"
+    heap=$size
+  else
+    # The JVM itself takes about 140 MiB, and its collector up to a tenth of the heap. Of larger machines the page cache gets a
+    # third.
+    heap=$(((memory - direct - 140) * 8 / 10))
+    heap=$((heap > memory / 2 ? memory / 2 : heap))
+    heap=$((heap < 64 ? 64 : heap > 16384 ? 16384 : heap))
+  fi
+}

@@ -1,0 +1,73 @@
+package dev.quoin.launcher.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The sizing of {@code bin/etcd}, on copies of what the kernel shows. */
+class SizeMemoryTest {
+    private static final Path SCRIPT = Path.of("src/main/distribution/lib/size-memory.sh");
+    private static final long MIB = 1 << 20;
+
+    @TempDir
+    Path root;
+
+    @BeforeEach
+    void machineOf64GiB() throws IOException {
+        write("proc/meminfo", "MemTotal:       67108864 kB\nMemFree:         1000 kB");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"256, 64 48", "512, 229 85", "1024, 512 170", "2048, 1024 341", "8192, 4096 1365", "99999, 16384 4096"})
+    void followsTheLimitOfACgroupV2(long limit, String sizes) throws Exception {
+        write("proc/self/cgroup", "0::/");
+        write("sys/fs/cgroup/memory.max", Long.toString(limit * MIB));
+        assertThat(sizes(Map.of())).isEqualTo(sizes);
+    }
+
+    @Test
+    void takesTheLowestLimitOfTheCgroupAndItsParents() throws Exception {
+        write("proc/self/cgroup", "0::/system.slice/etcd.service");
+        write("sys/fs/cgroup/system.slice/etcd.service/memory.max", "max");
+        write("sys/fs/cgroup/system.slice/memory.max", Long.toString(2048 * MIB));
+        assertThat(sizes(Map.of())).isEqualTo("1024 341");
+    }
+
+    @Test
+    void findsTheLimitOfACgroupV1AtTheMountPointOfAContainer() throws Exception {
+        write("proc/self/cgroup", "5:cpu,cpuacct:/docker/abc\n4:memory:/docker/abc\n0::/");
+        write("sys/fs/cgroup/memory/memory.limit_in_bytes", Long.toString(512 * MIB));
+        assertThat(sizes(Map.of())).isEqualTo("229 85");
+        write("sys/fs/cgroup/memory/memory.limit_in_bytes", "9223372036854771712");
+        assertThat(sizes(Map.of())).isEqualTo("16384 4096");
+    }
+
+    @Test
+    void letsTheEnvironmentDecideAndRefusesWhatIsNoSize() throws Exception {
+        assertThat(sizes(Map.of("QUOIN_HEAP", "3G", "QUOIN_DIRECT", "134217728"))).isEqualTo("3072 128");
+        assertThat(sizes(Map.of("QUOIN_HEAP", "1.5g"))).startsWith("etcd: QUOIN_HEAP is \"1.5g\": give a size");
+    }
+
+    private void write(String file, String text) throws IOException {
+        Files.createDirectories(root.resolve(file).getParent());
+        Files.writeString(root.resolve(file), text + "\n");
+    }
+
+    private String sizes(Map<String, String> environment) throws IOException {
+        ProcessBuilder shell = new ProcessBuilder(
+                        "sh", "-c", ". \"$0\"; size_memory \"$1\"; echo $heap $direct", SCRIPT.toString(), root.toString())
+                .redirectErrorStream(true);
+        shell.environment().keySet().removeIf(name -> name.startsWith("QUOIN_"));
+        shell.environment().putAll(environment);
+        return new String(shell.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+    }
+}

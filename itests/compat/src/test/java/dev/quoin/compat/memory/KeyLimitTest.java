@@ -1,0 +1,120 @@
+package dev.quoin.compat.memory;
+
+import static dev.quoin.compat.memory.Connection.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.compat.Client;
+import dev.quoin.compat.Seeds;
+import dev.quoin.compat.Server;
+import dev.quoin.compat.Server.Kind;
+import dev.quoin.rpc.etcdserverpb.CompactionRequest;
+import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
+import dev.quoin.rpc.etcdserverpb.DeleteRangeResponse;
+import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
+import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import dev.quoin.rpc.etcdserverpb.RangeResponse;
+import dev.quoin.rpc.etcdserverpb.RequestOp;
+import dev.quoin.rpc.etcdserverpb.TxnRequest;
+import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
+import dev.quoin.rpc.etcdserverpb.WatchResponse;
+import io.grpc.StatusRuntimeException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Whatever keys a member accepts it lists, starts on and deletes. With {@code -Dfull} there are 5,000,000 small ones. */
+class KeyLimitTest {
+    private static final int PUTS_PER_TXN = 128;
+    private static final ByteString FROM = bytes("/");
+    private static final ByteString END = bytes("0");
+
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @CsvSource({"16, false, 4g, 5000000", "1000, true, 6g, 600000"})
+    void raisesNospaceBeforeTheHeapIsFullAndGetsOutOfIt(int keyBytes, boolean leased, String fullHeap, int fullKeys)
+            throws Exception {
+        Map<String, String> heap = Seeds.full() ? Server.asInstalled(fullHeap) : Map.of("QUOIN_HEAP", "96m");
+        Path data = directory.resolve("data");
+        long keys;
+        try (Server server = Server.start(Kind.QUOIN, data, heap, "--quota-backend-bytes=8000000000");
+                Client client = new Client(server)) {
+            long lease = leased
+                    ? client.leases()
+                            .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(10_000).build())
+                            .getID()
+                    : 0;
+            keys = fill(client, keyBytes, lease);
+            assertThat(keys).isGreaterThan(Seeds.full() ? fullKeys : 5_000);
+            assertThat(server.log()).contains("the key index has reached its memory limit");
+            if (leased) {
+                LeaseTimeToLiveRequest request =
+                        LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build();
+                assertThat((long) client.leases().leaseTimeToLive(request).getKeysCount()).isEqualTo(keys);
+            }
+            server.kill();
+        }
+        try (Server server = Server.launch(Kind.QUOIN, data, heap, "--quota-backend-bytes=8000000000")) {
+            server.awaitAnswer("/metrics", "etcd_server_has_leader 1");
+            listAndDelete(server, keys);
+            assertThat(server.etcdctl("alarm", "disarm").text()).contains("NOSPACE");
+            assertThat(server.etcdctl("put", "after", "1").text()).contains("OK");
+        }
+    }
+
+    /** Puts keys until that is refused; returns their number. */
+    private static long fill(Client client, int keyBytes, long lease) {
+        ByteString value = ByteString.copyFrom(new byte[Seeds.full() ? 256 : 8]);
+        for (long keys = 0; ; keys += PUTS_PER_TXN) {
+            TxnRequest.Builder txn = TxnRequest.newBuilder();
+            for (long i = keys; i < keys + PUTS_PER_TXN; i++) {
+                String key = "/" + (1_000_000_000 + i * 7_919_317 % 999_999_937);
+                txn.addSuccess(RequestOp.newBuilder()
+                        .setRequestPut(PutRequest.newBuilder()
+                                .setKey(bytes(key + "x".repeat(keyBytes - key.length())))
+                                .setValue(value)
+                                .setLease(lease)));
+            }
+            try {
+                client.keyValues().txn(txn.build());
+            } catch (StatusRuntimeException e) {
+                assertThat(e).hasMessage("RESOURCE_EXHAUSTED: etcdserver: mvcc: database space exceeded");
+                return keys;
+            }
+        }
+    }
+
+    private static void listAndDelete(Server server, long keys) throws InterruptedException {
+        try (Connection client = new Connection(server)) {
+            RangeResponse listed = client.keyValues()
+                    .range(RangeRequest.newBuilder()
+                            .setKey(FROM)
+                            .setRangeEnd(END)
+                            .setKeysOnly(true)
+                            .build());
+            assertThat((long) listed.getKvsCount()).isEqualTo(keys);
+
+            ByteString someEnd = listed.getKvs(listed.getKvsCount() / 2).getKey();
+            Connection.Call<WatchResponse> watch =
+                    client.watch(WatchCreateRequest.newBuilder().setKey(FROM).setRangeEnd(someEnd));
+            DeleteRangeResponse deleted = client.keyValues()
+                    .deleteRange(DeleteRangeRequest.newBuilder()
+                            .setKey(FROM)
+                            .setRangeEnd(END)
+                            .build());
+            assertThat(deleted.getDeleted()).isEqualTo(keys);
+            assertThat((long) watch.next().getEventsCount()).isEqualTo(keys / 2);
+            client.keyValues()
+                    .compact(CompactionRequest.newBuilder()
+                            .setRevision(deleted.getHeader().getRevision())
+                            .setPhysical(!Seeds.full())
+                            .build());
+        }
+    }
+}
