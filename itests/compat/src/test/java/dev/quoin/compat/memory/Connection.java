@@ -3,7 +3,9 @@ package dev.quoin.compat.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.compat.Seeds;
 import dev.quoin.compat.Server;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.rpc.etcdserverpb.WatchRequest;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
@@ -25,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A connection whose calls read their responses only when they are told to. */
 final class Connection implements AutoCloseable {
-    private static final long PATIENCE_MINUTES = 10;
+    private static final long PATIENCE_MINUTES = Seeds.full() ? 10 : 1;
 
     private final ManagedChannel channel;
 
@@ -34,6 +36,9 @@ final class Connection implements AutoCloseable {
                 .usePlaintext()
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .build();
+        // Calls that are started before the connection is there leave in any order.
+        assertThat(keyValues().range(RangeRequest.newBuilder().setKey(bytes("-")).build()).getCount())
+                .isZero();
     }
 
     static ByteString bytes(String text) {
