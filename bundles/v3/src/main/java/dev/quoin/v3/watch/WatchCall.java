@@ -176,7 +176,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
             asked = false;
             if (!ended) {
                 authorized(open, present.header(), request, refusal);
-                readOn();
+                flush();
             }
         }));
     }
