@@ -87,13 +87,13 @@ final class EtcdServer implements AutoCloseable {
         this.consensus = Consensus.open(settings, parts, booted, state, checkpoints, peers, observer::fatal);
         peers.connect(consensus);
         this.headers = new Headers(booted.clusterId(), booted.memberId(), consensus.loop()::term);
-        IndexLimit indexLimit = new IndexLimit(state.keyValues(), Runtime.getRuntime().maxMemory());
+        IndexLimit indexLimit = IndexLimit.of(state.keyValues(), state.store());
         indexLimit.observe(parts.meters());
         this.quota = new Quota(
                 options.storage().quotaBytes(),
                 () -> state.membership().appliesFrom(CompatibilityLevel.V3_5),
                 state.store()::sizeOnDisk,
-                indexLimit::hasRoom);
+                indexLimit);
         SlowRequests slow =
                 new SlowRequests(parts.clock(), parts.meters(), options.limits().warningApplyMillis());
         TxnApplier txns = new TxnApplier(

@@ -7,10 +7,12 @@ import dev.quoin.api.mvcc.WatchStream;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.ClusterRequests;
 import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.KeyValueRequests;
 import dev.quoin.api.server.LeaseRequests;
 import dev.quoin.api.server.MaintenanceRequests;
 import dev.quoin.api.server.Member;
+import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.api.server.WatchRequests;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
@@ -44,6 +46,7 @@ final class ScriptedMember implements Member, WatchRequests, WatchStream {
     final BlockingQueue<Long> cancelled = new LinkedBlockingQueue<>();
     final BlockingQueue<String> signals = new LinkedBlockingQueue<>();
     volatile boolean leader = true;
+    volatile boolean fenced;
     volatile boolean permitted = true;
     volatile WatchListener listener;
     volatile Runnable stopped;
@@ -112,7 +115,10 @@ final class ScriptedMember implements Member, WatchRequests, WatchStream {
     }
 
     @Override
-    public WatchStream open(WatchListener taker, Runnable whenStopped) {
+    public WatchStream open(WatchListener taker, Runnable whenStopped) throws MemberException {
+        if (fenced) {
+            throw new MemberException(EtcdError.CORRUPT);
+        }
         listener = taker;
         stopped = whenStopped;
         return this;

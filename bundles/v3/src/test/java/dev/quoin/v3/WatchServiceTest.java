@@ -209,6 +209,15 @@ class WatchServiceTest {
     }
 
     @Test
+    void endsAsCorruptWhenTheMemberIsFenced() throws Exception {
+        create(WatchCreateRequest.newBuilder().setKey(bytes("a")));
+        next();
+        member.fenced = true;
+        member.stopped.run();
+        assertThat(answers.status().getDescription()).isEqualTo("etcdserver: corrupt cluster");
+    }
+
+    @Test
     void endsWhenTheLeaderIsLostForLong() throws Exception {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");

@@ -11,11 +11,16 @@ final class IndexFootprint {
     /** An older revision, with the room that its array keeps for growth. */
     private static final int REVISION_BYTES = 24;
 
+    /** The same of a key with many: all of them are copied when its array grows, and listed when it is compacted. */
+    private static final int LISTED_REVISION_BYTES = 56;
+
     /** A {@link KeyEntry} and its array, for a key that does not fit into the columns. */
     private static final int ENTRY_BYTES = 88;
 
     /** A deletion: its entry in the index, its record in the write buffer, and the storage engine's copy of that. */
     private static final int DELETION_BYTES = 360;
+
+    private static final int MANY_REVISIONS = 10_000;
 
     private volatile long indexBytes;
     private volatile long deletionBytes;
@@ -42,9 +47,10 @@ final class IndexFootprint {
 
     /** Leaves keep a quarter of room to grow, and some keys are copied into the nodes above. */
     static long indexBytes(int keyLength, KeyEntry entry) {
+        int older = entry.olderCount();
         return KEY_BYTES
                 + keyLength * 3L / 2
-                + (long) REVISION_BYTES * entry.olderCount()
+                + (long) (older > MANY_REVISIONS ? LISTED_REVISION_BYTES : REVISION_BYTES) * older
                 + (entry.word() == 0 ? ENTRY_BYTES : 0);
     }
 

@@ -32,6 +32,9 @@ final class KeyEntry {
     private static final long ORIGIN_AGE_MAX = Long.MAX_VALUE >>> ORIGIN_VERSION_BITS;
     private static final int ORIGIN_VERSION_MAX = (1 << ORIGIN_VERSION_BITS) - 1;
 
+    /** Older revisions up to which their array grows by doubling. */
+    private static final int DOUBLED_MAX = 64;
+
     private long main;
     private int tag;
     private long created;
@@ -222,7 +225,9 @@ final class KeyEntry {
             if (array == null) {
                 array = new long[3];
             } else if (2 * (int) array[0] + 1 == array.length) {
-                array = Arrays.copyOf(array, 2 * array.length - 1);
+                // A key with millions of revisions has no room for an array of twice the size beside this one.
+                int pairs = (int) array[0];
+                array = Arrays.copyOf(array, 2 * (pairs + (pairs < DOUBLED_MAX ? pairs : pairs / 4)) + 1);
             }
             int end = 2 * (int) array[0] + 1;
             array[end] = main;

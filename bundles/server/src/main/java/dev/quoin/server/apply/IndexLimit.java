@@ -1,11 +1,13 @@
 package dev.quoin.server.apply;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,14 +25,23 @@ public final class IndexLimit {
     private static final int PERCENT = 60;
 
     private final MvccStore store;
+    private final LongSupplier engineBytes;
     private final long heapBytes;
     private final long limitBytes;
     private volatile boolean reached;
 
-    public IndexLimit(MvccStore store, long heapBytes) {
+    /** @param engineBytes what the storage engine keeps on the heap: the data itself, where it is the engine {@code memory} */
+    public IndexLimit(MvccStore store, LongSupplier engineBytes, long heapBytes) {
+        this.engineBytes = engineBytes;
         this.store = store;
         this.heapBytes = heapBytes;
         this.limitBytes = Math.max(heapBytes - BASE_BYTES, heapBytes / 4) / 100 * PERCENT;
+    }
+
+    /** For the heap of this process. */
+    public static IndexLimit of(MvccStore keyValues, StateStore store) {
+        return new IndexLimit(
+                keyValues, () -> store.durable() ? 0 : store.sizeInUse(), Runtime.getRuntime().maxMemory());
     }
 
     /** Publishes the limit and how much of it is used. */
@@ -46,7 +57,11 @@ public final class IndexLimit {
     }
 
     private long usedBytes() {
-        return store.heapBytes() + store.deletionHeapBytes(ByteString.EMPTY, ByteString.EMPTY);
+        return heldBytes() + store.deletionHeapBytes(ByteString.EMPTY, ByteString.EMPTY);
+    }
+
+    private long heldBytes() {
+        return store.heapBytes() + engineBytes.getAsLong();
     }
 
     /** Whether more keys, revisions or leases may be added. */
@@ -82,7 +97,7 @@ public final class IndexLimit {
             needed += store.deletionHeapBytes(deletion.getKey(), KeyRanges.end(deletion.getRangeEnd()));
         }
         // Small deletions always pass: they are the way out.
-        long free = Math.max(limitBytes + limitBytes / 8 - store.heapBytes(), heapBytes / 32);
+        long free = Math.max(limitBytes + limitBytes / 8 - heldBytes(), heapBytes / 32);
         if (needed > free) {
             throw MemberException.exhausted("deleting these keys at once needs about " + (needed >> 20)
                     + " MiB of heap, and " + (free >> 20) + " MiB are free; delete smaller ranges and compact in between");

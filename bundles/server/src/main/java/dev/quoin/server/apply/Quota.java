@@ -6,6 +6,7 @@ import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Whether there is room for a write: in the database, by etcd's estimates, and on the heap for the key index. Any thread. */
 public final class Quota {
@@ -19,7 +20,7 @@ public final class Quota {
     private volatile long maxBytes;
     private final BooleanSupplier countsNested;
     private final LongSupplier sizeBytes;
-    private final BooleanSupplier indexHasRoom;
+    private final @Nullable IndexLimit indexLimit;
 
     /**
      * @param configuredBytes 0 for the default, negative for no quota
@@ -27,13 +28,13 @@ public final class Quota {
      * @param sizeBytes size of the database now
      */
     public Quota(long configuredBytes, BooleanSupplier countsNested, LongSupplier sizeBytes) {
-        this(configuredBytes, countsNested, sizeBytes, () -> true);
+        this(configuredBytes, countsNested, sizeBytes, null);
     }
 
-    /** @param indexHasRoom whether the key index may grow; this counts also where there is no quota */
+    /** @param indexLimit null for none; it counts also where there is no quota */
     public Quota(
-            long configuredBytes, BooleanSupplier countsNested, LongSupplier sizeBytes, BooleanSupplier indexHasRoom) {
-        this.indexHasRoom = indexHasRoom;
+            long configuredBytes, BooleanSupplier countsNested, LongSupplier sizeBytes, @Nullable IndexLimit indexLimit) {
+        this.indexLimit = indexLimit;
         this.countsNested = countsNested;
         this.sizeBytes = sizeBytes;
         this.maxBytes = inForce(configuredBytes);
@@ -47,6 +48,11 @@ public final class Quota {
     /** The quota in force in bytes, negative for none. */
     public long maxBytes() {
         return maxBytes;
+    }
+
+    /** The limit that deletions have to be checked against now, or null where each of them fits. */
+    public @Nullable IndexLimit deletionLimit() {
+        return indexLimit == null || indexLimit.coversEveryDeletion() ? null : indexLimit;
     }
 
     public boolean admits(PutRequest request) {
@@ -73,7 +79,8 @@ public final class Quota {
     private boolean admits(long costBytes) {
         long most = maxBytes;
         return costBytes == 0
-                || ((most < 0 || sizeBytes.getAsLong() + costBytes < most) && indexHasRoom.getAsBoolean());
+                || ((most < 0 || sizeBytes.getAsLong() + costBytes < most)
+                        && (indexLimit == null || indexLimit.hasRoom()));
     }
 
     private static long cost(PutRequest request) {

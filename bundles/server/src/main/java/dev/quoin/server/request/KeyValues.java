@@ -41,7 +41,6 @@ public final class KeyValues implements KeyValueRequests {
     private final ReadIndexes reads;
     private final Guard guard;
     private final KeyReads responses;
-    private final IndexLimit indexLimit;
     private final TxnApplier txns;
     private final QuotaCheck quota;
     private final Workers workers;
@@ -61,7 +60,6 @@ public final class KeyValues implements KeyValueRequests {
         this.reads = reads;
         this.guard = guard;
         this.responses = new KeyReads(store, headers, txns, workers, slow);
-        this.indexLimit = new IndexLimit(store, Runtime.getRuntime().maxMemory());
         this.txns = txns;
         this.quota = quota;
         this.workers = workers;
@@ -172,7 +170,8 @@ public final class KeyValues implements KeyValueRequests {
     /** Every put, delete and writing transaction passes here. */
     private <T extends MessageLite> void write(InternalRaftRequest.Builder request, Class<T> type, Reply<T> reply) {
         Proposals.Completion completion = outcome -> responses.written(outcome, type, reply);
-        if (request.hasPut() || indexLimit.coversEveryDeletion()) {
+        IndexLimit indexLimit = request.hasPut() ? null : quota.deletionLimit();
+        if (indexLimit == null) {
             proposals.propose(request, completion);
             return;
         }

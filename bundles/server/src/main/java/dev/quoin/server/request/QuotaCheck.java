@@ -5,7 +5,9 @@ import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
+import dev.quoin.server.apply.IndexLimit;
 import dev.quoin.server.apply.Quota;
+import org.jspecify.annotations.Nullable;
 
 /** Refuses, before it is proposed, what the database has no room for, and raises the NOSPACE alarm first. Any thread. */
 public final class QuotaCheck {
@@ -24,6 +26,12 @@ public final class QuotaCheck {
 
     boolean refused(TxnRequest request, Reply<?> reply) {
         return refused(quota.admits(request), reply);
+    }
+
+    /** As {@link Quota#deletionLimit}. */
+    @Nullable
+    IndexLimit deletionLimit() {
+        return quota.deletionLimit();
     }
 
     boolean leaseRefused(Reply<?> reply) {

@@ -1,0 +1,70 @@
+package dev.quoin.server.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
+import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.server.fixture.KeyValueState;
+import dev.quoin.server.fixture.ManualClock;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+class IndexLimitTest {
+    /** Its limit is 150,000 bytes. */
+    private static final long HEAP_BYTES = 1_000_000;
+
+    private static final PutRequest PUT = PutRequest.getDefaultInstance();
+
+    private long engineBytes;
+
+    @Test
+    void refusesWritesAtTheLimitAlsoWithoutAQuotaAndCountsAnEngineOnTheHeap() throws Exception {
+        try (KeyValueState state = new KeyValueState(new ManualClock())) {
+            Quota quota = quota(state);
+            int keys = 0;
+            while (quota.admits(PUT)) {
+                state.put("k" + keys++, "v");
+            }
+            assertThat(keys).isBetween(300, 400);
+            assertThat(quota.admitsLease()).isFalse();
+            assertThat(quota.deletionLimit()).isNull();
+            state.delete("k0");
+            state.delete("k1");
+            assertThat(quota.admits(PUT)).isTrue();
+            engineBytes = 1_000;
+            assertThat(quota.admits(PUT)).isFalse();
+        }
+    }
+
+    @Test
+    void refusesOnlyLargeDeletionsOfDataThatAMemberWithMoreMemoryWrote() throws Exception {
+        try (KeyValueState state = new KeyValueState(new ManualClock())) {
+            for (int i = 0; i < 3_000; i++) {
+                state.put("k" + i, "v");
+            }
+            IndexLimit limit = Objects.requireNonNull(quota(state).deletionLimit());
+            limit.checkDeletions(List.of(deletion("k90", "k95")));
+            assertThatThrownBy(() -> limit.checkDeletions(List.of(deletion("k", "l"))))
+                    .isInstanceOfSatisfying(
+                            MemberException.class,
+                            e -> assertThat(e.code()).isEqualTo(EtcdError.Code.RESOURCE_EXHAUSTED))
+                    .hasMessageContaining("delete smaller ranges");
+        }
+    }
+
+    private Quota quota(KeyValueState state) {
+        return new Quota(-1, () -> true, () -> 0, new IndexLimit(state.keyValues, () -> engineBytes, HEAP_BYTES));
+    }
+
+    private static DeleteRangeRequest deletion(String key, String end) {
+        return DeleteRangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setRangeEnd(ByteString.copyFromUtf8(end))
+                .build();
+    }
+}

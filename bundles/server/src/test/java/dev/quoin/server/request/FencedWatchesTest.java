@@ -1,0 +1,36 @@
+package dev.quoin.server.request;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.api.mvcc.WatchEvents;
+import dev.quoin.api.mvcc.WatchListener;
+import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.api.server.EtcdError;
+import dev.quoin.server.fixture.KeyValueState;
+import dev.quoin.server.fixture.ManualClock;
+import org.junit.jupiter.api.Test;
+
+class FencedWatchesTest {
+    private static final WatchListener DEAF = new WatchListener() {
+        @Override
+        public boolean offer(long watchId, WatchEvents events) {
+            return true;
+        }
+
+        @Override
+        public void compacted(long watchId, long compactRevision) {}
+    };
+
+    @Test
+    void refusesWatchesAsCorruptWhileFencedAndAsStoppedAfterwards() throws Exception {
+        try (KeyValueState state = new KeyValueState(new ManualClock())) {
+            Guard guard = new Guard(() -> false, CompatibilityLevel.V3_5);
+            Watches watches = new Watches(state.keyValues, guard);
+            guard.fence();
+            watches.stopped();
+            assertThatThrownBy(() -> watches.open(DEAF, () -> {})).hasMessage(EtcdError.CORRUPT.text());
+            guard.stop();
+            assertThatThrownBy(() -> watches.open(DEAF, () -> {})).hasMessage(EtcdError.STOPPED.text());
+        }
+    }
+}
