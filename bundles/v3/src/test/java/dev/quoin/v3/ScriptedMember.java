@@ -17,6 +17,7 @@ import dev.quoin.api.server.Reply;
 import dev.quoin.api.server.WatchRequests;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -65,6 +66,9 @@ final class ScriptedMember implements Member, WatchRequests, WatchStream {
     private <T> T scripted(Class<T> type) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, args) -> {
             Script<Object, Object> script = scripts.get(method.getName());
+            if (script == null && method.isDefault()) {
+                return InvocationHandler.invokeDefault(self, method, args);
+            }
             if (script == null) {
                 throw new AssertionError("unexpected " + method);
             }
