@@ -30,6 +30,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Whatever keys a member accepts it lists, starts on and deletes. With {@code -Dfull} there are 5,000,000 small ones. */
 class KeyLimitTest {
     private static final int PUTS_PER_TXN = 128;
+
+    /** All keys of the default run, and as many as the client's heap holds. */
+    private static final int LISTED_MAX = 100_000;
+
     private static final ByteString FROM = bytes("/");
     private static final ByteString END = bytes("0");
 
@@ -37,10 +41,11 @@ class KeyLimitTest {
     Path directory;
 
     @ParameterizedTest
-    @CsvSource({"16, false, 4g, 5000000", "1000, true, 6g, 600000"})
-    void raisesNospaceBeforeTheHeapIsFullAndGetsOutOfIt(int keyBytes, boolean leased, String fullHeap, int fullKeys)
-            throws Exception {
-        Map<String, String> heap = Seeds.full() ? Server.asInstalled(fullHeap) : Map.of("QUOIN_HEAP", "96m");
+    @CsvSource({"16, 5000000", "1000, 600000"})
+    void raisesNospaceBeforeTheHeapIsFullAndGetsOutOfIt(int keyBytes, int fullKeys) throws Exception {
+        // The client's heap does not hold the list of a lease with all keys of the full size.
+        boolean leased = keyBytes > 100 && !Seeds.full();
+        Map<String, String> heap = Seeds.full() ? Server.asInstalled("4g") : Map.of("QUOIN_HEAP", "96m");
         Path data = directory.resolve("data");
         long keys;
         try (Server server = Server.start(Kind.QUOIN, data, heap, "--quota-backend-bytes=8000000000");
@@ -97,8 +102,10 @@ class KeyLimitTest {
                             .setKey(FROM)
                             .setRangeEnd(END)
                             .setKeysOnly(true)
+                            .setLimit(LISTED_MAX)
                             .build());
-            assertThat((long) listed.getKvsCount()).isEqualTo(keys);
+            assertThat(listed.getCount()).isEqualTo(keys);
+            assertThat((long) listed.getKvsCount()).isEqualTo(Math.min(keys, LISTED_MAX));
 
             ByteString someEnd = listed.getKvs(listed.getKvsCount() / 2).getKey();
             Connection.Call<WatchResponse> watch =
@@ -109,11 +116,11 @@ class KeyLimitTest {
                             .setRangeEnd(END)
                             .build());
             assertThat(deleted.getDeleted()).isEqualTo(keys);
-            assertThat((long) watch.next().getEventsCount()).isEqualTo(keys / 2);
+            assertThat(watch.next().getEventsCount()).isEqualTo(listed.getKvsCount() / 2);
             client.keyValues()
                     .compact(CompactionRequest.newBuilder()
                             .setRevision(deleted.getHeader().getRevision())
-                            .setPhysical(!Seeds.full())
+                            .setPhysical(true)
                             .build());
         }
     }

@@ -2,7 +2,6 @@ package dev.quoin.compat.memory;
 
 import static dev.quoin.compat.memory.Connection.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -10,6 +9,7 @@ import dev.quoin.compat.Client;
 import dev.quoin.compat.Seeds;
 import dev.quoin.compat.Server;
 import dev.quoin.compat.Server.Kind;
+import dev.quoin.env.fixture.EtcdProcess;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeResponse;
 import dev.quoin.rpc.etcdserverpb.HashKVRequest;
@@ -33,6 +33,7 @@ import dev.quoin.rpc.mvccpb.Event;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import io.grpc.Status;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -46,10 +47,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One member whose values take more than its heap and its direct memory: 100 MB, or 1.2 GB with {@code -Dfull}. */
+/** One member whose values take more than its heap and its direct memory. With {@code -Dfull} it lists 1.2 GB. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class LargeResponsesTest {
-    private static final int KEYS = Seeds.full() ? 1200 : 100;
+    private static final int KEYS = 100;
     private static final int VALUE_BYTES = 1_000_000;
     private static final Map<String, String> SMALL = Map.of("QUOIN_HEAP", "96m", "QUOIN_DIRECT", "48m");
     private static final ByteString FROM = bytes("/box/");
@@ -85,7 +86,7 @@ class LargeResponsesTest {
     void answersLargeRangesAtOnceAndWhole() throws Exception {
         try (Connection client = new Connection(server)) {
             List<Connection.Call<RangeResponse>> calls = new ArrayList<>();
-            for (int i = 0; i < (Seeds.full() ? 1 : 3); i++) {
+            for (int i = 0; i < 3; i++) {
                 calls.add(client.call(KVGrpc.getRangeMethod(), ALL));
             }
             for (Connection.Call<RangeResponse> call : calls) {
@@ -180,10 +181,6 @@ class LargeResponsesTest {
             assertWhole(response.getResponses(1).getResponseRange().getKvsList());
             assertThat(response.getResponses(1).getResponseRange().getKvs(0).getVersion())
                     .isEqualTo(2);
-            if (Seeds.full()) {
-                assertThatThrownBy(() -> client.keyValues().txn(txn.addSuccess(list).build()))
-                        .hasMessageContaining("RESOURCE_EXHAUSTED");
-            }
         }
         server.kill();
         server.close();
@@ -216,6 +213,39 @@ class LargeResponsesTest {
             WatchResponse refusal = all.next();
             assertThat(refusal.getCanceled()).isTrue();
             assertThat(refusal.getCompactRevision()).isEqualTo(response.getHeader().getRevision() + 1);
+        }
+    }
+
+    @Test
+    @Order(7)
+    void answersEtcdctlInPieces() throws Exception {
+        int keys = Seeds.full() ? 1200 : 10;
+        try (Connection client = new Connection(server)) {
+            for (int i = 0; i < keys; i++) {
+                client.keyValues().put(put(i).build());
+            }
+            // Not this JVM's client: its heap is too small.
+            ProcessBuilder get = new ProcessBuilder(
+                    EtcdProcess.CLIENT.toString(),
+                    "--endpoints=" + server.endpoint(),
+                    "--command-timeout=10m",
+                    "--keepalive-timeout=10m",
+                    "get",
+                    "/box/",
+                    "--prefix",
+                    "--write-out=protobuf");
+            get.environment().put("ETCDCTL_API", "3");
+            Process etcdctl = get.redirectErrorStream(true).start();
+            assertThat(etcdctl.getInputStream().transferTo(OutputStream.nullOutputStream()))
+                    .isBetween((long) keys * VALUE_BYTES, keys * (VALUE_BYTES + 100L));
+            assertThat(etcdctl.waitFor()).isZero();
+
+            if (Seeds.full()) {
+                RequestOp.Builder list = RequestOp.newBuilder().setRequestRange(ALL);
+                TxnRequest twice = TxnRequest.newBuilder().addSuccess(list).addSuccess(list).build();
+                assertThat(client.call(KVGrpc.getTxnMethod(), twice).status().getCode())
+                        .isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+            }
         }
     }
 
