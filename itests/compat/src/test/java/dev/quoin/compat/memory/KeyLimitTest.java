@@ -10,7 +10,6 @@ import dev.quoin.compat.Server;
 import dev.quoin.compat.Server.Kind;
 import dev.quoin.rpc.etcdserverpb.CompactionRequest;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
-import dev.quoin.rpc.etcdserverpb.DeleteRangeResponse;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
@@ -110,16 +109,26 @@ class KeyLimitTest {
             ByteString someEnd = listed.getKvs(listed.getKvsCount() / 2).getKey();
             Connection.Call<WatchResponse> watch =
                     client.watch(WatchCreateRequest.newBuilder().setKey(FROM).setRangeEnd(someEnd));
-            DeleteRangeResponse deleted = client.keyValues()
-                    .deleteRange(DeleteRangeRequest.newBuilder()
-                            .setKey(FROM)
-                            .setRangeEnd(END)
-                            .build());
-            assertThat(deleted.getDeleted()).isEqualTo(keys);
-            assertThat(watch.next().getEventsCount()).isEqualTo(listed.getKvsCount() / 2);
+            DeleteRangeRequest all =
+                    DeleteRangeRequest.newBuilder().setKey(FROM).setRangeEnd(END).build();
+            try {
+                assertThat(client.keyValues().deleteRange(all).getDeleted()).isEqualTo(keys);
+            } catch (StatusRuntimeException e) {
+                // Millions of keys take longer than a request may, as in etcd; they are deleted all the same.
+                assertThat(e).hasMessage("UNAVAILABLE: etcdserver: request timed out");
+            }
+            WatchResponse events = watch.next();
+            assertThat(events.getEventsCount()).isEqualTo(listed.getKvsCount() / 2);
+            RangeRequest count = RangeRequest.newBuilder()
+                    .setKey(FROM)
+                    .setRangeEnd(END)
+                    .setCountOnly(true)
+                    .setSerializable(true)
+                    .build();
+            assertThat(client.keyValues().range(count).getCount()).isZero();
             client.keyValues()
                     .compact(CompactionRequest.newBuilder()
-                            .setRevision(deleted.getHeader().getRevision())
+                            .setRevision(events.getHeader().getRevision())
                             .setPhysical(true)
                             .build());
         }
