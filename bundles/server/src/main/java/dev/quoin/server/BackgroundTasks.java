@@ -67,7 +67,9 @@ final class BackgroundTasks implements AutoCloseable {
                 V2Expiry.INTERVAL_MILLIS,
                 new V2Expiry(state.tree(), consensus.loop(), requests.proposals, parts.clock()));
         ticker.every(PURGE_MILLIS, consensus.snapshots()::purgeSoon);
-        ticker.every(KEY_RELOAD_MILLIS, requests.gate::reloadKeys);
+        if (state.authorizer().store().signsTokens()) {
+            ticker.every(KEY_RELOAD_MILLIS, requests.gate::reloadKeys);
+        }
         ticker.every(VERSION_MILLIS, monitorVersion);
         requests.integrity.start(ticker);
         ticker.every(

@@ -100,7 +100,7 @@ public final class Gate implements AutoCloseable {
 
     /** Looks for new signing keys in the background; to be called every second or so. */
     public void reloadKeys() {
-        if (store.signsTokens() && reloading.compareAndSet(false, true)) {
+        if (reloading.compareAndSet(false, true)) {
             Runnable reload = () -> {
                 reloading.set(false);
                 store.reloadKeys();

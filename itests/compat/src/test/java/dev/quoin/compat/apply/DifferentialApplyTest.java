@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The same log, applied by etcd and by Quoin, leads to the same history, leases, alarms and members. */
+/** The same log, applied by etcd and by Quoin, leads to the same history, leases, alarms, members, users and roles. */
 @Execution(ExecutionMode.CONCURRENT)
 class DifferentialApplyTest {
 
@@ -75,8 +75,8 @@ class DifferentialApplyTest {
         Path quoinData = directory.resolve("quoin-" + count);
         log.write(etcdData, count);
         log.write(quoinData, count);
-        try (Server quoin = Server.launch(Server.Kind.QUOIN, log.release(), quoinData, Map.of());
-                Server etcd = Server.launch(Server.Kind.ETCD, log.release(), etcdData, Map.of())) {
+        try (Server quoin = Server.launch(Server.Kind.QUOIN, log.release(), quoinData, Map.of(), "--bcrypt-cost=4");
+                Server etcd = Server.launch(Server.Kind.ETCD, log.release(), etcdData, Map.of(), "--bcrypt-cost=4")) {
             int index = log.written(count);
             return new Pair(count, state(etcd, index, directory), state(quoin, index, directory));
         }

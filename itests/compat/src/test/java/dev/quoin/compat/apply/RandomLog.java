@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The committed log of a cluster of one member, made from a seed; any beginning of it is a committed log too. */
 final class RandomLog {
@@ -38,6 +39,9 @@ final class RandomLog {
 
     private final long seed;
     private final Release release;
+
+    /** Every fourth log enables authentication. */
+    private final @Nullable RandomAuth auth;
     private final List<LoggedEntry> entries = new ArrayList<>();
 
     /** Who votes besides the member after each entry. */
@@ -47,6 +51,7 @@ final class RandomLog {
         this.release = release;
         this.seed = seed;
         Random random = new Random(seed);
+        auth = Math.floorMod(seed, 4) == 3 ? new RandomAuth(random, release) : null;
         RandomRequests requests = new RandomRequests(random, MEMBER);
         RandomMembers members = new RandomMembers(random, MEMBER, "http://127.0.0.1:2380", release.minor() >= 5);
         entries.add(founding());
@@ -70,7 +75,7 @@ final class RandomLog {
         } else if (kind == 6) {
             return attributes(members.published(), "n" + random.nextInt(9), List.of("http://127.0.0.1:9"));
         }
-        InternalRaftRequest request = requests.next();
+        InternalRaftRequest request = auth == null ? requests.next() : auth.instead(requests.next());
         return LoggedEntry.normal(request.toByteArray(), request);
     }
 
@@ -100,7 +105,7 @@ final class RandomLog {
 
     /** How many entries a directory has that was written with the first {@code count}. */
     int written(int count) {
-        return count + otherVoters.get(count - 1).size();
+        return count + otherVoters.get(count - 1).size() + (auth == null ? 0 : 1);
     }
 
     /**
@@ -111,6 +116,9 @@ final class RandomLog {
         Random random = new Random(seed);
         List<LoggedEntry> whole = new ArrayList<>(entries.subList(0, first));
         otherVoters.get(first - 1).stream().sorted().forEach(voter -> whole.add(RandomMembers.closing(voter)));
+        if (auth != null) {
+            whole.add(RandomAuth.closing());
+        }
         int count = whole.size();
         byte[] metadata = Metadata.newBuilder()
                 .setNodeID(MEMBER)

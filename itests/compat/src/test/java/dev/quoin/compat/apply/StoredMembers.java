@@ -1,11 +1,13 @@
 package dev.quoin.compat.apply;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.compat.Client;
 import dev.quoin.compat.Server;
 import dev.quoin.env.LocalDisk;
+import dev.quoin.rpc.authpb.User;
 import dev.quoin.rpc.etcdserverpb.Member;
 import dev.quoin.rpc.etcdserverpb.MemberListRequest;
 import dev.quoin.rpc.etcdserverpb.SnapshotRequest;
@@ -13,12 +15,14 @@ import dev.quoin.rpc.etcdserverpb.SnapshotResponse;
 import dev.quoin.snapshot.BboltImages;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 
 /**
- * The membership as a server lists it and as its database has it, as text. What a server publishes about itself when it
+ * The membership as a server lists it and as its database has it, and the stored users and roles, as text. What a server publishes about itself when it
  * starts is left out, because that names its ports.
  */
 final class StoredMembers {
@@ -42,8 +46,26 @@ final class StoredMembers {
             for (Bucket bucket : BUCKETS) {
                 append(text, image, bucket, Long.toHexString(self));
             }
+            appendAuth(text, image);
         }
         return text.toString();
+    }
+
+    /** Without the hashes' salt, which each member may draw itself. An absent revision is the first. */
+    private static void appendAuth(StringBuilder text, BackendSnapshot image) throws IOException {
+        byte[] revision = image.get(Bucket.AUTH, "authRevision".getBytes(StandardCharsets.UTF_8));
+        text.append("auth revision ").append(revision == null ? 1 : ByteBuffer.wrap(revision).getLong());
+        try (BackendSnapshot.Cursor users = image.scan(Bucket.AUTH_USERS, new byte[0], null)) {
+            while (users.next()) {
+                User user = User.parseFrom(users.value());
+                text.append(user.toBuilder().setPassword(user.getPassword().substring(0, Math.min(7, user.getPassword().size()))));
+            }
+        }
+        try (BackendSnapshot.Cursor roles = image.scan(Bucket.AUTH_ROLES, new byte[0], null)) {
+            while (roles.next()) {
+                text.append(TextFormat.escapeBytes(roles.value())).append('\n');
+            }
+        }
     }
 
     private static Member withoutClientUrls(Member member) {

@@ -30,6 +30,7 @@ final class Normal {
             "etcdserverpb.HashResponse.hash");
 
     private static final Pattern RUN = Pattern.compile("(.)\\1{99,}");
+    private static final Pattern SIMPLE_TOKEN = Pattern.compile("token: \"[a-zA-Z]{16}\\.[0-9]+\"");
     private static final Pattern ADDRESS = Pattern.compile("127\\.0\\.0\\.1:[0-9]+");
     private static final Pattern MEMBER = Pattern.compile("\\b[0-9a-f]{13,16}\\b");
     private static final Pattern NUMBERED = Pattern.compile(
@@ -57,6 +58,7 @@ final class Normal {
     static String message(Message message, long nanos) {
         Message compared = withLostTime(masked(message), nanos);
         String line = TextFormat.printer().emittingSingleLine(true).printToString(compared);
+        line = SIMPLE_TOKEN.matcher(line).replaceAll("token: TOKEN");
         String out = MEMBER_NUMBER.matcher(line).replaceAll("memberID:MEMBER");
         // Go's protobuf library puts one or two spaces between fields, depending on the build.
         out = out.replace("MEMBER  alarm:", "MEMBER alarm:");

@@ -1,9 +1,13 @@
 package dev.quoin.compat.session;
 
 import com.google.protobuf.Message;
+import dev.quoin.compat.Credentials;
 import dev.quoin.compat.Server;
 import dev.quoin.env.fixture.Etcdctl;
+import dev.quoin.rpc.etcdserverpb.AuthenticateRequest;
+import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
 import io.grpc.CallOptions;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
@@ -27,6 +31,8 @@ final class Session implements AutoCloseable {
     private final Server server;
     private final ManagedChannel channel;
     private final Calls calls;
+    private final Credentials credentials = new Credentials("");
+    private final Map<String, String> tokens = new HashMap<>(Map.of("nobody", ""));
     private final Pages pages;
     private final Map<String, Stream> streams = new HashMap<>();
 
@@ -35,7 +41,7 @@ final class Session implements AutoCloseable {
         this.channel = ManagedChannelBuilder.forAddress("127.0.0.1", server.clientPort())
                 .usePlaintext()
                 .build();
-        this.calls = new Calls(channel);
+        this.calls = new Calls(ClientInterceptors.intercept(channel, credentials));
         this.pages = new Pages(server.endpoint());
     }
 
@@ -78,6 +84,8 @@ final class Session implements AutoCloseable {
             case "repeat" -> calls.repeat(Integer.parseInt(words[0]), words[1], words[2]);
             case "gzip" -> calls.compressed(step.word(), step.tail());
             case "with" -> calls.withHeader(words[0], words[1], words[2]);
+            case "login" -> login(words[0], words[1]);
+            case "as" -> as(words[0]);
             case "raw" -> calls.raw(step.word(), step.tail());
             case "etcdctl" -> etcdctl(calls.filled(step.rest()));
             case "http" -> pages.ask(step.rest());
@@ -86,6 +94,17 @@ final class Session implements AutoCloseable {
             case "metrics" -> pages.metrics(step.rest());
             default -> calls.call(step.verb(), step.rest());
         };
+    }
+
+    private String login(String user, String password) {
+        AuthenticateRequest request = AuthenticateRequest.newBuilder().setName(user).setPassword(password).build();
+        tokens.put(user, AuthGrpc.newBlockingStub(channel).authenticate(request).getToken());
+        return as(user);
+    }
+
+    private String as(String user) {
+        credentials.use(tokens.get(user));
+        return "as " + user;
     }
 
     private String await(String path, String text) throws IOException {

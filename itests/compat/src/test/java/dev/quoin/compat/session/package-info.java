@@ -10,6 +10,8 @@
  * KV/Range key: "a" limit: 2           a unary call, the request in protobuf's text format
  * repeat 5 KV/Put key: "k${i}"         the same call for i = 1…5
  * with hasleader=true KV/Range key: "a"  the same call with metadata
+ * login alice secret                   authenticates; the calls and streams that follow carry the token
+ * as alice                             goes back to the token of an earlier login, or to none as "nobody"
  * gzip KV/Range key: "a"               the same call with a compressed request
  * raw KV/Range 0aff                    a call whose request is these bytes
  * open w Watch/Watch                   opens a stream by the name of w

@@ -1,0 +1,132 @@
+package dev.quoin.compat.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.compat.Release;
+import dev.quoin.compat.Server;
+import dev.quoin.compat.Server.Kind;
+import dev.quoin.env.fixture.Ports;
+import dev.quoin.rpc.etcdserverpb.HashKVResponse;
+import dev.quoin.rpc.etcdserverpb.StatusResponse;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** One etcd member and one Quoin member with authentication enabled. */
+class MixedClusterTest {
+    @TempDir
+    private Path directory;
+
+    static List<Release> releases() {
+        return Release.tested();
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void usersTokensAndLeasesWorkThroughEitherMember(Release release) throws IOException {
+        List<String> urls = List.of("http://127.0.0.1:" + Ports.free(), "http://127.0.0.1:" + Ports.free());
+        try (Server first = launch(Kind.ETCD, release, urls, 0);
+                Server second = launch(Kind.QUOIN, release, urls, 1);
+                Rpcs etcd = new Rpcs(first);
+                Rpcs quoin = new Rpcs(second)) {
+            second.awaitAnswer("/version", "\"etcdcluster\":\"" + release + ".0\"");
+            first.awaitHealthy();
+            etcd.addUser("", "alice", "from etcd");
+            quoin.addUser("", "bob", "from quoin");
+            String root = quoin.enable("r");
+            for (Rpcs issuer : List.of(etcd, quoin)) {
+                String alice = issuer.login("alice", "from etcd");
+                String bob = issuer.login("bob", "from quoin");
+                for (Rpcs asked : List.of(quoin, etcd)) {
+                    asked.call(alice, "KV/Put", "key: '/alice/k' value: 'v'");
+                    asked.call(bob, "KV/Put", "key: '/bob/k' value: 'v'");
+                    assertThat(asked.outcome(bob, "KV/Put", "key: '/alice/k'")).contains("permission denied");
+                    assertThat(asked.outcome("", "KV/Put", "key: '/alice/k'")).contains("user name is empty");
+                }
+            }
+            leaseIsGuardedAndExpires(etcd, quoin, root);
+            learnerIsPromotedOnlyForRoot(quoin, root, second, urls.get(1));
+            String old = etcd.login("bob", "from quoin");
+            quoin.call(root, "Auth/UserChangePassword", "name: 'bob' password: 'changed'");
+            etcd.login("bob", "changed");
+            assertThat(etcd.outcome(old, "KV/Range", "key: '/bob/k'")).contains("invalid auth token");
+            assertThat(quoin.outcome(old, "KV/Range", "key: '/bob/k'")).contains("invalid auth token");
+            assertThat(hash(quoin, root)).isEqualTo(hash(etcd, root));
+        }
+    }
+
+    /** With Quoin as the follower that forwards lease calls, and then as the leader whose expiry etcd has to accept. */
+    private static void leaseIsGuardedAndExpires(Rpcs etcd, Rpcs quoin, String root) throws IOException {
+        String alice = quoin.login("alice", "from etcd");
+        String bob = quoin.login("bob", "from quoin");
+        lead(etcd, quoin, root);
+        quoin.call(alice, "Lease/LeaseGrant", "ID: 1 TTL: 600");
+        quoin.call(alice, "KV/Put", "key: '/alice/held' lease: 1");
+        assertThat(quoin.outcome(alice, "Lease/LeaseTimeToLive", "ID: 1 keys: true")).contains("/alice/held");
+        assertThat(quoin.outcome(alice, "Lease/LeaseKeepAlive", "ID: 1")).contains("TTL: 600");
+        assertThat(quoin.outcome(bob, "Lease/LeaseTimeToLive", "ID: 1 keys: true")).contains("permission denied");
+        assertThat(quoin.outcome(bob, "Lease/LeaseKeepAlive", "ID: 1")).contains("permission denied");
+        lead(quoin, etcd, root);
+        Eventually.holds("a key with a short lease", () -> {
+            quoin.outcome(alice, "Lease/LeaseGrant", "ID: 2 TTL: 1");
+            return quoin.outcome(alice, "KV/Put", "key: '/alice/short' lease: 2").startsWith("OK");
+        });
+        Eventually.holds("the expiry", () -> {
+            String outcome = etcd.outcome(alice, "KV/Range", "key: '/alice/short'");
+            return outcome.startsWith("OK") && !outcome.contains("/alice/short");
+        });
+    }
+
+    private static void learnerIsPromotedOnlyForRoot(Rpcs quoin, String root, Server server, String peerUrl)
+            throws IOException {
+        assertThat(promoteAtPeerPort(peerUrl, "")).as(server.log()).isEqualTo(403);
+        assertThat(promoteAtPeerPort(peerUrl, quoin.login("bob", "from quoin"))).isEqualTo(403);
+        assertThat(promoteAtPeerPort(peerUrl, root)).as("no such member").isEqualTo(404);
+    }
+
+    private static int promoteAtPeerPort(String peerUrl, String token) throws IOException {
+        var connection = (java.net.HttpURLConnection) java.net.URI.create(peerUrl + "/members/promote/5").toURL().openConnection();
+        connection.setRequestMethod("POST");
+        connection.setRequestProperty("Authorization", token);
+        try {
+            return connection.getResponseCode();
+        } finally {
+            connection.disconnect();
+        }
+    }
+
+    private static void lead(Rpcs next, Rpcs other, String root) throws IOException {
+        Eventually.holds("the leadership transfer", () -> {
+            StatusResponse status = (StatusResponse) next.call(root, "Maintenance/Status", "");
+            long id = status.getHeader().getMemberId();
+            if (status.getLeader() != id) {
+                other.outcome(root, "Maintenance/MoveLeader", "targetID: " + Long.toUnsignedString(id));
+            }
+            return status.getLeader() == id && other.outcome(root, "KV/Range", "key: 'k'").startsWith("OK");
+        });
+    }
+
+    private static String hash(Rpcs member, String root) {
+        member.call(root, "KV/Range", "key: 'k'");
+        HashKVResponse response = (HashKVResponse) member.call(root, "Maintenance/HashKV", "");
+        return response.getHash() + " at " + response.getHeader().getRevision();
+    }
+
+    private Server launch(Kind kind, Release release, List<String> urls, int at) throws IOException {
+        return Server.launch(
+                kind,
+                release,
+                directory.resolve("m" + at),
+                Map.of(),
+                "--name=m" + at,
+                "--bcrypt-cost=4",
+                "--election-timeout=2000",
+                "--listen-peer-urls=" + urls.get(at),
+                "--initial-advertise-peer-urls=" + urls.get(at),
+                "--initial-cluster=m0=" + urls.get(0) + ",m1=" + urls.get(1));
+    }
+}
