@@ -75,13 +75,14 @@
     <bundle start-level="20">mvn:dev.quoin/peer/${project.version}</bundle>
   </feature>
 
-  <!-- Users, roles and tokens. Without it a member serves only while authentication is disabled. -->
+  <!-- Users, roles and tokens. Without it a member serves only while authentication is disabled,
+       so it starts one level before the server. -->
   <feature name="auth" version="${project.version}">
     <feature>runtime</feature>
     <bundle start-level="10">mvn:at.favre.lib/bytes/${bytes.version}</bundle>
     <bundle start-level="10">mvn:at.favre.lib/bcrypt/${bcrypt.version}</bundle>
     <bundle start-level="10">mvn:com.nimbusds/nimbus-jose-jwt/${nimbus.version}</bundle>
-    <bundle start-level="20">mvn:dev.quoin/auth/${project.version}</bundle>
+    <bundle start-level="19">mvn:dev.quoin/auth/${project.version}</bundle>
   </feature>
 
   <!-- The v3 gRPC API. -->

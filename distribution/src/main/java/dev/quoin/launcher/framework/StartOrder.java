@@ -11,6 +11,9 @@ public final class StartOrder {
     /** What the member is made of: see features.xml. */
     private static final int APPLY_PATH = 20;
 
+    /** Parts that the member would start without, if they came later. */
+    private static final int OPTIONAL_PARTS = 19;
+
     private final Map<Bundle, Integer> levels = new LinkedHashMap<>();
 
     public void add(Bundle bundle, int level) {
@@ -32,6 +35,7 @@ public final class StartOrder {
     }
 
     private boolean isApplyPath(Bundle bundle) {
-        return levels.getOrDefault(bundle, 0) == APPLY_PATH;
+        int level = levels.getOrDefault(bundle, 0);
+        return level == APPLY_PATH || level == OPTIONAL_PARTS;
     }
 }
