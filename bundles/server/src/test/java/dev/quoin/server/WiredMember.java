@@ -1,12 +1,14 @@
 package dev.quoin.server;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.api.auth.AuthStores;
 import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.mvcc.RangeContent;
 import dev.quoin.api.server.Caller;
+import dev.quoin.auth.BucketAuthStores;
 import dev.quoin.backend.MemoryBackends;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.CrashableDisk;
@@ -68,23 +70,37 @@ final class WiredMember implements AutoCloseable {
     static WiredMember start(
             CrashableDisk disk, WiredPeers network, ActiveBackend backend, Map<String, Object> settings)
             throws IOException, BootException {
-        WiredMember wired = new WiredMember(disk, network, backend, settings);
+        WiredMember wired = new WiredMember(disk, network, backend, settings, null);
         wired.member.start();
         return wired;
     }
 
-    private WiredMember(CrashableDisk kept, WiredPeers network, ActiveBackend backend, Map<String, Object> settings)
+    /** Starts a member that has the auth bundle. */
+    static WiredMember startWithAuth(CrashableDisk disk, WiredPeers network, Map<String, Object> settings)
+            throws IOException, BootException {
+        AuthStores auth = new BucketAuthStores(new SystemClock());
+        WiredMember wired = new WiredMember(disk, network, MemoryBackends.on(disk), settings, auth);
+        wired.member.start();
+        return wired;
+    }
+
+    private WiredMember(
+            CrashableDisk kept, WiredPeers network, ActiveBackend backend, Map<String, Object> settings, AuthStores auth)
             throws IOException, BootException {
         StallingDisk disk = new StallingDisk(kept);
         this.name = (String) settings.get("name");
         this.disk = kept;
         this.stalling = disk;
-        MemberParts parts = parts(disk, network, backend, meters);
+        MemberParts parts = parts(disk, network, backend, meters, auth);
         member = new MemberOpening(Flags.options(settings), parts, observer()).open(() -> false);
     }
 
     /** What such a member is made of. */
     static MemberParts parts(Disk disk, WiredPeers network, ActiveBackend backend, Meters meters) {
+        return parts(disk, network, backend, meters, null);
+    }
+
+    private static MemberParts parts(Disk disk, WiredPeers network, ActiveBackend backend, Meters meters, AuthStores auth) {
         Clock clock = new SystemClock();
         return new MemberParts(
                 new RaftCores(),
@@ -100,7 +116,7 @@ final class WiredMember implements AutoCloseable {
                 network.transports(),
                 new ThreadExecutors(),
                 new Random(SEED + disk.hashCode()),
-                null);
+                auth);
     }
 
     private MemberEvents.Observer observer() {

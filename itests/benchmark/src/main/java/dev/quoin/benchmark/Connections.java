@@ -1,5 +1,6 @@
 package dev.quoin.benchmark;
 
+import io.grpc.ClientInterceptor;
 import io.grpc.KnownLength;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -29,6 +30,10 @@ final class Connections implements AutoCloseable {
 
     /** Spreads the connections over several members, one after the other. */
     Connections(List<ServerProcess> servers, int count) throws IOException {
+        this(servers, count, List.of());
+    }
+
+    Connections(List<ServerProcess> servers, int count, List<ClientInterceptor> interceptors) throws IOException {
         for (int i = 0; i < count; i++) {
             ServerProcess server = servers.get(i % servers.size());
             NettyChannelBuilder builder = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
@@ -36,6 +41,7 @@ final class Connections implements AutoCloseable {
                     .channelType(NioSocketChannel.class)
                     .directExecutor()
                     .disableRetry()
+                    .intercept(interceptors)
                     .maxInboundMessageSize(Integer.MAX_VALUE);
             if (server.tls()) {
                 builder.sslContext(GrpcSslContexts.forClient()

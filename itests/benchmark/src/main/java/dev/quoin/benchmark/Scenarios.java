@@ -25,6 +25,14 @@ final class Scenarios {
         int[] many = {100, 1000};
         rows.add(unary("mixed 80/20", many, scaled(100_000, scale), requests.mixed(), false));
         rows.add(unary("txn", many, scaled(80_000, scale), requests.txns(), false));
+        long ranges = scaled(150_000, scale);
+        rows.add(new AuthOperation("auth: put 100/1000", 100, 1000, scaled(100_000, scale), requests.puts(), null));
+        rows.add(new AuthOperation("auth: linearizable range 100/1000", 100, 1000, ranges, requests.ranges(false), null));
+        rows.add(new AuthOperation("auth: mixed 10/100", 10, 100, scaled(20_000, scale), requests.mixed(), null));
+        for (String password : List.of(AuthOperation.PASSWORD, "wrong")) {
+            String name = "auth: mixed 10/100, storm of " + (password.equals("wrong") ? "failing " : "") + "logins";
+            rows.add(new AuthOperation(name, 10, 100, scaled(20_000, scale), requests.mixed(), password));
+        }
         rows.add(new KeepAlives("lease keep-alive 100/1000", 100, 1000, scaled(150_000, scale)));
         rows.add(new FanOut("watch 1 → 1,000", 10, 1_000, (int) scaled(1_000, scale)));
         rows.add(new FanOut("watch 1 → 10,000", 100, 10_000, (int) scaled(150, scale)));

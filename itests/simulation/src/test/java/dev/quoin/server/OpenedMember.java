@@ -14,12 +14,14 @@ import dev.quoin.api.mvcc.MvccStores;
 import dev.quoin.api.mvcc.RangeContent;
 import dev.quoin.api.peer.PeerTransports;
 import dev.quoin.api.raft.Rafts;
+import dev.quoin.api.server.AuthRequests;
 import dev.quoin.api.server.ClusterRequests;
 import dev.quoin.api.server.KeyValueRequests;
 import dev.quoin.api.server.LeaseRequests;
 import dev.quoin.api.server.MaintenanceRequests;
 import dev.quoin.api.server.WatchRequests;
 import dev.quoin.api.wal.WriteAheadLogs;
+import dev.quoin.auth.BucketAuthStores;
 import dev.quoin.rpc.etcdserverpb.AlarmMember;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.server.bootstrap.BootException;
@@ -37,6 +39,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -96,7 +99,7 @@ public final class OpenedMember {
                 around.peers(),
                 around.lanes(),
                 around.random(),
-                null);
+                new BucketAuthStores(around.clock(), () -> new Random(around.clock().nanos())));
         MemberEvents.Observer observer = new MemberEvents.Observer() {
             @Override
             public void ready() {
@@ -109,6 +112,10 @@ public final class OpenedMember {
             }
         };
         return new OpenedMember(new MemberOpening(options, parts, observer).open(() -> false), index);
+    }
+
+    public AuthRequests auth() {
+        return member.requests.auth;
     }
 
     public void start() {

@@ -59,7 +59,7 @@ final class Caretaker {
         MoveLeaderRequest request = MoveLeaderRequest.newBuilder()
                 .setTargetID(successor.member().id())
                 .build();
-        ask(leader, member -> member.maintenances().moveLeader(Caller.ANONYMOUS, request, counted(Fault.LEADER_MOVED)));
+        ask(leader, member -> member.maintenances().moveLeader(Caller.LOCAL, request, counted(Fault.LEADER_MOVED)));
     }
 
     /** Mostly what all watchers have seen, now and then all there is. */
@@ -81,7 +81,7 @@ final class Caretaker {
                     .setRevision(revision)
                     .setPhysical(random.nextBoolean())
                     .build();
-            ask(asked, member -> member.keyValues().compact(Caller.ANONYMOUS, request, counted(Fault.COMPACTED)));
+            ask(asked, member -> member.keyValues().compact(Caller.LOCAL, request, counted(Fault.COMPACTED)));
         }
     }
 
@@ -111,7 +111,7 @@ final class Caretaker {
                     .setMemberID(alarm.getMemberID())
                     .setAlarm(alarm.getAlarm())
                     .build();
-            ask(asked, member -> member.maintenances().alarm(Caller.ANONYMOUS, request, counted(Fault.SPACE_ALARM)));
+            ask(asked, member -> member.maintenances().alarm(Caller.LOCAL, request, counted(Fault.SPACE_ALARM)));
         }
     }
 

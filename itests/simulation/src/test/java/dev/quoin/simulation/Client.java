@@ -110,7 +110,7 @@ final class Client {
         ByteString key = ByteString.copyFromUtf8(operation.key());
         if (operation instanceof Operation.Get) {
             member.range(
-                    Caller.ANONYMOUS,
+                    Caller.LOCAL,
                     RangeRequest.newBuilder().setKey(key).build(),
                     reply(
                             begun,
@@ -121,14 +121,14 @@ final class Client {
                                     response.getHeader().getRevision())));
         } else if (operation instanceof Operation.Put put) {
             member.put(
-                    Caller.ANONYMOUS,
+                    Caller.LOCAL,
                     put(key, put.value()),
                     reply(
                             begun,
                             response -> new Answer.Written(response.getHeader().getRevision())));
         } else if (operation instanceof Operation.Delete) {
             member.deleteRange(
-                    Caller.ANONYMOUS,
+                    Caller.LOCAL,
                     DeleteRangeRequest.newBuilder().setKey(key).build(),
                     reply(
                             begun,
@@ -137,7 +137,7 @@ final class Client {
                                     response.getHeader().getRevision())));
         } else if (operation instanceof Operation.CompareAndSet swap) {
             member.txn(
-                    Caller.ANONYMOUS,
+                    Caller.LOCAL,
                     TxnRequest.newBuilder()
                             .addCompare(compare(key, swap.expected()))
                             .addSuccess(RequestOp.newBuilder().setRequestPut(put(key, swap.value())))

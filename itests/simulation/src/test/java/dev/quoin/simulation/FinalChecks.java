@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
 final class FinalChecks {
 
     private static final List<Bucket> REPLICATED =
-            List.of(Bucket.KEY, Bucket.LEASE, Bucket.MEMBERS, Bucket.MEMBERS_REMOVED, Bucket.CLUSTER, Bucket.ALARM);
+            List.of(Bucket.KEY, Bucket.LEASE, Bucket.MEMBERS, Bucket.MEMBERS_REMOVED, Bucket.CLUSTER, Bucket.ALARM,
+                    Bucket.AUTH, Bucket.AUTH_USERS, Bucket.AUTH_ROLES);
 
     private static final String TOMBSTONE = ", 116]=";
 

@@ -56,7 +56,7 @@ final class LeaseHolder {
                 .setID(id)
                 .setTTL(1 + random.nextInt(TTL_SECONDS_MAX))
                 .build();
-        ask(member -> member.leases().grant(Caller.ANONYMOUS, request, reply(response -> {
+        ask(member -> member.leases().grant(Caller.LOCAL, request, reply(response -> {
             granted[0] = true;
             world.leases().promised(id, response.getTTL(), since);
             hang(id);
@@ -78,7 +78,7 @@ final class LeaseHolder {
                     .setValue(ByteString.copyFromUtf8("v" + world.nextNumber()))
                     .setLease(id)
                     .build();
-            ask(member -> member.keyValues().put(Caller.ANONYMOUS, put, reply(done -> {})));
+            ask(member -> member.keyValues().put(Caller.LOCAL, put, reply(done -> {})));
         }
     }
 
@@ -98,7 +98,7 @@ final class LeaseHolder {
             world.leases().givenBack(id);
             ask(member -> member.leases()
                     .revoke(
-                            Caller.ANONYMOUS,
+                            Caller.LOCAL,
                             LeaseRevokeRequest.newBuilder().setID(id).build(),
                             reply(done -> {})));
         }
@@ -109,7 +109,7 @@ final class LeaseHolder {
         long since = world.scheduler().now();
         LeaseKeepAliveRequest request =
                 LeaseKeepAliveRequest.newBuilder().setID(id).build();
-        ask(member -> member.leases().keepAlive(Caller.ANONYMOUS, request, heard(response -> {
+        ask(member -> member.leases().keepAlive(Caller.LOCAL, request, heard(response -> {
             if (response.getTTL() > 0) {
                 world.leases().renewed(id, response.getTTL(), since);
             }

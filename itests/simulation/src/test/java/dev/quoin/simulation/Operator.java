@@ -97,7 +97,7 @@ final class Operator {
         ask(
                 asked,
                 cluster -> cluster.list(
-                        Caller.ANONYMOUS,
+                        Caller.LOCAL,
                         MemberListRequest.newBuilder().setLinearizable(true).build(),
                         reply(response -> {
                             if (number == question) {
@@ -215,7 +215,7 @@ final class Operator {
         MemberRemoveRequest request = MemberRemoveRequest.newBuilder().setID(id).build();
         ask(
                 world.anyInService(random),
-                cluster -> cluster.remove(Caller.ANONYMOUS, request, reply(done -> {
+                cluster -> cluster.remove(Caller.LOCAL, request, reply(done -> {
                     world.tally().count(Fault.MEMBER_REMOVED);
                     removed.add(id);
                     forget();
@@ -227,7 +227,7 @@ final class Operator {
                 MemberPromoteRequest.newBuilder().setID(id).build();
         ask(
                 world.anyInService(random),
-                cluster -> cluster.promote(Caller.ANONYMOUS, request, reply(done -> {
+                cluster -> cluster.promote(Caller.LOCAL, request, reply(done -> {
                     world.tally().count(Fault.LEARNER_PROMOTED);
                     promoted.add(id);
                     forget();
@@ -241,7 +241,7 @@ final class Operator {
                 .build();
         ask(
                 world.anyInService(random),
-                cluster -> cluster.add(Caller.ANONYMOUS, request, reply(done -> {
+                cluster -> cluster.add(Caller.LOCAL, request, reply(done -> {
                     world.tally().count(former.contains(spare) ? Fault.MEMBER_ADDED_AGAIN : Fault.MEMBER_ADDED);
                     forget();
                 })));

@@ -26,6 +26,8 @@ enum Violation {
     NOT_WHOLE_IN_TIME,
     /** Replicas that applied the same have another state. */
     REPLICAS_DIFFER,
+    /** A member served or refused a request against an acknowledged change of permissions. */
+    AUTHORIZATION,
     /** No order of the calls explains the clients' answers. */
     NOT_LINEARIZABLE,
     /** The revisions that clients were told do not fit real time, or each other. */

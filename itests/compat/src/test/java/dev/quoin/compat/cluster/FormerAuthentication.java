@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Authentication that a cluster of etcd had, and what the page for migrations tells to do about it. One thread. */
+/** Users and roles of an etcd cluster in which authentication was enabled for a while. One thread. */
 final class FormerAuthentication {
 
     private static final String ROOT = "root:secret";
@@ -21,7 +21,7 @@ final class FormerAuthentication {
 
     private long endedAt;
 
-    /** Enables it, with a user who may read one key, and ends it by the page's steps. */
+    /** Enables it, with a user who may read one key, and disables it again. */
     void beginAndEnd(Cluster cluster) throws IOException {
         Commands commands = cluster.commands();
         // The others may not have applied yet what this one has answered.

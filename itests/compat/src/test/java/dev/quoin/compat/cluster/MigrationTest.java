@@ -32,8 +32,6 @@ class MigrationTest {
      */
     private static final int PAIRS = 3;
 
-    private static final String END_AUTHENTICATION = "auth";
-
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
 
@@ -88,9 +86,6 @@ class MigrationTest {
                 }
                 requireRestored(cluster, snapshot, here.resolve("restored"));
                 Set<String> told = MigrationPage.commands();
-                assertThat(told.remove(END_AUTHENTICATION))
-                        .as("tried on the other way")
-                        .isTrue();
                 assertThat(cluster.commands().run()).containsAll(told);
                 return migration.toll();
             } catch (IOException | AssertionError e) {

@@ -1,0 +1,48 @@
+package dev.quoin.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.api.auth.Identity;
+import java.time.Duration;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SimpleTokensTest {
+    private final SetClock clock = new SetClock();
+    private final SimpleTokens tokens = new SimpleTokens(10, clock);
+
+    @Test
+    void eachUseRestartsTheTtl() {
+        String used = tokens.assign("alice", "abc", 5);
+        String unused = tokens.assign("alice", "def", 6);
+        clock.pass(Duration.ofSeconds(9));
+        assertThat(tokens.identify(used, 3)).isEqualTo(new Identity("alice", 3));
+        tokens.revoke(Set.of("bob"));
+        clock.pass(Duration.ofSeconds(9));
+        assertThat(tokens.identify(used, 4)).isEqualTo(new Identity("alice", 4));
+        assertThat(tokens.identify(unused, 4)).isNull();
+    }
+
+    @Test
+    void revokesOnlyThatUsersTokens() {
+        String alice = tokens.assign("alice", "abc", 5);
+        String bob = tokens.assign("bob", "abc", 6);
+        tokens.revoke(Set.of("alice"));
+        assertThat(tokens.identify(alice, 1)).isNull();
+        assertThat(tokens.identify(bob, 1)).isNotNull();
+    }
+
+    @Test
+    void aLoginWithoutARandomPartMakesNoToken() {
+        tokens.assign("root", "", 5);
+        assertThat(tokens.identify(".5", 1)).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"abc.17, 17", "abc, 0", "abc., 0", "abc.-1, 0", "a.1.2, 0", "a.99999999999999999999, 0"})
+    void findsTheIndex(String token, long index) {
+        assertThat(SimpleTokens.index(token)).isEqualTo(index);
+    }
+}
