@@ -2,6 +2,7 @@ package dev.quoin.lib.log;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 import org.slf4j.event.KeyValuePair;
@@ -14,6 +15,10 @@ import org.slf4j.spi.LoggingEventAware;
 /** A logger of one name. The marker {@value #FATAL} on an error makes its level {@code fatal}. */
 final class EtcdLogger extends LegacyAbstractLogger implements LoggingEventAware {
     static final String FATAL = "FATAL";
+
+    /** At debug level these print every HTTP/2 frame, with the tokens, passwords and values in it. */
+    private static final Set<String> FRAME_DUMPS =
+            Set.of("io.grpc.netty.NettyServerHandler", "io.grpc.netty.NettyClientHandler");
 
     private static final long serialVersionUID = 1;
 
@@ -47,7 +52,7 @@ final class EtcdLogger extends LegacyAbstractLogger implements LoggingEventAware
 
     @Override
     public boolean isDebugEnabled() {
-        return isEnabled(LogLevel.DEBUG);
+        return isEnabled(LogLevel.DEBUG) && !FRAME_DUMPS.contains(name);
     }
 
     @Override

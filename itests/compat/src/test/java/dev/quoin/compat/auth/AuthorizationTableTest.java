@@ -154,7 +154,9 @@ class AuthorizationTableTest {
             rpcs.close();
             stopped.stop();
             String records = Files.readString(audit);
-            assertThat(stopped.log() + records).doesNotContain("password-of", "eyJ", SECRET, "a private value");
+            assertThat((stopped.log() + records).lines())
+                    .filteredOn(line -> Stream.of("password-of", "eyJ", SECRET, "a private value").anyMatch(line::contains))
+                    .isEmpty();
             assertThat(records)
                     .contains("\"user\":\"root\",\"action\":\"UserRevokeRole\",\"target\":\"name:\\\"bob\\\" "
                             + "role:\\\"alice\\\"\",\"result\":\"ok\"");
