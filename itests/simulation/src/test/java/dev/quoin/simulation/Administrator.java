@@ -55,7 +55,7 @@ final class Administrator {
         change("auth_user_add { name: 'user' password: 'p' }", AuthUserAddResponse.getDefaultInstance());
         change("auth_enable {}", AuthEnableResponse.getDefaultInstance());
         probe(() -> Caller.ANONYMOUS, "k0", EtcdError.USER_EMPTY.text());
-        next();
+        world.scheduler().afterMillis(1, this::next);
     }
 
     /** How many reads were rightly refused after a revocation. */
