@@ -9,6 +9,7 @@ import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FeatureList;
 import dev.quoin.launcher.framework.FrameworkFacts;
 import dev.quoin.launcher.process.JulLines;
+import dev.quoin.launcher.process.NetworkDefaults;
 import dev.quoin.launcher.process.ServerProcess;
 import dev.quoin.launcher.process.ServiceManager;
 import dev.quoin.launcher.process.WritableDirectories;
@@ -47,6 +48,7 @@ public final class Main {
     private static Path prepare() {
         System.setProperty("java.util.logging.config.class", JulLines.Configuration.class.getName());
         System.setProperty("io.netty.jfr.enabled", "false");
+        NetworkDefaults.apply();
         return Path.of(System.getProperty("quoin.home", ".")).toAbsolutePath();
     }
 

@@ -4,6 +4,7 @@ import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.endpoint.absence.MissingBundles;
 import io.grpc.BindableService;
+import java.util.function.BooleanSupplier;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -16,14 +17,15 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.metatype.annotations.Designate;
 
-/** Keeps the listeners open, whatever comes and goes behind them. */
+/** Keeps the listeners open, whatever comes and goes behind them. A member that starts waits for them. */
 @Component(
-        service = {},
+        service = BooleanSupplier.class,
+        property = "quoin.role=ports-open",
         immediate = true,
         configurationPid = EndpointConfig.PID,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = EndpointConfig.class)
-public final class EndpointComponent {
+public final class EndpointComponent implements BooleanSupplier {
     private final LiveEndpoint endpoint;
 
     @Activate
@@ -43,6 +45,11 @@ public final class EndpointComponent {
     @Modified
     void configure(EndpointConfig config) {
         endpoint.configure(config);
+    }
+
+    @Override
+    public boolean getAsBoolean() {
+        return endpoint.settled();
     }
 
     @Deactivate

@@ -39,6 +39,11 @@ public final class FailureReport {
         }
     }
 
+    /** Whether a failure is heard, and so ends the process. */
+    synchronized boolean isFatal() {
+        return fatal != null;
+    }
+
     /** The listener is told without the lock: it may stop this very component. */
     void tell(String reason) {
         Consumer<String> listener;

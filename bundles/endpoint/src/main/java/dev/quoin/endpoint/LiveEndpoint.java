@@ -37,6 +37,8 @@ final class LiveEndpoint implements AutoCloseable {
     private @Nullable ExecutorService worker;
     private @Nullable EndpointSettings settings;
     private @Nullable Meters meters;
+    private volatile boolean open;
+    private volatile boolean failed;
     /** Belongs to the worker. */
     private @Nullable Endpoint endpoint;
 
@@ -68,6 +70,11 @@ final class LiveEndpoint implements AutoCloseable {
         this.around = new Surroundings(paths, services, metering, peers, sockets);
     }
 
+    /** Whether a member may start: the ports are open, or cannot be opened in a container, which goes on without them. */
+    boolean settled() {
+        return open || (failed && !failure.isFatal());
+    }
+
     ServiceTable services() {
         return services;
     }
@@ -77,7 +84,7 @@ final class LiveEndpoint implements AutoCloseable {
         try {
             listen(EndpointSettings.read(config));
         } catch (EndpointException | RuntimeException e) {
-            failure.tell(String.valueOf(e.getMessage()));
+            fail(String.valueOf(e.getMessage()));
         }
     }
 
@@ -145,18 +152,25 @@ final class LiveEndpoint implements AutoCloseable {
         closeEndpoint();
         try {
             endpoint = Endpoint.open(next, around);
+            open = true;
             readiness.portsOpened();
         } catch (EndpointException e) {
-            LOG.atError().addKeyValue("error", e.getMessage()).log("cannot listen");
-            failure.tell(String.valueOf(e.getMessage()));
+            LOG.atError().addKeyValue("error", e.getMessage()).log("failed to open the listeners");
+            fail(String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
-            LOG.error("cannot listen", e);
-            failure.tell(e.toString());
+            LOG.error("failed to open the listeners", e);
+            fail(e.toString());
         }
+    }
+
+    private void fail(String reason) {
+        failed = true;
+        failure.tell(reason);
     }
 
     private void closeEndpoint() {
         if (endpoint != null) {
+            open = false;
             readiness.portsClose();
             endpoint.close();
             endpoint = null;

@@ -11,11 +11,18 @@ import dev.quoin.api.peer.PeerTransports;
 import dev.quoin.peer.http.Dialer;
 import dev.quoin.peer.http.Gate;
 import dev.quoin.peer.http.PeerLoops;
+import dev.quoin.peer.http.ProxyRules;
 import dev.quoin.peer.http.SingleRequests;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Opens transports over one set of threads, which start with the first use. Any thread. */
 final class HttpTransports implements PeerTransports, AutoCloseable {
+    /** In a container the member may start before the endpoint, which provides TLS. */
+    private static final int FIRST_TLS_SECONDS_MAX = 10;
+
+    private final CountDownLatch firstTls = new CountDownLatch(1);
     private final Clock clock;
     private final Gate gate;
     private final RaftPages pages;
@@ -40,6 +47,16 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
 
     void secure(@Nullable PeerTls next) {
         tls = next;
+        firstTls.countDown();
+    }
+
+    private @Nullable PeerTls awaitTls() {
+        try {
+            return firstTls.await(FIRST_TLS_SECONDS_MAX, TimeUnit.SECONDS) ? tls : null;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return null;
+        }
     }
 
     @Nullable
@@ -75,6 +92,7 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
     /** Ends all connections and threads. */
     @Override
     public void close() {
+        firstTls.countDown();
         PeerLoops ending;
         synchronized (this) {
             closed = true;
@@ -93,13 +111,13 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
 
     private synchronized Dialer dialer() {
         if (closed) {
-            throw new IllegalStateException("the transport has ended");
+            throw new IllegalStateException("the peer transport is closed");
         }
         Dialer known = dialer;
         if (known == null) {
             PeerLoops started = PeerLoops.start();
             loops = started;
-            known = new Dialer(started, () -> tls, gate);
+            known = new Dialer(started, this::awaitTls, gate, new ProxyRules(System.getenv()));
             dialer = known;
         }
         return known;

@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /** Asks another member for its time every few seconds: measures how far it is and how wrong one of the two clocks. */
 final class Prober {
@@ -116,7 +117,7 @@ final class Prober {
             if (response.status() == 200 && matcher.find()) {
                 measured(Instant.parse(matcher.group(1)), clock.nanos() - begun);
             } else {
-                failed("unexpected answer " + response.status());
+                failed("unexpected response " + response.status());
             }
         } catch (DateTimeParseException e) {
             failed("unexpected time " + matcher.group(1));
@@ -149,7 +150,8 @@ final class Prober {
             drift = driftNanos / 1e9;
             reason = error;
         }
-        if (!well) {
+        // Without a reason, the first probe is still under way.
+        if (!well && reason != null) {
             warn(seconds, reason).log("prober detected unhealthy status");
         }
         if (drift * 1e9 > DRIFT_NANOS_MAX) {
@@ -162,11 +164,11 @@ final class Prober {
         }
     }
 
-    private org.slf4j.spi.LoggingEventBuilder warn(double seconds, @Nullable String reason) {
-        return LOG.atWarn()
+    private LoggingEventBuilder warn(double seconds, @Nullable String reason) {
+        LoggingEventBuilder line = LOG.atWarn()
                 .addKeyValue("round-tripper-name", "ROUND_TRIPPER_RAFT_MESSAGE")
                 .addKeyValue("remote-peer-id", Long.toHexString(id))
-                .addKeyValue("rtt", seconds + "s")
-                .addKeyValue("error", String.valueOf(reason));
+                .addKeyValue("rtt", seconds + "s");
+        return reason == null ? line : line.addKeyValue("error", reason);
     }
 }

@@ -71,7 +71,7 @@ final class RaftIntake {
         } else if (message.type().isLocal() || receiver.received(message)) {
             responder.respond(204, headers, new byte[0]);
         } else {
-            warn("failed to process Raft message", "too many wait");
+            warn("failed to process Raft message", "too many messages are waiting");
             ErrorPages.respond(responder, 500, headers, UNPROCESSED);
         }
     }

@@ -154,6 +154,7 @@ final class EtcdServer implements AutoCloseable {
 
     /** Starts the lanes and the timers; the member elects itself at once where nobody else could be elected. */
     void start() {
+        state.membership().versions().logCapabilities();
         peers.open();
         consensus.loop().start(applier, events);
         consensus.campaignIfAlone();

@@ -47,6 +47,7 @@ final class MemberSupervisor {
     private final Member member;
     private final MemberParts parts;
     private final FrameworkNotifier notifier;
+    private final StartConditions conditions;
     private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, task -> {
         Thread thread = new Thread(task, "quoin-member");
         thread.setDaemon(true);
@@ -61,11 +62,17 @@ final class MemberSupervisor {
     private volatile MemberOptions options;
     private volatile @Nullable EtcdServer server;
 
-    MemberSupervisor(Member member, MemberOptions options, MemberParts parts, FrameworkNotifier notifier) {
+    MemberSupervisor(
+            Member member,
+            MemberOptions options,
+            MemberParts parts,
+            FrameworkNotifier notifier,
+            StartConditions conditions) {
         this.member = member;
         this.options = options;
         this.parts = parts;
         this.notifier = notifier;
+        this.conditions = conditions;
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
@@ -169,7 +176,7 @@ final class MemberSupervisor {
             run = new Run(options);
             current = run;
         }
-        if (!awaitDirectory(run)) {
+        if (!conditions.await(StartConditions.BUNDLES_STARTED, () -> run.is(State.STARTING)) || !awaitDirectory(run)) {
             return;
         }
         EtcdServer opened;
@@ -183,7 +190,7 @@ final class MemberSupervisor {
             return;
         }
         notifier.opened();
-        if (!run.serve(opened)) {
+        if (!conditions.await(StartConditions.PORTS_OPEN, () -> run.is(State.STARTING)) || !run.serve(opened)) {
             stop(opened, null, false);
         }
     }

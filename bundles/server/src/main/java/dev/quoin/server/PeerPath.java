@@ -112,6 +112,7 @@ final class PeerPath implements AutoCloseable {
         List<ClusterMember> before = state.membership().members();
         install.install(snapshot);
         state.membership().recover();
+        state.membership().versions().logCapabilities();
         state.membership().recoverStored(state.store());
         state.alarms().load(state.store());
         snapshots.installed(snapshot, loop);

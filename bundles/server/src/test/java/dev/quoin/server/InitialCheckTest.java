@@ -128,7 +128,8 @@ final class InitialCheckTest {
                 proxy(Member.class, (proxy, method, arguments) -> null),
                 Flags.options(settings),
                 WiredMember.parts(disk, network, backend, Meters.NONE),
-                new FrameworkNotifier(context));
+                new FrameworkNotifier(context),
+                new StartConditions(role -> true));
     }
 
     private static <T> T proxy(Class<T> type, InvocationHandler answers) {

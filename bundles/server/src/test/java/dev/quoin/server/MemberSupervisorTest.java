@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.osgi.framework.BundleContext;
@@ -69,10 +71,31 @@ final class MemberSupervisorTest {
         assertThat(arrived.tryAcquire(300, TimeUnit.MILLISECONDS)).isFalse();
     }
 
+    @Test
+    void theDirectoryIsOpenedOnlyWhenAllBundlesHaveStarted() throws Exception {
+        Semaphore asked = new Semaphore(0);
+        AtomicBoolean started = new AtomicBoolean();
+        MemberSupervisor supervisor = run(role -> {
+            asked.release();
+            return started.get();
+        });
+        letGo.countDown();
+        supervisor.start();
+        assertThat(asked.tryAcquire(3, 30, TimeUnit.SECONDS)).isTrue();
+        assertThat(arrived.availablePermits()).isZero();
+        started.set(true);
+        assertThat(arrived.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
+        supervisor.close(NextMember.NONE, 30_000);
+    }
+
     private MemberSupervisor run() {
+        return run(role -> true);
+    }
+
+    private MemberSupervisor run(Predicate<String> met) {
         Member member = proxy(Member.class, method -> null);
         BundleContext context = proxy(BundleContext.class, method -> List.of());
-        return new MemberSupervisor(member, OPTIONS, parts, new FrameworkNotifier(context));
+        return new MemberSupervisor(member, OPTIONS, parts, new FrameworkNotifier(context), new StartConditions(met));
     }
 
     /** What a proxy answers to every call. */

@@ -55,24 +55,9 @@ final class TlsFiles {
     }
 
     private void checkUrl(String url, boolean given) throws Refusal {
-        String scheme = EtcdUrls.scheme(url);
-        if (Set.of("https", "unixs").contains(scheme)) {
-            if (!given && !settings.isOn(prefix + "auto-tls")) {
-                throw refusal(missing(url));
-            }
-            return;
-        }
-        if (peers && scheme.equals("unix")) {
-            return;
-        }
-        if (given) {
-            warn(url, "scheme is HTTP while key and cert files are present; ignoring key and cert files");
-        }
-        if (settings.isOn(prefix + "client-cert-auth")) {
-            warn(
-                    url,
-                    "scheme is HTTP while --" + prefix
-                            + "client-cert-auth is enabled; ignoring client cert auth for this URL");
+        boolean secure = Set.of("https", "unixs").contains(EtcdUrls.scheme(url));
+        if (secure && !given && !settings.isOn(prefix + "auto-tls")) {
+            throw refusal(missing(url));
         }
     }
 
@@ -92,10 +77,6 @@ final class TlsFiles {
                     + Quoted.text(String.join(",", names)) + ", hostname=" + Quoted.text(String.join(",", hosts))
                     + ")");
         }
-    }
-
-    private void warn(String url, String text) {
-        log.write(LogLevel.WARN, text, side + "-url", url);
     }
 
     private static Refusal refusal(String reason) {

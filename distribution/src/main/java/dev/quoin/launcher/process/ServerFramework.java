@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -134,6 +136,12 @@ public final class ServerFramework {
             beforeBundles.accept(context);
             offerFailure(context);
             offerExchange(context);
+            // The member opens its data directory only when every service that it may need is registered.
+            AtomicBoolean started = new AtomicBoolean();
+            context.registerService(
+                    BooleanSupplier.class,
+                    started::get,
+                    FrameworkUtil.asDictionary(Map.of("quoin.role", "bundles-started")));
             context.registerService(
                     Runnable.class, whenServing, FrameworkUtil.asDictionary(Map.of("quoin.role", "serving")));
             context.addBundleListener((SynchronousBundleListener) this::bundleChanged);
@@ -156,6 +164,7 @@ public final class ServerFramework {
             for (Bundle bundle : installed.subList(ours, installed.size())) {
                 start(bundle);
             }
+            started.set(true);
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException(e);
         } catch (BundleException e) {

@@ -2,10 +2,13 @@ package dev.quoin.peer.http;
 
 import dev.quoin.api.endpoint.MemberUrl;
 import dev.quoin.api.endpoint.PeerTls;
+import dev.quoin.peer.http.ProxyRules.Proxy;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
@@ -42,9 +45,11 @@ public final class Dialer {
     private final PeerLoops loops;
     private final Supplier<@Nullable PeerTls> tls;
     private final Gate gate;
+    private final ProxyRules proxies;
 
-    /** {@code tls} gives null while there is nothing that provides TLS; all connections pass the gate. */
-    public Dialer(PeerLoops loops, Supplier<@Nullable PeerTls> tls, Gate gate) {
+    /** {@code tls} may block for a while, and gives null if nothing provides TLS; all connections pass the gate. */
+    public Dialer(PeerLoops loops, Supplier<@Nullable PeerTls> tls, Gate gate, ProxyRules proxies) {
+        this.proxies = proxies;
         this.loops = loops;
         this.tls = tls;
         this.gate = gate;
@@ -64,31 +69,35 @@ public final class Dialer {
                     new IOException("dial tcp " + url.place() + ": connect: network is unreachable"));
         }
         CompletableFuture<Channel> connected = new CompletableFuture<>();
-        if (needsNoLookup(url)) {
-            prepare(url, timeoutMillis, connected);
-            return connected;
-        }
         try {
-            loops.lookups().execute(() -> prepare(url, timeoutMillis, connected));
+            Proxy proxy = proxies.of(url, port(url));
+            if (proxy == null && needsNoLookup(url)) {
+                prepare(url, null, timeoutMillis, connected);
+            } else {
+                loops.lookups().execute(() -> prepare(url, proxy, timeoutMillis, connected));
+            }
         } catch (RejectedExecutionException e) {
-            connected.completeExceptionally(new IOException("dial " + url + ": too many at a time", e));
+            connected.completeExceptionally(new IOException("dial " + url + ": too many pending connections", e));
+        } catch (IOException e) {
+            connected.completeExceptionally(new IOException("dial " + url + ": " + e.getMessage(), e));
         }
         return connected;
     }
 
-    private void prepare(MemberUrl url, long timeoutMillis, CompletableFuture<Channel> connected) {
+    private void prepare(MemberUrl url, @Nullable Proxy proxy, long timeoutMillis, CompletableFuture<Channel> connected) {
+        String host = proxy == null ? url.host() : proxy.host();
         try {
             Queue<SocketAddress> addresses = new ArrayDeque<>();
             if (url.isFile()) {
                 addresses.add(UnixDomainSocketAddress.of(url.place()));
             } else {
-                for (InetAddress address : InetAddress.getAllByName(url.host())) {
-                    addresses.add(new InetSocketAddress(address, port(url)));
+                for (InetAddress address : InetAddress.getAllByName(host)) {
+                    addresses.add(new InetSocketAddress(address, proxy == null ? port(url) : proxy.port()));
                 }
             }
-            connect(new Attempt(url, engine(url), timeoutMillis, addresses, connected));
+            connect(new Attempt(url, proxy, engine(url), timeoutMillis, addresses, connected));
         } catch (UnknownHostException e) {
-            connected.completeExceptionally(new IOException("dial tcp: lookup " + url.host() + ": no such host", e));
+            connected.completeExceptionally(new IOException("dial tcp: lookup " + host + ": no such host", e));
         } catch (IOException | RuntimeException e) {
             connected.completeExceptionally(new IOException("dial " + url + ": " + e.getMessage(), e));
         }
@@ -100,7 +109,7 @@ public final class Dialer {
         }
         PeerTls current = tls.get();
         if (current == null) {
-            throw new IOException("nothing provides TLS for it");
+            throw new IOException("peer TLS is not available; check that the bundle dev.quoin.endpoint is running");
         }
         return current.engine(url.host(), port(url));
     }
@@ -116,14 +125,16 @@ public final class Dialer {
 
     private record Attempt(
             MemberUrl url,
+            @Nullable Proxy proxy,
             @Nullable SSLEngine engine,
             long timeoutMillis,
             Queue<SocketAddress> addresses,
             CompletableFuture<Channel> connected) {
 
         void fail(Throwable cause) {
+            String target = proxy == null ? url.place() : url.place() + " through proxy " + proxy.host();
             connected.completeExceptionally(new IOException(
-                    "dial " + (url.isFile() ? "unix " : "tcp ") + url.place() + ": " + Reasons.of(cause), cause));
+                    "dial " + (url.isFile() ? "unix " : "tcp ") + target + ": " + Reasons.of(cause), cause));
         }
     }
 
@@ -133,14 +144,19 @@ public final class Dialer {
                 .group(loops.loops())
                 .channel(attempt.url.isFile() ? NioDomainSocketChannel.class : NioSocketChannel.class)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Math.min(attempt.timeoutMillis, 60_000))
-                .handler(new Start(attempt.engine));
+                .handler(new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        // The handlers depend on whether a tunnel comes first.
+                    }
+                });
         if (!attempt.url.isFile()) {
             bootstrap.option(ChannelOption.TCP_NODELAY, true).option(ChannelOption.SO_KEEPALIVE, true);
         }
         bootstrap.connect(address).addListener((ChannelFutureListener) connection -> {
             if (connection.isSuccess()) {
                 gate.admit(connection.channel());
-                secured(attempt, connection.channel());
+                connected(attempt, connection.channel());
             } else if (attempt.addresses.isEmpty()) {
                 attempt.fail(connection.cause());
             } else {
@@ -149,20 +165,52 @@ public final class Dialer {
         });
     }
 
-    private static void secured(Attempt attempt, Channel channel) {
-        SslHandler handler = channel.pipeline().get(SslHandler.class);
-        if (handler == null) {
+    private static void connected(Attempt attempt, Channel channel) {
+        Proxy proxy = attempt.proxy;
+        SSLEngine engine = attempt.engine;
+        if (engine == null) {
+            channel.pipeline().addLast(codec());
+            if (proxy != null) {
+                ProxyHandlers.forward(channel, proxy, attempt.url.place());
+            }
             finish(attempt, channel);
-            return;
+        } else if (proxy == null) {
+            handshake(attempt, channel, engine);
+        } else {
+            String target = attempt.url.port() < 0 ? attempt.url.place() + ":" + HTTPS_PORT : attempt.url.place();
+            var unused = ProxyHandlers.tunnel(channel, proxy, target).whenComplete((open, failure) -> {
+                if (failure == null) {
+                    handshake(attempt, channel, engine);
+                } else {
+                    abandon(attempt, channel, failure);
+                }
+            });
         }
+    }
+
+    private static void handshake(Attempt attempt, Channel channel, SSLEngine engine) {
+        SslHandler handler = new SslHandler(engine);
+        handler.setHandshakeTimeout(HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS);
+        HandshakeErrors errors = new HandshakeErrors();
+        channel.pipeline().addLast(handler, codec(), errors);
         handler.handshakeFuture().addListener(handshake -> {
             if (handshake.isSuccess()) {
+                channel.pipeline().remove(errors);
                 finish(attempt, channel);
             } else {
-                attempt.fail(handshake.cause());
-                ChannelFuture unused = channel.close();
+                abandon(attempt, channel, handshake.cause());
             }
         });
+    }
+
+    private static HttpClientCodec codec() {
+        return new HttpClientCodec(HEAD_BYTES_MAX, HEAD_BYTES_MAX, CHUNK_BYTES_MAX);
+    }
+
+    private static void abandon(Attempt attempt, Channel channel, Throwable cause) {
+        attempt.fail(cause);
+        // Later, so that the TLS alert that says why is sent first.
+        channel.eventLoop().execute(channel::close);
     }
 
     private static void finish(Attempt attempt, Channel channel) {
@@ -171,21 +219,11 @@ public final class Dialer {
         }
     }
 
-    private static final class Start extends ChannelInitializer<Channel> {
-        private final @Nullable SSLEngine engine;
-
-        Start(@Nullable SSLEngine engine) {
-            this.engine = engine;
-        }
-
+    /** The handshake's future reports its failure; without this, Netty would log it again with a stack trace. */
+    private static final class HandshakeErrors extends ChannelInboundHandlerAdapter {
         @Override
-        protected void initChannel(Channel channel) {
-            if (engine != null) {
-                SslHandler handler = new SslHandler(engine);
-                handler.setHandshakeTimeout(HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS);
-                channel.pipeline().addLast(handler);
-            }
-            channel.pipeline().addLast(new HttpClientCodec(HEAD_BYTES_MAX, HEAD_BYTES_MAX, CHUNK_BYTES_MAX));
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            ChannelFuture unused = ctx.close();
         }
     }
 }

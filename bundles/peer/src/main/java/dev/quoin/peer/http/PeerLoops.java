@@ -86,7 +86,7 @@ public final class PeerLoops implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         if (!ended) {
-            LOG.warn("threads towards other members have not ended in time");
+            LOG.warn("the peer transport's threads did not stop in time");
         }
     }
 }

@@ -155,6 +155,11 @@ public final class VersionState {
     void recover(String version) throws InvalidDowngradeException {
         checkCurrent(version);
         remember(version);
+    }
+
+    /** Logs the recovered version, if there is one. Scripts connect on this line, so the ports must be open. */
+    public void logCapabilities() {
+        String version = clusterVersion;
         if (!version.isEmpty()) {
             LOG.atInfo().addKeyValue("cluster-version", version).log("enabled capabilities for version");
         }

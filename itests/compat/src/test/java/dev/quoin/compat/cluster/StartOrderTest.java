@@ -1,0 +1,76 @@
+package dev.quoin.compat.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.compat.Authority;
+import dev.quoin.compat.Authority.Issued;
+import dev.quoin.compat.Server;
+import dev.quoin.compat.Server.Kind;
+import dev.quoin.env.fixture.Ports;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Starts with the JVM options and the shared classes that are shipped, where the member is faster than the endpoint. */
+final class StartOrderTest {
+    private static final String PUBLISHED = "published local member";
+    private static final String CAPABILITIES = "enabled capabilities";
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void aMemberJoinsOverPeerTlsAndSaysThatItIsReadyAfterItsPortsAreOpen() throws Exception {
+        Authority authority = Authority.create(directory.resolve("tls"), "authority");
+        Issued own = authority.issue("member", new GeneralNames(new GeneralName(GeneralName.iPAddress, "127.0.0.1")));
+        List<String> tls = List.of(
+                "--peer-cert-file=" + own.certificate(),
+                "--peer-key-file=" + own.key(),
+                "--peer-trusted-ca-file=" + authority.certificate(),
+                "--peer-client-cert-auth");
+        String first = "https://127.0.0.1:" + Ports.free();
+        String second = "https://127.0.0.1:" + Ports.free();
+        try (Server founder = launch("a", first, tls, "--initial-cluster=a=" + first)) {
+            awaitReadyLines(founder);
+            assertThat(founder.etcdctl("--command-timeout=60s", "put", "k", "v").status())
+                    .isZero();
+            assertThat(founder.etcdctl("--command-timeout=60s", "member", "add", "b", "--learner", "--peer-urls=" + second)
+                            .status())
+                    .isZero();
+            String cluster = "--initial-cluster=a=" + first + ",b=" + second;
+            // The second start is from the data directory.
+            for (int start = 0; start < 2; start++) {
+                try (Server joiner = launch("b", second, tls, cluster, "--initial-cluster-state=existing")) {
+                    awaitReadyLines(joiner);
+                    assertThat(joiner.log()).doesNotContain("peer TLS is not available");
+                    assertThat(joiner.stop()).isIn(0, 143);
+                }
+            }
+        }
+    }
+
+    private Server launch(String name, String peerUrl, List<String> tls, String... more) throws IOException {
+        List<String> options = new ArrayList<>(tls);
+        options.addAll(List.of("--name=" + name, "--listen-peer-urls=" + peerUrl));
+        options.add("--initial-advertise-peer-urls=" + peerUrl);
+        options.addAll(List.of(more));
+        return Server.launch(
+                Kind.QUOIN, directory.resolve(name), Server.asInstalled("400m"), options.toArray(String[]::new));
+    }
+
+    private static void awaitReadyLines(Server server) throws IOException {
+        Await.until(
+                "the ready lines",
+                () -> !server.process().isAlive()
+                        || (server.log().contains(PUBLISHED) && server.log().contains(CAPABILITIES)));
+        String log = server.log();
+        assertThat(log).contains(PUBLISHED, CAPABILITIES);
+        String before = log.substring(0, Math.min(log.indexOf(PUBLISHED), log.indexOf(CAPABILITIES)));
+        assertThat(before).contains("serving peer traffic", "serving client traffic");
+    }
+}
