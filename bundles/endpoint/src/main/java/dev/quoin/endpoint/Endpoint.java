@@ -38,7 +38,7 @@ final class Endpoint implements AutoCloseable {
     private static final int CALLS_END_MILLIS_MAX = 500;
 
     /** What the listeners of one kind share. */
-    private record Kind(HttpPipeline http, ConnectionLimit connections, TransferLimits limits) {}
+    private record Kind(HttpPipeline http, ConnectionLimit connections, TransferLimits grpc) {}
 
     private final EndpointSettings settings;
     private final Surroundings around;
@@ -131,13 +131,14 @@ final class Endpoint implements AutoCloseable {
 
     private Kind kind(String listener, @Nullable AccessRules access, int connectionsMax, TransferLimits limits) {
         HttpSite site = new HttpSite(listener, around.paths(), access, limits, new HttpDate(System::currentTimeMillis));
-        return new Kind(new HttpPipeline(site), new ConnectionLimit(listener, connectionsMax, connections), limits);
+        TransferLimits grpc = limits.forGrpc(Runtime.getRuntime().maxMemory());
+        return new Kind(new HttpPipeline(site), new ConnectionLimit(listener, connectionsMax, connections), grpc);
     }
 
     private void serve(MemberUrl url, Kind kind, boolean withHttp, @Nullable TlsAdmission admission)
             throws EndpointException {
         GrpcListener listener = new GrpcListener(
-                loops.loops(), around.services(), settings.limits(), around.metering(), kind.connections, kind.limits);
+                loops.loops(), around.services(), settings.limits(), around.metering(), kind.connections, kind.grpc);
         SocketAddress address = prepare(url);
         Server server =
                 listener.server(address, channels(address), options(url), admission, withHttp ? kind.http : null);

@@ -31,6 +31,11 @@ public record TransferLimits(
                 new ByteBudget(heapBytes / 4));
     }
 
+    /** The same for gRPC, whose requests have a budget of their own because they wait in direct memory. */
+    public TransferLimits forGrpc(long heapBytes) {
+        return new TransferLimits(bodyBytesMax, stallMillis, idleMillis, new ByteBudget(heapBytes / 4), responses);
+    }
+
     /** For other members. */
     public static TransferLimits peers(long heapBytes) {
         return new TransferLimits(
