@@ -20,7 +20,7 @@ final class StartConditions {
     /** From the endpoint: the ports are open. Scripts connect as soon as they read that the member is published. */
     static final String PORTS_OPEN = "ports-open";
 
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Predicate<String> met;
 
