@@ -13,6 +13,7 @@ import dev.quoin.rpc.etcdserverpb.Request;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The highest cluster version that a directory speaks of: in the v2 tree, in the database, or in an entry of the log. An
@@ -21,6 +22,7 @@ import java.util.List;
 final class HighestVersion {
 
     private static final String VERSION_PATH = "/0/version";
+    private static final Set<String> V2_METHODS = Set.of("GET", "QGET", "PUT", "POST", "DELETE", "SYNC");
     private static final byte[] VERSION_KEY = "clusterVersion".getBytes(StandardCharsets.UTF_8);
 
     private ClusterVersion highest = ClusterVersion.LOWEST;
@@ -52,13 +54,23 @@ final class HighestVersion {
         return highest;
     }
 
+    static boolean hasV2Entry(List<Entry> entries) {
+        return entries.stream()
+                .anyMatch(entry -> entry.type() == EntryType.NORMAL
+                        && V2_METHODS.contains(v2Request(entry.data()).getMethod()));
+    }
+
     /** Up to 3.5: a raw v2 request. */
     private static String v2Version(byte[] data) {
+        Request request = v2Request(data);
+        return request.getPath().equals(VERSION_PATH) && request.getMethod().equals("PUT") ? request.getVal() : "";
+    }
+
+    private static Request v2Request(byte[] data) {
         try {
-            Request request = Request.parseFrom(data);
-            return request.getPath().equals(VERSION_PATH) && request.getMethod().equals("PUT") ? request.getVal() : "";
+            return Request.parseFrom(data);
         } catch (InvalidProtocolBufferException e) {
-            return "";
+            return Request.getDefaultInstance();
         }
     }
 

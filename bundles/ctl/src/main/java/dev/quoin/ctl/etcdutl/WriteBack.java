@@ -41,6 +41,8 @@ final class WriteBack {
     /** The note of a member whose log lacks what it has acknowledged. */
     private static final String OWED = "owed";
 
+    private static final ClusterVersion WITHOUT_V2 = new ClusterVersion(3, 7);
+
     private final Disk disk;
     private final WriteAheadLogs logs;
     private final SnapshotFiles snapshots;
@@ -102,6 +104,11 @@ final class WriteBack {
         if (target != null && target.compareTo(version) < 0) {
             throw new CommandException("the cluster version is " + version + ", which etcd " + target
                     + " does not support; nothing was changed");
+        }
+        if ((target == null ? version : target).compareTo(WITHOUT_V2) >= 0
+                && HighestVersion.hasV2Entry(content.entries())) {
+            throw new CommandException("the WAL holds v2 entries, which etcd 3.7 cannot read; nothing was changed."
+                    + " Run the cluster at --compatibility-level=3.6 or higher first");
         }
         long bytes = writeDatabase(state, start);
         String then = ". Start etcd " + (target == null ? version : target) + " on this directory.";

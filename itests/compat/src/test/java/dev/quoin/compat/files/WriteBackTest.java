@@ -37,6 +37,9 @@ class WriteBackTest {
             assertThat(refused.text()).contains("in use");
             quoin.stop();
         }
+        if (backend.equals("memory") && !EtcdLevel.from3(6)) {
+            assertThat(Etcdutl.writeBack(data, "3.7").text()).contains("v2 entries, which etcd 3.7 cannot read");
+        }
         Etcdctl.Output done = Etcdutl.writeBack(data, EtcdLevel.NAME);
         assertThat(done.status()).as(done.text()).isZero();
         assertThat(data.resolve("member/snap/backend")).doesNotExist();
