@@ -9,7 +9,7 @@ import java.util.Locale;
 /** Runs the rows, interleaved, and prints them as they come. */
 public final class Main {
 
-    private static final int PORT = 22379;
+    private static final int PORT = Integer.parseInt(System.getenv().getOrDefault("BENCHMARK_PORT", "22379"));
     private static final int STARTS = 5;
     private static final long WARM_UP = 300_000;
     private static final long PRELOAD = 1_000_000;
@@ -69,8 +69,9 @@ public final class Main {
     }
 
     private void compare(List<Operation> operations, boolean tls) throws IOException, InterruptedException {
-        try (ServerProcess a = ServerProcess.start(etcd, options.serverCpus, tls, PORT);
-                ServerProcess b = ServerProcess.start(quoin, options.serverCpus, tls, PORT + 10)) {
+        String v2 = "--enable-v2=" + operations.stream().anyMatch(Operation::v2);
+        try (ServerProcess a = ServerProcess.start(etcd.with(v2), options.serverCpus, tls, PORT);
+                ServerProcess b = ServerProcess.start(quoin.with(v2), options.serverCpus, tls, PORT + 10)) {
             warmUp(a);
             warmUp(b);
             for (Operation operation : operations) {

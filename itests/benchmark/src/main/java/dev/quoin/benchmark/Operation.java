@@ -13,6 +13,11 @@ interface Operation {
         return false;
     }
 
+    /** Whether the server serves the v2 API. */
+    default boolean v2() {
+        return false;
+    }
+
     /** Runs it once against a server that is warm. */
     Figures run(ServerProcess server) throws IOException, InterruptedException;
 }

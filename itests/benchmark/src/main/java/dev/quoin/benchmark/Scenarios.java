@@ -39,6 +39,9 @@ final class Scenarios {
         rows.add(new GatewayOperation("JSON gateway put 100/100", true, 100, scaled(60_000, scale), KEYS));
         rows.add(new GatewayOperation("JSON gateway range 100/100", false, 100, scaled(60_000, scale), KEYS));
         rows.add(unary("range over TLS", many, scaled(100_000, scale), requests.ranges(true), true));
+        rows.add(new V2Requests("v2 set 100/100", 100, scaled(100_000, scale), true));
+        rows.add(new V2Requests("v2 get 100/100", 100, scaled(150_000, scale), false));
+        rows.add(new V2Waits("v2 wait 1 → 10,000", (int) Math.min(10_000, scaled(10_000, scale)), 10));
         return rows;
     }
 

@@ -11,6 +11,13 @@ import java.util.List;
  */
 record Subject(String name, List<String> command, List<String> options) {
 
+    /** The same with one more option. */
+    Subject with(String option) {
+        List<String> all = new ArrayList<>(options);
+        all.add(option);
+        return new Subject(name, command, List.copyOf(all));
+    }
+
     /** The same, run by another program, which takes the command as its last arguments. */
     Subject under(List<String> runner) {
         List<String> whole = new ArrayList<>(runner);

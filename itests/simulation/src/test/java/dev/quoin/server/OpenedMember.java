@@ -19,7 +19,9 @@ import dev.quoin.api.server.ClusterRequests;
 import dev.quoin.api.server.KeyValueRequests;
 import dev.quoin.api.server.LeaseRequests;
 import dev.quoin.api.server.MaintenanceRequests;
+import dev.quoin.api.server.V2Requests;
 import dev.quoin.api.server.WatchRequests;
+import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.auth.BucketAuthStores;
 import dev.quoin.rpc.etcdserverpb.AlarmMember;
@@ -165,6 +167,14 @@ public final class OpenedMember {
 
     public KeyValueRequests keyValues() {
         return member.requests.keyValues;
+    }
+
+    public Optional<V2Requests> v2() {
+        return member.requests.v2.ifOpen();
+    }
+
+    public V2Store tree() {
+        return member.state.tree();
     }
 
     public LeaseRequests leases() {

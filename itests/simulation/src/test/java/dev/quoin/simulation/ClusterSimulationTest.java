@@ -48,6 +48,7 @@ class ClusterSimulationTest {
     private void run() {
         for (Long seed = seeds.poll(); seed != null && failures.isEmpty(); seed = seeds.poll()) {
             World world = new World(seed, new RaftCores());
+            world.addV2Clients();
             try {
                 world.run();
             } catch (Throwable e) {

@@ -84,5 +84,6 @@ enum Fault {
     COMPACTED,
     /** A member started beside one of another level. */
     LEVELS_MIXED,
-    LEVEL_RAISED
+    LEVEL_RAISED,
+    V2_KEY_EXPIRED
 }

@@ -42,6 +42,7 @@ final class World {
     private final Operator operator;
     private final Caretaker caretaker;
     private final Levels levels;
+    private @Nullable V2Workload v2;
     private boolean peace;
     private long numbers;
     private @Nullable AssertionError failure;
@@ -67,6 +68,14 @@ final class World {
         this.caretaker = new Caretaker(this, new Random(random.nextLong()));
         this.operator = new Operator(this, machines.subList(0, settings.founders()), new Random(random.nextLong()));
         this.nemesis = new Nemesis(this, new Random(random.nextLong()));
+    }
+
+    /** Adds v2 clients, unless a member may reach a level without the v2 API. Before {@link #run}. */
+    void addV2Clients() {
+        if (settings.levels().stream().allMatch(level -> level.compareTo("3.6") < 0)) {
+            v2 = new V2Workload(this, new Random(random.nextLong()));
+            v2.start();
+        }
     }
 
     /** Trouble for a while, then peace, in which everything must become whole again. */
@@ -97,6 +106,9 @@ final class World {
         runUntil(this::settled, PEACE_MILLIS_MAX, Violation.NOT_WHOLE_IN_TIME, "all members have the same");
         runUntil(this::withoutLeases, LEASES_MILLIS_MAX, Violation.LEASE_TOO_LONG, "all leases end");
         runUntil(this::settled, PEACE_MILLIS_MAX, Violation.NOT_WHOLE_IN_TIME, "all members have the same again");
+        if (v2 != null) {
+            runUntil(v2::expired, LEASES_MILLIS_MAX, Violation.NOT_WHOLE_IN_TIME, "all due v2 keys expire");
+        }
         long compacted = scheduler.nowMillis() + COMPACTION_MILLIS_MAX;
         runUntil(
                 () -> scheduler.nowMillis() >= compacted || compactedEqually(),
@@ -106,6 +118,9 @@ final class World {
         // A fault that waited for an operation may have come last of all.
         runUntil(this::settled, PEACE_MILLIS_MAX, Violation.NOT_WHOLE_IN_TIME, "all members are there in the end");
         new FinalChecks(this).run();
+        if (v2 != null) {
+            v2.check();
+        }
     }
 
     private boolean idle() {

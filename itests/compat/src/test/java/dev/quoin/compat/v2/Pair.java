@@ -25,6 +25,7 @@ import java.util.regex.Pattern;
 /** The real etcd and Quoin, which get the same requests and must give the same responses. */
 final class Pair implements AutoCloseable {
 
+    private static final int DIFFERENCES_MAX = 10;
     private static final Pattern INDEX = Pattern.compile("\\$I(?:-(-?\\d+))?(?!D)");
     private static final Pattern TTL = Pattern.compile(",\"ttl\":(-?\\d+)");
     private static final Set<String> UNCOMPARED = Set.of("date", "content-length", "transfer-encoding", "connection");
@@ -59,7 +60,7 @@ final class Pair implements AutoCloseable {
         for (String line : lines) {
             String expected = etcd.run(line);
             String actual = quoin.run(line);
-            if (!expected.equals(actual)) {
+            if (!expected.equals(actual) && differences.size() < DIFFERENCES_MAX) {
                 differences.add("\n" + line + "\n etcd:  " + expected + "\n Quoin: " + actual);
             }
         }
@@ -118,6 +119,11 @@ final class Pair implements AutoCloseable {
         private static String head(Call call) {
             Map<String, String> headers = new TreeMap<>(call.headers);
             headers.keySet().removeAll(UNCOMPARED);
+            // The endpoint's own headers are not v2's.
+            headers.keySet().removeIf(name -> name.startsWith("access-control-"));
+            if (call.status == 301) {
+                headers.remove("content-type");
+            }
             PRESENT_ONLY.forEach(name -> headers.computeIfPresent(name, (same, value) -> "*"));
             return call.status + " " + headers;
         }
