@@ -339,9 +339,6 @@ final class ReplicatedTree implements V2Store {
             return event;
         } catch (V2Exception e) {
             statistics.increment(counting.of(e));
-            if (counting.of(e) == counting.failure()) {
-                meters.failed(counting.action());
-            }
             throw e;
         } finally {
             held.unlock();

@@ -5,7 +5,6 @@ import dev.quoin.api.metrics.Meters;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The metrics of this process's trees. Any thread. */
@@ -19,7 +18,6 @@ final class TreeMeters {
 
     private final Meters meters;
     private final Map<String, Counter> actions = new HashMap<>();
-    private final Map<String, Counter> failures = new ConcurrentHashMap<>();
     private final AtomicLong watchers = new AtomicLong();
     private final Counter watchRequests;
     private final Counter expired;
@@ -42,16 +40,6 @@ final class TreeMeters {
         if (counter != null) {
             counter.increment();
         }
-    }
-
-    /** As in etcd, the series appears with the first failure. */
-    void failed(String action) {
-        failures.computeIfAbsent(
-                        action,
-                        name -> WRITES.contains(name)
-                                ? counter("writes_failed_total", "Failed writes to the v2 tree, by action.", name)
-                                : counter("reads_failed_total", "Failed reads of the v2 tree by this member.", name))
-                .increment();
     }
 
     void expired() {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class PasswordsTest {
 
     /** bcrypt's test vector for the password {@code U*U}. */
-    private static final String HASH = "$2a$05$CCCCCCCCCCCCCCCCCCCCC.E5YPO9kmyuRGyh0XouQYb4YMJKvyoeW";
+    private static final String HASH = "$2a$05$CCCCCCCCCCCCCCCCCCCCC.E5YPO9kmyuRGyh0XouQYb4YMJKvyOeW";
 
     private final Passwords passwords = new Passwords();
 

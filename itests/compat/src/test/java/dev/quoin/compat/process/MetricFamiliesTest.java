@@ -26,7 +26,7 @@ class MetricFamiliesTest {
     /** What {@code differences.md}, section Metrics, leaves out. */
     private static final Pattern LEFT_OUT = Pattern.compile(
             "etcd_debugging_disk_backend_commit_(rebalance|spill|write)_duration_seconds|etcd_mvcc_db_open_read_transactions"
-                    + "|etcd_snap_db_.*|etcd_debugging_store_watch(_requests_total|ers)"
+                    + "|etcd_snap_db_.*"
                     + "|etcd_grpc_proxy_.*|etcd_server_go_version|go_.*");
 
     /** What it names as Quoin's own. */

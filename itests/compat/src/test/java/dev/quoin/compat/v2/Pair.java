@@ -35,12 +35,15 @@ final class Pair implements AutoCloseable {
     final Side quoin;
 
     Pair(Path directory, String... options) throws IOException {
-        Server real = Server.start(Kind.ETCD, directory.resolve("etcd"), options);
+        boolean onV3 = String.join(" ", options).contains("v2v3");
+        Server real = Server.launch(Kind.ETCD, directory.resolve("etcd"), Map.of(), options);
+        Server ours = Server.launch(Kind.QUOIN, directory.resolve("quoin"), Map.of(), options);
         try {
-            etcd = new Side(real);
-            quoin = new Side(Server.start(Kind.QUOIN, directory.resolve("quoin"), options));
-        } catch (IOException | RuntimeException e) {
+            etcd = new Side(real, onV3);
+            quoin = new Side(ours, onV3);
+        } catch (IOException | RuntimeException | AssertionError e) {
             real.close();
+            ours.close();
             throw e;
         }
     }
@@ -84,10 +87,11 @@ final class Pair implements AutoCloseable {
         private final String peerUrl;
         private long index;
 
-        Side(Server server) throws IOException {
+        /** With v2 on v3, etcd's {@code /health}, {@code /version} and {@code /v2/members} do not work. */
+        Side(Server server, boolean onV3) throws IOException {
             this.server = server;
-            this.client = V2Client.of(server);
-            // With --experimental-enable-v2v3 etcd has no /v2/members.
+            server.awaitAnswer("/v2/keys", "\"action\"");
+            this.client = onV3 ? new V2Client(server.clientPort(), "") : V2Client.of(server);
             Matcher member = Pattern.compile("(\\w+), started, [^,]*, ([^,]*),")
                     .matcher(server.etcdctl("member", "list").text());
             assertThat(member.find()).isTrue();

@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import dev.quoin.compat.Seeds;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -102,7 +105,7 @@ class V2ApiTest {
                             "etcd_http_received_total{method=\"PUT\"} ",
                             "etcd_http_failed_total{code=\"412\",method=\"PUT\"} ",
                             "etcd_http_successful_duration_seconds_bucket{method=\"PUT\",le=\"2.048\"} ",
-                            "etcd_debugging_store_writes_failed_total{action=\"compareAndSwap\"} ",
+                            "etcd_debugging_store_writes_total{action=\"compareAndSwap\"} ",
                             "etcd_debugging_store_watch_requests_total ",
                             "etcd_debugging_store_watchers ");
         }
@@ -139,9 +142,11 @@ class V2ApiTest {
         long index = pair.quoin.client.get("/v2/keys/ctl").index();
         assertThat(both("watch --recursive --after-index=" + (index - 1) + " /ctl")).startsWith("0 [delete] /ctl/b");
         Process exec = new V2Etcdctl(pair.quoin.server.endpoint())
-                .start("exec-watch --recursive --after-index=" + (index - 1) + " /ctl -- printenv ETCD_WATCH_KEY");
+                .start("exec-watch --recursive --after-index " + (index - 1) + " -- printenv ETCD_WATCH_KEY /ctl");
         try {
-            assertThat(exec.inputReader(StandardCharsets.UTF_8).readLine()).isEqualTo("/ctl/b");
+            BufferedReader printed = exec.inputReader(StandardCharsets.UTF_8);
+            Awaitility.await().atMost(Duration.ofMinutes(1)).until(printed::ready);
+            assertThat(printed.readLine()).isEqualTo("/ctl/b");
         } finally {
             exec.destroyForcibly();
         }

@@ -175,7 +175,7 @@ class V2OperationTest {
             assertThat(withCertificate("stranger", "set /other as-guest")).isEqualTo("0 as-guest\n");
 
             // The hash is bcrypt's test vector for the password U*U.
-            String user = "{\"user\":\"root\",\"password\":\"$2a$05$CCCCCCCCCCCCCCCCCCCCC.E5YPO9kmyuRGyh0XouQYb4YMJKvyoeW\"}";
+            String user = "{\"user\":\"root\",\"password\":\"$2a$05$CCCCCCCCCCCCCCCCCCCCC.E5YPO9kmyuRGyh0XouQYb4YMJKvyOeW\"}";
             client.ok("PUT", "/v2/keys/forged", "value=" + URLEncoder.encode(user, StandardCharsets.UTF_8));
             assertThat(client.as("../../1/forged:U*U").send("GET", "/v2/auth/users", "").status())
                     .isEqualTo(401);
