@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
  * @param meter takes the measurements
  * @param executor prepares segments off the hot path
  * @param segmentBytes length at which a segment is cut, a multiple of 8
- * @param left the log that is open without an owner
+ * @param retained the log that is open without an owner
  */
 record WalContext(Disk disk, Clock clock, SyncMeter meter, Executor executor, long segmentBytes, RetainedLog retained) {
 

@@ -358,8 +358,6 @@ public final class BatchQueue {
         }
     }
 
-    // ---- waiting
-
     private void lockOutsideTransaction() {
         if (lock.isHeldByCurrentThread()) {
             throw new IllegalStateException("not within a transaction");
