@@ -76,7 +76,7 @@ class RebuildTest {
         Etcdctl.Output done =
                 Etcdutl.run("rebuild", "--data-dir=" + wrong.data(), "--endpoints=" + cluster.endpoints());
         assertThat(done.status()).as(done.text()).isZero();
-        assertThat(done.text()).contains("is fenced and runs", "fetched ", "is serving again; hash ");
+        assertThat(done.text()).contains("is fenced and is running", "fetched ", "is serving again; hash ");
         isWhole(cluster, wrong);
     }
 
