@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class WritableDirectories {
     private WritableDirectories() {}
 
-    /** @param walDirectory empty if the WAL is in the data directory */
+    /** Checks both; {@code walDirectory} is empty if the WAL is in the data directory. */
     public static void check(String dataDirectory, String walDirectory) throws Refusal {
         check("data directory", Path.of(dataDirectory));
         if (!walDirectory.isEmpty()) {
