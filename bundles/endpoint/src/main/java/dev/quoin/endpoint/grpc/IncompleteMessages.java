@@ -99,7 +99,7 @@ final class IncompleteMessages extends Http2FrameListenerDecorator {
             int begun = data.readerIndex();
             for (int at = begun; at < data.writerIndex(); ) {
                 if (prefixSeen < PREFIX_BYTES) {
-                    missing = prefixSeen == 0 ? 0 : missing << 8 | data.getUnsignedByte(at);
+                    missing = prefixSeen == 0 ? 0 : (missing << 8) | data.getUnsignedByte(at);
                     prefixSeen++;
                     at++;
                 } else {

@@ -180,7 +180,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
             advancing = false;
         }
         boolean full = waiting.size() >= WAITING_MAX || waitingBytes >= WAITING_BYTES_MAX;
-        boolean paused = webSocket != null ? webSocket.paused() : turn != null && turn.request.paused();
+        boolean paused = webSocket != null ? webSocket.paused() : (turn != null && turn.request.paused());
         channel.config().setAutoRead(closing || !(full || paused));
     }
 

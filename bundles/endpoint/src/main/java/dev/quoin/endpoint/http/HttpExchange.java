@@ -176,7 +176,7 @@ final class HttpExchange implements HttpResponder {
         if (!bodiless && !head.headers().contains(HttpHeaderNames.CONTENT_LENGTH)) {
             head.headers().set("Content-Length", body.length);
         }
-        if (!out.offer(head, bodiless || isHead() ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(body))) {
+        if (!out.offer(head, (bodiless || isHead()) ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(body))) {
             HttpResponse busy = head(503, ERROR_HEADERS);
             send(busy, "too many responses are waiting to be read; try again\n".getBytes(StandardCharsets.UTF_8));
         }

@@ -49,7 +49,7 @@ record DerValue(int tag, byte[] content) {
             long digits = length & 0x7f;
             length = 0;
             for (int i = 0; i < digits && length <= in.remaining(); i++) {
-                length = length << 8 | octet(in);
+                length = (length << 8) | octet(in);
             }
         }
         if (length > in.remaining()) {

@@ -62,7 +62,8 @@ record NameConstraints(List<DerValue> permitted, List<DerValue> excluded) {
                         : inDomain(text.substring(text.lastIndexOf('@') + 1), base.text());
             case CertificateNames.URI -> {
                 String host = URI.create(text).getHost();
-                yield host == null || CertificateNames.address(host) != null ? exclusion : inDomain(host, base.text());
+                yield (host == null || CertificateNames.address(host) != null)
+                        ? exclusion : inDomain(host, base.text());
             }
             default -> inDomain(text, base.text()) || (exclusion && wildcardCovers(text, base.text()));
         };
