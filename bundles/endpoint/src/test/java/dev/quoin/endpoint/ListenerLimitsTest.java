@@ -20,6 +20,7 @@ import io.grpc.Server;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
@@ -63,7 +64,7 @@ final class ListenerLimitsTest {
         try (EventLoops loops = EventLoops.start()) {
             ConnectionLimit connections = new ConnectionLimit("client", 10, new Gate());
             Server server = new GrpcListener(loops.loops(), services, CallLimits.defaults(), metering, connections, limits)
-                    .server(new InetSocketAddress("127.0.0.1", 0), NioServerSocketChannel::new, Map.of(), null, null)
+                    .server(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), NioServerSocketChannel::new, Map.of(), null, null)
                     .start();
             ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", server.getPort())
                     .usePlaintext()
@@ -92,7 +93,7 @@ final class ListenerLimitsTest {
     }
 
     private static Socket connect(int port) throws IOException {
-        Socket socket = new Socket("127.0.0.1", port);
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(60_000);
         return socket;
     }

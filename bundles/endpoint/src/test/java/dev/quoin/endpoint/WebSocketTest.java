@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.WebSocket;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -84,7 +85,7 @@ final class WebSocketTest {
 
     @Test
     void aHandshakeWithoutAKeyIsAnswered400() throws Exception {
-        try (Socket socket = new Socket("127.0.0.1", endpoint.grpcPort())) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), endpoint.grpcPort())) {
             socket.getOutputStream()
                     .write("GET /echo HTTP/1.1\r\nUpgrade: websocket\r\nConnection: upgrade, close\r\n\r\n".getBytes(UTF_8));
             assertThat(socket.getInputStream().readAllBytes()).asString(UTF_8).startsWith("HTTP/1.1 400 ");

@@ -210,7 +210,9 @@ public final class Dialer {
     private static void abandon(Attempt attempt, Channel channel, Throwable cause) {
         attempt.fail(cause);
         // Later, so that the TLS alert that says why is sent first.
-        channel.eventLoop().execute(channel::close);
+        channel.eventLoop().execute(() -> {
+            ChannelFuture unused = channel.close();
+        });
     }
 
     private static void finish(Attempt attempt, Channel channel) {

@@ -36,7 +36,7 @@ final class DialerTest {
 
     @BeforeEach
     void listen() throws IOException {
-        proxy = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+        proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         proxy.setSoTimeout(60_000);
     }
 
@@ -89,7 +89,7 @@ final class DialerTest {
         try (PeerPort member = PeerPort.open((request, responder) -> responder.respond(200, "text/plain", "hi"), flags)) {
             CompletableFuture<PeerResponse> response = get("https://member.test:2380", "HTTPS_PROXY");
             try (Socket in = proxy.accept();
-                    Socket out = new Socket("127.0.0.1", member.port())) {
+                    Socket out = new Socket(InetAddress.getLoopbackAddress(), member.port())) {
                 assertThat(head(in.getInputStream())).startsWith("CONNECT member.test:2380 HTTP/1.1\r\n");
                 in.getOutputStream().write("HTTP/1.1 200 OK\r\n\r\n".getBytes(US_ASCII));
                 copy(in, out);

@@ -55,9 +55,9 @@ final class CertificateTableTest {
             options.addAll(List.of(side + "trusted-ca-file=" + trusted, side + "client-cert-auth"));
         }
         try (SecureServer server = SecureServer.start(kind, directory.resolve("data"), options.toArray(String[]::new));
-                ServerSocket learner = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+                ServerSocket learner = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             int clientPort = URI.create(server.endpoint()).getPort();
-            new Socket("127.0.0.1", clientPort).close();
+            new Socket(InetAddress.getLoopbackAddress(), clientPort).close();
             assertThat(accepts(clientPort, own.context(), "etcd_1"))
                     .as("a server name with an underscore")
                     .isTrue();
