@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.server.Member;
+import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.config.MemberParts;
 import java.io.IOException;
@@ -23,16 +24,29 @@ import org.osgi.framework.BundleContext;
 final class MemberSupervisorTest {
     private static final MemberOptions OPTIONS = Flags.options(Map.of("data$_$dir", "nowhere"));
 
-    /** Every opening arrives at the disk first, and fails there once it is let go. */
+    /** Every opening arrives at the log or the disk first, and fails there once it is let go. */
     private final Semaphore arrived = new Semaphore(0);
 
     private final CountDownLatch letGo = new CountDownLatch(1);
 
-    private final MemberParts parts =
-            new MemberParts(null, null, null, null, null, null, null, slowDisk(), null, null, null, null, null, null);
+    private final MemberParts parts = new MemberParts(
+            null,
+            slow(WriteAheadLogs.class),
+            null,
+            null,
+            null,
+            null,
+            null,
+            slow(Disk.class),
+            null,
+            null,
+            null,
+            null,
+            null,
+            null);
 
-    private Disk slowDisk() {
-        return proxy(Disk.class, method -> {
+    private <T> T slow(Class<T> type) {
+        return proxy(type, method -> {
             arrived.release();
             letGo.await();
             throw new IOException("no disk");
