@@ -33,7 +33,8 @@ final class NodeDraft {
         while (current != null) {
             boolean more = json.hasNext();
             if (more && current.inChildren) {
-                json.nextName();
+                // The name is the end of the path, which follows.
+                var unused = json.nextName();
                 json.beginObject();
                 current = current.newChild();
             } else if (more) {

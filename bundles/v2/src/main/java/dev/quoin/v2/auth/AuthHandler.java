@@ -37,7 +37,8 @@ public final class AuthHandler implements AutoCloseable {
             exchange.fail(new HttpError(400, "Invalid path"));
             return;
         }
-        if (!(enable || path.size() == 2 ? exchange.allows("GET", "PUT", "DELETE") : exchange.allows("GET"))) {
+        boolean list = !enable && path.size() == 1;
+        if (!(list ? exchange.allows("GET") : exchange.allows("GET", "PUT", "DELETE"))) {
             return;
         }
         var unused = (enable ? access.readsOrIsRoot(request) : access.isRoot(request))
