@@ -62,10 +62,10 @@ record Script(String name, List<String> options, List<Step> steps) {
         for (String line : lines(text)) {
             if (line.startsWith("levels ")) {
                 included = includes(line.substring(7), release);
-            } else if (line.startsWith("options ") && !included) {
-                continue;
             } else if (line.startsWith("options ")) {
-                options.addAll(List.of(line.substring(8).split("\\s+")));
+                if (included) {
+                    options.addAll(List.of(line.substring(8).split("\\s+")));
+                }
             } else if (line.startsWith("== ")) {
                 int colon = line.indexOf(": ");
                 rpc = line.substring(3, colon);
