@@ -40,9 +40,8 @@ final class SnapshotHandler implements ServerCallHandler<SnapshotRequest, Snapsh
         return new Call(call, headers);
     }
 
-    private final class Call extends ServerCall.Listener<SnapshotRequest> {
+    private final class Call extends ServerCall.Listener<SnapshotRequest> implements Runnable {
         private final EventLoop loop = loops.current();
-        private final Runnable start = () -> loop.later(this::begin);
         private final SnapshotStream stream;
         private final Caller caller;
         private final boolean requiresLeader;
@@ -57,14 +56,20 @@ final class SnapshotHandler implements ServerCallHandler<SnapshotRequest, Snapsh
         @Override
         public void onHalfClose() {
             timeout = loop.after(WAIT_MILLIS_MAX, () -> {
-                if (slots.withdraw(start)) {
+                if (slots.withdraw(Call.this)) {
                     stream.end(BUSY);
                 }
             });
-            if (!slots.enter(start)) {
+            if (!slots.enter(Call.this)) {
                 timeout.cancel();
                 stream.end(BUSY);
             }
+        }
+
+        /** This call has a slot. Any thread. */
+        @Override
+        public void run() {
+            loop.later(this::begin);
         }
 
         private void begin() {
@@ -77,7 +82,7 @@ final class SnapshotHandler implements ServerCallHandler<SnapshotRequest, Snapsh
                         try {
                             stream.send(pinned.image(), member.maintenance().snapshotVersion());
                         } finally {
-                            slots.leave(start);
+                            slots.leave(Call.this);
                         }
                     }
 
@@ -92,7 +97,7 @@ final class SnapshotHandler implements ServerCallHandler<SnapshotRequest, Snapsh
         }
 
         private void refuse(MemberException failure) {
-            slots.leave(start);
+            slots.leave(Call.this);
             stream.end(Statuses.of(failure));
         }
 
@@ -104,7 +109,7 @@ final class SnapshotHandler implements ServerCallHandler<SnapshotRequest, Snapsh
         @Override
         public void onCancel() {
             timeout.cancel();
-            slots.withdraw(start);
+            slots.withdraw(Call.this);
             stream.cancel();
         }
     }
