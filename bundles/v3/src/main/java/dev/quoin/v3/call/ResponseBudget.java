@@ -7,7 +7,6 @@ import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -46,7 +45,7 @@ public final class ResponseBudget {
 
     private final long limit;
     private final LongSupplier nanos;
-    private final Map<Object, Share> shares = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Share> shares = new IdentityHashMap<>();
     private final Set<Account> writing = new HashSet<>();
     private final Set<Account> waiting = new LinkedHashSet<>();
     private volatile long used;
