@@ -32,7 +32,7 @@ public final class Delivery<T extends MessageLite> implements Runnable {
         /** Observes nothing. */
         Observer NONE = (keys, bytes, failure) -> {};
 
-        /** @param keys number of key-values in each range that was read */
+        /** The reading has ended; {@code keys} has the number of key-values in each range that was read. */
         void ended(long[] keys, long bytes, @Nullable MemberException failure);
     }
 
