@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -15,6 +16,9 @@ import java.util.stream.Collectors;
 record Recording(Release release, Script script) {
 
     private static final Path DIRECTORY = Path.of("src", "test", "recorded");
+
+    /** The lines of {@code /debug/vars} that describe the recording machine. */
+    private static final Pattern LOCAL = Pattern.compile("(?m)^\"(?:cmdline|memstats)\":.*\n");
 
     boolean exists() {
         return Files.exists(file());
@@ -28,7 +32,7 @@ record Recording(Release release, Script script) {
         StringBuilder out = new StringBuilder(heading()).append('\n');
         for (int i = 0; i < answers.size(); i++) {
             out.append(request(script.steps().get(i))).append('\n');
-            for (String line : answers.get(i).split("\n", -1)) {
+            for (String line : LOCAL.matcher(answers.get(i)).replaceAll("").split("\n", -1)) {
                 out.append('|').append(line.replace("\\", "\\\\").replace("\r", "\\r")).append('\n');
             }
         }
