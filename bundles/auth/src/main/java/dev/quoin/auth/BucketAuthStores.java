@@ -24,7 +24,7 @@ public final class BucketAuthStores implements AuthStores {
         this(clock, SecureRandom::new);
     }
 
-    /** @param random makes the source of salts and tokens, which several threads use */
+    /** With another source of salts and tokens, which several threads use. */
     public BucketAuthStores(Clock clock, Supplier<RandomGenerator> random) {
         this.clock = clock;
         this.random = random;

@@ -32,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  * @param signer null where only the public key is configured
  */
 record JwtKey(JWSAlgorithm method, @Nullable JWSSigner signer, JWSVerifier verifier) {
-    @SuppressWarnings("ImmutableMemberCollection") // List.of is immutable
     static final List<String> METHODS = List.of(
             "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "HS256", "HS384", "HS512",
             "EdDSA");

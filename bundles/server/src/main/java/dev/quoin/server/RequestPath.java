@@ -14,6 +14,7 @@ import dev.quoin.api.server.KeyValueRequests;
 import dev.quoin.api.server.LeaseRequests;
 import dev.quoin.api.server.MaintenanceRequests;
 import dev.quoin.api.server.WatchRequests;
+import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.server.access.AuthCalls;
 import dev.quoin.server.access.AuthorizedCluster;
 import dev.quoin.server.access.AuthorizedKeyValues;
@@ -60,6 +61,7 @@ import dev.quoin.server.request.Transfers;
 import dev.quoin.server.request.V2Service;
 import dev.quoin.server.request.Watches;
 import dev.quoin.server.request.Workers;
+import java.util.function.Supplier;
 
 /** From a request to the log or to a read, and from its outcome to the answer. */
 final class RequestPath {
@@ -133,8 +135,7 @@ final class RequestPath {
                 meters);
         reads = new ReadIndexes(loop, state.applied(), ids, clock, timeoutMillis, meters);
         gate = new Gate(state.authorizer(), reads, state.applied()::get, parts.lanes(), meters);
-        auth = new AuthCalls(
-                state.authorizer(), gate, guard, proposals, reads, () -> headers.at(store.revision()), level, parts.lanes());
+        auth = authCalls(parts, level, state, headers);
         noSpace = new NoSpaceAlarm(headers.memberId(), state.alarms(), proposals);
         leader = new LeaderCalls(loop, membership, peers.requests(), ticker, clock, timeoutMillis, electionMillis);
         transfers = new Transfers(
@@ -168,6 +169,11 @@ final class RequestPath {
         traffic = peers.traffic();
         v2 = new V2Service(state.tree(), membership, proposals, reads, workers, loop, headers.clusterId(), traffic);
         maintenances = new AuthorizedMaintenance(gate, maintenances(parts, level, state, loop, headers, quota), level);
+    }
+
+    private AuthCalls authCalls(MemberParts parts, CompatibilityLevel level, ReplicatedState state, Headers headers) {
+        Supplier<ResponseHeader> header = () -> headers.at(state.keyValues().revision());
+        return new AuthCalls(state.authorizer(), gate, guard, proposals, reads, header, level, parts.lanes());
     }
 
     private Maintenances maintenances(

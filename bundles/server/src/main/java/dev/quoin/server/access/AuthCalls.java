@@ -210,6 +210,9 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
             step.run();
         } catch (MemberException e) {
             reply.failed(e);
+        } catch (RuntimeException e) {
+            LOG.atError().setCause(e).log("failed to serve an auth request");
+            reply.failed(new MemberException(EtcdError.Code.INTERNAL, "etcdserver: auth request failed; see the member's log"));
         }
     }
 

@@ -14,6 +14,6 @@ public interface Requirement {
     /** Needs the root role. */
     Requirement ROOT = Access::root;
 
-    /** @throws MemberException with etcd's error if the caller lacks it */
+    /** Throws etcd's error if the caller lacks it. */
     void check(Access access) throws MemberException;
 }
