@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A clock that moves only when it is told to. */
 final class SetClock implements Clock {
-    private volatile long millis = 1_800_000_000_000L;
+    private long millis = 1_800_000_000_000L;
 
     void pass(Duration time) {
         millis += time.toMillis();
