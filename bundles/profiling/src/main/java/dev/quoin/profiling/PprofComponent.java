@@ -26,10 +26,14 @@ public final class PprofComponent implements HttpHandler {
 
     @interface Config {
         boolean enable$_$pprof() default false;
+
+        /** For a process that runs a proxy and never a member. */
+        boolean pprof$_$without$_$member() default false;
     }
 
     private final Pprof pprof = new Pprof();
     private volatile boolean enabled;
+    private volatile boolean withoutMember;
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable Member member;
@@ -38,6 +42,7 @@ public final class PprofComponent implements HttpHandler {
     @Modified
     void configure(Config config) {
         enabled = config.enable$_$pprof();
+        withoutMember = config.pprof$_$without$_$member();
     }
 
     @Deactivate
@@ -52,6 +57,10 @@ public final class PprofComponent implements HttpHandler {
             return;
         }
         Member present = member;
+        if (present == null && withoutMember) {
+            pprof.serve(request, responder);
+            return;
+        }
         if (present == null) {
             // Without a member, nobody knows whether authentication is on.
             Pprof.error(responder, 503, EtcdError.STOPPED.text());

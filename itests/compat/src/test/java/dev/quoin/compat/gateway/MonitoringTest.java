@@ -119,7 +119,7 @@ class MonitoringTest {
     void defragmentsAtStartWithoutGatewayOrProfiles(@TempDir Path directory) throws Exception {
         Path data = directory.resolve("data");
         String threshold = "--bootstrap-defrag-threshold-megabytes=2";
-        try (Server first = Server.start(Server.Kind.QUOIN, LEVEL, data, threshold)) {
+        try (Server first = Server.start(Server.Kind.QUOIN, LEVEL, data, threshold, "--storage-backend=mvstore")) {
             Web client = new Web(first.endpoint());
             for (int i = 0; i < 8; i++) {
                 client.ok("/v3/kv/put", json("{'key':%s,'value':%s}", "a", "x".repeat(1_000_000)));
