@@ -83,6 +83,8 @@ public final class Readiness {
         if (proxy != null) {
             proxy.run();
         } else {
+            // Scripts written for etcd 3.4 wait for the first line, later ones for the second.
+            LOG.info("published local member to cluster through raft");
             LOG.info("ready to serve client requests");
         }
         Runnable present = launcher;

@@ -11,6 +11,7 @@ import dev.quoin.launcher.process.ServiceManager;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,7 +48,14 @@ public record ProxyPlan(List<String> features, Map<String, Map<String, Object>> 
             // The ports open after the proxy's services exist, and close before they go: clients do not retry UNIMPLEMENTED.
             all.put("dev.quoin.endpoint.Readiness", Map.of("Proxy.cardinality.minimum", 1));
         }
-        return new ProxyPlan(discovers ? List.of("proxy", "discovery") : List.of("proxy"), all);
+        List<String> features = new ArrayList<>(discovers ? List.of("proxy", "discovery") : List.of("proxy"));
+        Map<String, Object> endpoint = new TreeMap<>(all.getOrDefault(ENDPOINT, Map.of()));
+        if (Boolean.TRUE.equals(endpoint.get("enable-pprof"))) {
+            endpoint.put("pprof-without-member", true);
+            all.put(ENDPOINT, endpoint);
+            features.add("profiling");
+        }
+        return new ProxyPlan(features, all);
     }
 
     /** Runs the proxy until it is stopped or fails, and returns the exit status. */

@@ -63,17 +63,6 @@ class LaunchTest {
     }
 
     @Test
-    void refusesWhatIsStillToComeButTakesItsDefault() throws IOException {
-        assertThat(Launched.with(directory, "--enable-pprof").status()).isEqualTo(1);
-        assertThat(Launched.with(directory, "--enable-pprof=false", "--data-dir=x")
-                        .plan())
-                .isPresent();
-        assertThat(Launched.with(directory, "--enable-v2=false", "--proxy=off", "--data-dir=x")
-                        .plan())
-                .isPresent();
-    }
-
-    @Test
     void warnsOfWhatIsNotActedOn() throws IOException {
         Launched launched = Launched.with(directory, "--backend-bbolt-freelist-type=map", "--data-dir=x");
         assertThat(launched.plan()).isPresent();

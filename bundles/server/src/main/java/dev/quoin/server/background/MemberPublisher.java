@@ -54,12 +54,13 @@ public final class MemberPublisher implements ClusterVersions.Proposer {
     public void publish(Runnable published) {
         proposeAttributes(outcome -> {
             if (outcome.failure() == null) {
+                // Scripts connect when they read "published", so the endpoint logs that once the ports are open.
                 LOG.atInfo()
                         .addKeyValue("local-member-id", MemberIds.hex(headers.memberId()))
                         .addKeyValue("local-member-attributes", attributes())
                         .addKeyValue("cluster-id", MemberIds.hex(headers.clusterId()))
                         .addKeyValue("publish-timeout", options.requestTimeoutMillis() + "ms")
-                        .log("published local member to cluster through raft");
+                        .log("committed local member attributes through raft");
                 published.run();
             } else {
                 failed(outcome.failure(), published);

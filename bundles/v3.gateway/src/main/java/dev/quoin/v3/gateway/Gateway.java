@@ -51,6 +51,7 @@ final class Gateway {
     record Target(boolean enabled, @Nullable Channel channel, Version version, long messageBytesMax) {}
 
     private final Set<GatewayCall> calls = ConcurrentHashMap.newKeySet();
+    private final CallSlots slots = new CallSlots();
     private final ResponseBudget budget;
 
     Gateway(long responseBytesMax) {
@@ -95,6 +96,11 @@ final class Gateway {
         return call;
     }
 
+    /** Limits the calls in progress; 0 means no limit. */
+    void limitCalls(long max) {
+        slots.limit(max);
+    }
+
     /** Ends all calls as a stopping member does. */
     void abortCalls() {
         calls.forEach(call -> call.abort(stopped()));
@@ -124,7 +130,7 @@ final class Gateway {
                             .build(),
                     Forwarding.options(request).withExecutor(loop));
             var context = new GatewayCall.Context(
-                    route, target.version(), target.messageBytesMax(), budget, loop, calls::remove);
+                    route, target.version(), target.messageBytesMax(), budget, slots, loop, calls::remove);
             GatewayCall call = new GatewayCall(context, grpc, Forwarding.metadata(request), output);
             calls.add(call);
             return call;

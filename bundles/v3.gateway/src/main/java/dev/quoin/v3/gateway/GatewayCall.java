@@ -3,6 +3,7 @@ package dev.quoin.v3.gateway;
 import com.google.protobuf.Message;
 import dev.quoin.api.endpoint.HttpUpload;
 import dev.quoin.api.endpoint.WebSocket;
+import dev.quoin.api.server.EtcdError;
 import dev.quoin.v3.gateway.ResponseBudget.Response;
 import dev.quoin.v3.gateway.Routes.Route;
 import dev.quoin.v3.gateway.json.JsonException;
@@ -10,6 +11,8 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +29,7 @@ final class GatewayCall extends ClientCall.Listener<Response> implements HttpUpl
             Version version,
             long messageBytesMax,
             ResponseBudget budget,
+            CallSlots slots,
             Executor loop,
             Consumer<GatewayCall> ended) {}
 
@@ -35,12 +39,17 @@ final class GatewayCall extends ClientCall.Listener<Response> implements HttpUpl
     private final Output output;
     private final RequestDecoder decoder;
     private final ResponseFlow responses;
+    private final Runnable turn;
+
+    /** Requests that arrived before the call had a slot: those of one part at most, because reading pauses then. */
+    private final List<Message> unsent = new ArrayList<>();
 
     /** The request of a method that takes one, until the body ends. */
     private @Nullable Message request;
 
     private @Nullable Runnable resumeReading;
     private @Nullable Status closedWith;
+    private boolean entered;
     private boolean started;
     private boolean halfClosed;
     private boolean ended;
@@ -53,6 +62,7 @@ final class GatewayCall extends ClientCall.Listener<Response> implements HttpUpl
         Route route = context.route();
         decoder = new RequestDecoder(route.request(), context.version().dialect(), context.messageBytesMax());
         responses = new ResponseFlow(output, context.loop(), context.budget(), route.streamsResponses());
+        turn = () -> context.loop().execute(this::start);
     }
 
     /** Ends the call with an error; any thread. */
@@ -75,7 +85,7 @@ final class GatewayCall extends ClientCall.Listener<Response> implements HttpUpl
         } catch (StatusException e) {
             fail(e.getStatus());
         }
-        if (ended || !started || call.isReady()) {
+        if (ended || !entered || (started && call.isReady())) {
             return true;
         }
         resumeReading = resume;
@@ -92,12 +102,11 @@ final class GatewayCall extends ClientCall.Listener<Response> implements HttpUpl
             if (last == null && !context.route().streamsRequests()) {
                 last = context.route().request();
             }
-            start();
             if (last != null) {
-                call.sendMessage(last);
+                unsent.add(last);
             }
             halfClosed = true;
-            call.halfClose();
+            send();
         } catch (JsonException e) {
             fail(malformed(e));
         } catch (StatusException e) {
@@ -131,16 +140,32 @@ final class GatewayCall extends ClientCall.Listener<Response> implements HttpUpl
             request = message;
             return false;
         }
-        start();
-        call.sendMessage(message);
+        unsent.add(message);
+        send();
         return true;
     }
 
+    private void send() {
+        if (started) {
+            unsent.forEach(call::sendMessage);
+            unsent.clear();
+            if (halfClosed) {
+                call.halfClose();
+            }
+        } else if (!entered) {
+            entered = true;
+            if (context.slots().enter(turn)) {
+                start();
+            }
+        }
+    }
+
     private void start() {
-        if (!started) {
+        if (!ended) {
             started = true;
             call.start(this, metadata);
             call.request(1);
+            send();
         }
     }
 
@@ -178,9 +203,12 @@ final class GatewayCall extends ClientCall.Listener<Response> implements HttpUpl
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        closedWith = status;
+        // grpc-java's own words for a channel that its bundle has closed.
+        boolean channelClosed = status.getCode() == Status.Code.UNAVAILABLE
+                && String.valueOf(status.getDescription()).contains("shutdown");
+        closedWith = channelClosed ? status.withDescription(EtcdError.STOPPED.text()) : status;
         if (!responses.busy()) {
-            finish(status);
+            finish(closedWith);
         }
     }
 
@@ -197,7 +225,7 @@ final class GatewayCall extends ClientCall.Listener<Response> implements HttpUpl
         if (!ended) {
             release();
             Version version = context.version();
-            boolean inStream = started && context.route().streamsResponses();
+            boolean inStream = entered && context.route().streamsResponses();
             output.fail(version.httpStatus(status), inStream ? version.streamError(status) : version.error(status));
         }
     }
@@ -207,6 +235,9 @@ final class GatewayCall extends ClientCall.Listener<Response> implements HttpUpl
         responses.discard();
         if (started && closedWith == null) {
             call.cancel("the HTTP request has ended", null);
+        }
+        if (entered) {
+            context.slots().leave(turn);
         }
         // Lets the endpoint read on, so that it notices the end of the connection.
         onReady();

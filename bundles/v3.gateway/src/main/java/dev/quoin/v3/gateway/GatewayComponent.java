@@ -47,11 +47,13 @@ public final class GatewayComponent implements StreamingHttpHandler {
     @Activate
     public GatewayComponent(GatewayConfig config) {
         this.config = config;
+        gateway.limitCalls(config.max$_$concurrent$_$streams());
     }
 
     @Modified
     void modified(GatewayConfig changed) {
         config = changed;
+        gateway.limitCalls(changed.max$_$concurrent$_$streams());
         if (!changed.enable$_$grpc$_$gateway()) {
             gateway.abortCalls();
         }

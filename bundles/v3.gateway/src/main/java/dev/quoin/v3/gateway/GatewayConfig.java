@@ -15,6 +15,9 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
     @AttributeDefinition(description = "Maximum size of a request, in bytes")
     long max$_$request$_$bytes() default 1_572_864;
 
+    @AttributeDefinition(description = "Maximum number of calls in progress; 0 means no limit")
+    long max$_$concurrent$_$streams() default 0;
+
     @AttributeDefinition(description = "The etcd version to imitate while there is no member; empty means 3.5")
     String compatibility$_$level() default "";
 }
