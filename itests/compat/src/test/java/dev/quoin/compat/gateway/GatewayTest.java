@@ -14,6 +14,7 @@ import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -65,7 +66,7 @@ class GatewayTest {
     @Test
     void answersEachRequestOfABodyThatIsStillOpen() throws Exception {
         web.ok("/v3/lease/grant", json("{'ID':7,'TTL':600}"));
-        try (Socket socket = new Socket("127.0.0.1", server.clientPort())) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.clientPort())) {
             BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
             write(socket, "POST /v3/lease/keepalive HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n");
             for (int i = 0; i < 3; i++) {
@@ -121,7 +122,7 @@ class GatewayTest {
                 .hasSize(6)
                 .allMatch(kv -> kv.getAsJsonObject().get("value").getAsString().equals(base64(value)));
 
-        try (Socket socket = new Socket("127.0.0.1", server.clientPort())) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.clientPort())) {
             // Refused when it passes the limit, long before its announced end.
             write(socket, "POST /v3/kv/put HTTP/1.1\r\nHost: x\r\nContent-Length: 1000000000\r\n\r\n{\"value\":\"");
             write(socket, "A".repeat(4 << 20));
@@ -153,7 +154,7 @@ class GatewayTest {
         try (Stream<String> body = lines("/v3/watch", json("{'create_request':{'key':%s}}", "m/12"))) {
             Iterator<String> waiterKey = body.iterator();
             assertThat(waiterKey.next()).contains("created");
-            try (Socket socket = new Socket("127.0.0.1", server.clientPort())) {
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.clientPort())) {
                 write(socket, "POST /v3/lock/lock HTTP/1.1\r\nHost: x\r\nContent-Length: " + request.length());
                 write(socket, "\r\n\r\n" + request);
                 assertThat(waiterKey.next()).doesNotContain("DELETE");

@@ -18,6 +18,7 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCalls;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -51,7 +52,7 @@ class MonitoringTest {
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
-        collector = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        collector = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(traceService())
                 .build()
                 .start();
