@@ -33,6 +33,7 @@ final class CallSpans extends ServerStreamTracer.Factory {
 
     private static final TextMapGetter<Metadata> HEADERS = new TextMapGetter<>() {
         @Override
+        @SuppressWarnings("deprecation") // the interface still requires it
         public Iterable<String> keys(Metadata headers) {
             return headers.keys();
         }

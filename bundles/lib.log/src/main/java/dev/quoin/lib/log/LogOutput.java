@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -85,7 +86,7 @@ final class LogOutput implements AutoCloseable {
                 new Sink(
                         rotation == null
                                 ? new FileOutputStream(name, true)
-                                : new RotatingFile(Path.of(name), rotation, Clock.systemDefaultZone()),
+                                : new RotatingFile(Path.of(name), rotation, Clock.system(ZoneId.systemDefault())),
                         true,
                         false);
         };

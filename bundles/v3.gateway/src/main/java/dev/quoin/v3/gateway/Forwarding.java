@@ -55,7 +55,15 @@ final class Forwarding {
                     .withDescription("invalid grpc-timeout: " + timeout)
                     .asException();
         }
-        TimeUnit unit = TimeUnit.values()["numSMH".indexOf(parts.group(2))];
+        TimeUnit unit =
+                switch (parts.group(2)) {
+                    case "H" -> TimeUnit.HOURS;
+                    case "M" -> TimeUnit.MINUTES;
+                    case "S" -> TimeUnit.SECONDS;
+                    case "m" -> TimeUnit.MILLISECONDS;
+                    case "u" -> TimeUnit.MICROSECONDS;
+                    default -> TimeUnit.NANOSECONDS;
+                };
         long amount = Long.parseLong(parts.group(1));
         return amount == 0 ? options : options.withDeadlineAfter(amount, unit);
     }
