@@ -40,7 +40,7 @@ enum Version {
 
     /** The body of a failed request. */
     String error(Status status) {
-        String text = quote(text(status));
+        String text = quote(text(status), this != V3_6);
         int code = status.getCode().value();
         return switch (this) {
             case V3_3 -> "{\"error\":" + text + ",\"code\":" + code + "}";

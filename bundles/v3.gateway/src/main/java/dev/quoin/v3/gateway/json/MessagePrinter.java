@@ -45,13 +45,18 @@ public final class MessagePrinter {
 
     /** A JSON string, with the characters that matter in HTML escaped as Go does. */
     public static String quote(String value) {
+        return quote(value, true);
+    }
+
+    /** A JSON string. Go's {@code protojson} does not escape for HTML. */
+    public static String quote(String value, boolean escapeHtml) {
         StringBuilder quoted = new StringBuilder(value.length() + 2).append('"');
         for (int i = 0; i < value.length(); i++) {
             char c = value.charAt(i);
             int escape = "\"\\\n\r\t".indexOf(c);
             if (escape >= 0) {
                 quoted.append('\\').append("\"\\nrt".charAt(escape));
-            } else if (c < ' ' || c == '<' || c == '>' || c == '&' || c == 0x2028 || c == 0x2029) {
+            } else if (c < ' ' || (escapeHtml && "<>&".indexOf(c) >= 0) || c == 0x2028 || c == 0x2029) {
                 quoted.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
             } else {
                 quoted.append(c);
