@@ -47,7 +47,7 @@ final class Pages {
                 .sorted()
                 .collect(Collectors.joining("\n"));
         String page = first[1].equals("/metrics") ? "(metrics)" : Normal.text(response.body());
-        return response.statusCode() + "\n" + headers + "\n\n" + page;
+        return response.statusCode() + "\n" + headers + "\n\n" + (first[1].startsWith("/v3/") ? compact(page) : page);
     }
 
     /**
@@ -67,12 +67,14 @@ final class Pages {
         connection.getOutputStream().write((first.length == 2 ? first[1] : "").getBytes(StandardCharsets.UTF_8));
         int status = connection.getResponseCode();
         try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
-            // Go's protojson varies its white space from build to build, on purpose.
-            String body = new String(in.readAllBytes(), StandardCharsets.UTF_8)
-                    .replaceAll(", (?=[\"{])", ",")
-                    .replace('\u00a0', ' ');
+            String body = compact(new String(in.readAllBytes(), StandardCharsets.UTF_8));
             return status + " " + connection.getContentType() + "\n" + Normal.text(body);
         }
+    }
+
+    /** Go's protojson varies its white space from build to build, on purpose. */
+    private static String compact(String json) {
+        return json.replaceAll(", (?=[\"{])", ",").replace('\u00a0', ' ');
     }
 
     /** Names and types of the metrics that begin with a prefix. */
