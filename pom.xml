@@ -49,6 +49,7 @@
     <module>bundles/operations</module>
     <module>bundles/shell</module>
     <module>bundles/ctl</module>
+    <module>bundles/etcdctl</module>
     <module>bundles/metrics</module>
     <module>features</module>
     <module>distribution</module>

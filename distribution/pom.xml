@@ -29,6 +29,23 @@
     <!-- The commands beside bin/etcd. -->
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>etcdctl</artifactId>
+      <version>${project.version}</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>client</artifactId>
+      <scope>runtime</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>ctl</artifactId>
       <version>${project.version}</version>
       <scope>runtime</scope>
@@ -141,7 +158,7 @@
             <configuration>
               <outputDirectory>${project.build.directory}/quoin/lib</outputDirectory>
               <includeScope>runtime</includeScope>
-              <includeArtifactIds>lib.log,ctl,picocli,snakeyaml,jna,org.apache.felix.framework</includeArtifactIds>
+              <includeArtifactIds>lib.log,ctl,etcdctl,client,picocli,snakeyaml,jna,org.apache.felix.framework</includeArtifactIds>
               <stripVersion>true</stripVersion>
             </configuration>
           </execution>

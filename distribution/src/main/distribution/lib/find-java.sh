@@ -13,6 +13,7 @@ elif ! java=$(command -v java); then
 fi
 
 # Arguments and file names are UTF-8 in any locale; the JVM takes their encoding from the locale alone.
+export QUOIN_LC_ALL="${LC_ALL:-}"
 [ ! -d /proc/self ] || export LC_ALL=C.UTF-8
 
 # run CLASS [ARGUMENT...]: in place of this process.

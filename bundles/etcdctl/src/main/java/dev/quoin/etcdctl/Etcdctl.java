@@ -1,0 +1,40 @@
+package dev.quoin.etcdctl;
+
+import dev.quoin.etcdctl.cli.Exit;
+import dev.quoin.etcdctl.cli.Terminal;
+import dev.quoin.etcdctl.cli.Utf8;
+import dev.quoin.etcdctl.v2.V2Commands;
+import dev.quoin.etcdctl.v3.V3Commands;
+import java.util.List;
+
+/** The entry point. */
+public final class Etcdctl {
+    private Etcdctl() {}
+
+    public static void main(String[] arguments) {
+        Terminal terminal = Terminal.ofProcess();
+        int code = run(Utf8.arguments(arguments), terminal);
+        // No shutdown: closing event loops would take longer than most commands.
+        Runtime.getRuntime().halt(code);
+    }
+
+    /** Runs one command line and returns its exit code. */
+    static int run(List<String> arguments, Terminal terminal) {
+        try {
+            String api = terminal.variable("ETCDCTL_API");
+            if (api.isEmpty()) {
+                api = terminal.level() < 4 ? "2" : "3";
+            }
+            switch (api) {
+                case "3" -> V3Commands.run(arguments, terminal);
+                case "2" -> V2Commands.run(arguments, terminal);
+                default -> throw Exit.plain(Exit.ERROR, "unsupported API version " + api + "; set ETCDCTL_API to 2 or 3");
+            }
+            terminal.flush();
+            return 0;
+        } catch (Exit exit) {
+            terminal.report(exit);
+            return exit.code();
+        }
+    }
+}

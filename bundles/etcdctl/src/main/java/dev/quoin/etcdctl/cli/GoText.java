@@ -1,0 +1,163 @@
+package dev.quoin.etcdctl.cli;
+
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Go's text formats, which scripts see in etcdctl's input and output. */
+public final class GoText {
+    /** A string in double quotes, with backslash escapes. */
+    public static final String QUOTED = "\"(?:[^\"\\\\]++|\\\\.)*+\"";
+
+    private static final String CONTROLS = "\007\b\f\n\r\t\013\\\"";
+    private static final String LETTERS = "abfnrtv\\\"";
+    private static final Pattern ESCAPE =
+            Pattern.compile("\\\\(?:x(\\p{XDigit}{2})|([0-3][0-7]{2})|u(\\p{XDigit}{4})|U(00(?:0\\p{XDigit}|10)\\p{XDigit}{4})|(.))");
+    private static final Pattern WORD = Pattern.compile(QUOTED + "|'[^']*'|[^'\"\\s]\\S*");
+    private static final Pattern DURATION_PART = Pattern.compile("(\\d+\\.?\\d*|\\.\\d+)(ns|us|µs|ms|s|m|h)");
+
+    private GoText() {}
+
+    /** As {@code %q}. */
+    public static String quote(String text) {
+        StringBuilder out = new StringBuilder("\"");
+        text.codePoints().forEach(c -> {
+            if (CONTROLS.indexOf(c) >= 0) {
+                out.append('\\').append(LETTERS.charAt(CONTROLS.indexOf(c)));
+            } else if (c < ' ' || c == 0x7F || Utf8.isEscape(c)) {
+                out.append("\\x").append(HexFormat.of().toHexDigits((byte) c));
+            } else if (isPrintable(c)) {
+                out.appendCodePoint(c);
+            } else {
+                out.append(c > 0xFFFF ? "\\U" : "\\u").append(HexFormat.of().toHexDigits(c, c > 0xFFFF ? 8 : 4));
+            }
+        });
+        return out.append('"').toString();
+    }
+
+    private static boolean isPrintable(int c) {
+        return switch (Character.getType(c)) {
+            case Character.CONTROL,
+                    Character.FORMAT,
+                    Character.PRIVATE_USE,
+                    Character.UNASSIGNED,
+                    Character.LINE_SEPARATOR,
+                    Character.PARAGRAPH_SEPARATOR,
+                    Character.SPACE_SEPARATOR -> c == ' ';
+            default -> true;
+        };
+    }
+
+    /** The inverse of {@link #quote}. */
+    public static String unquote(String quoted) {
+        return ESCAPE.matcher(quoted.substring(1, quoted.length() - 1)).replaceAll(escape -> {
+            if (escape.group(5) != null) {
+                int known = LETTERS.indexOf(escape.group(5));
+                if (known < 0) {
+                    throw Exit.error(Exit.INVALID_INPUT, "invalid escape " + escape.group() + " in " + quoted);
+                }
+                return Matcher.quoteReplacement(CONTROLS.substring(known, known + 1));
+            }
+            int value = escape.group(2) != null
+                    ? Integer.parseInt(escape.group(2), 8)
+                    : Integer.parseInt(escape.group().substring(2), 16);
+            boolean highByte = value >= 0x80 && (escape.group(1) != null || escape.group(2) != null);
+            return Matcher.quoteReplacement(Character.toString(highByte ? Utf8.escape(value) : value));
+        });
+    }
+
+    /** The words of an interactive line: bare, in single quotes, or in double quotes with escapes. */
+    public static List<String> words(String line) {
+        return WORD.matcher(line)
+                .results()
+                .map(match -> match.group())
+                .map(word -> switch (word.charAt(0)) {
+                    case '"' -> unquote(word);
+                    case '\'' -> word.substring(1, word.length() - 1);
+                    default -> word;
+                })
+                .toList();
+    }
+
+    /** Reads {@code 1m30s}; throws {@link IllegalArgumentException} for anything else. */
+    public static Duration duration(String text) {
+        BigDecimal nanos = BigDecimal.ZERO;
+        Matcher part = DURATION_PART.matcher(text);
+        int end = 0;
+        while (part.region(end, text.length()).lookingAt()) {
+            long unit = switch (part.group(2)) {
+                case "h" -> 3_600_000_000_000L;
+                case "m" -> 60_000_000_000L;
+                case "s" -> 1_000_000_000L;
+                case "ms" -> 1_000_000L;
+                case "ns" -> 1L;
+                default -> 1_000L;
+            };
+            nanos = nanos.add(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(unit)));
+            end = part.end();
+        }
+        if (!text.equals("0") && (end == 0 || end < text.length() || nanos.toBigInteger().bitLength() > 63)) {
+            throw new IllegalArgumentException("not a duration such as 5s or 1m30s");
+        }
+        return Duration.ofNanos(nanos.longValue());
+    }
+
+    /** Prints a duration, such as {@code 1.25ms} or {@code 1m0.5s}. */
+    public static String elapsed(long nanos) {
+        long minutes = nanos / 60_000_000_000L;
+        int scale = nanos < 1_000 ? 0 : nanos < 1_000_000 ? 3 : nanos < 1_000_000_000 ? 6 : 9;
+        return (minutes >= 60 ? minutes / 60 + "h" : "")
+                + (minutes > 0 ? minutes % 60 + "m" : "")
+                + BigDecimal.valueOf(nanos % 60_000_000_000L, scale).stripTrailingZeros().toPlainString()
+                + List.of("ns", "µs", "ms", "s").get(scale / 3);
+    }
+
+    /** A size in decimal units, such as {@code 20 kB} or {@code 2.1 GB}. */
+    public static String size(long bytes) {
+        if (bytes < 10) {
+            return bytes + " B";
+        }
+        int unit = (Long.toString(bytes).length() - 1) / 3;
+        double value = Math.floor(bytes / Math.pow(1000, unit) * 10 + 0.5) / 10;
+        return (value < 10 ? Double.toString(value) : Long.toString((long) Math.rint(value))) + " "
+                + List.of("B", "kB", "MB", "GB", "TB", "PB", "EB").get(unit);
+    }
+
+    /** As {@code %v} prints a list. */
+    public static String list(List<String> elements) {
+        return "[" + String.join(" ", elements) + "]";
+    }
+
+    /** As {@code encoding/json} prints maps, lists, strings, numbers, booleans and null. */
+    public static String json(@Nullable Object value) {
+        if (value instanceof Map<?, ?> map) {
+            return map.entrySet().stream()
+                    .map(entry -> json(entry.getKey()) + ":" + json(entry.getValue()))
+                    .collect(Collectors.joining(",", "{", "}"));
+        }
+        if (value instanceof List<?> list) {
+            return list.stream().map(GoText::json).collect(Collectors.joining(",", "[", "]"));
+        }
+        if (!(value instanceof String text)) {
+            return String.valueOf(value);
+        }
+        StringBuilder out = new StringBuilder("\"");
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if ("\n\r\t\\\"".indexOf(c) >= 0) {
+                out.append('\\').append(LETTERS.charAt(CONTROLS.indexOf(c)));
+            } else if (c < ' ' || "<>&\u2028\u2029".indexOf(c) >= 0) {
+                out.append("\\u").append(HexFormat.of().toHexDigits(c));
+            } else {
+                out.append(c);
+            }
+        }
+        return out.append('"').toString();
+    }
+}

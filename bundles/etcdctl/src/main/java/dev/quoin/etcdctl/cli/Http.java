@@ -1,0 +1,70 @@
+package dev.quoin.etcdctl.cli;
+
+import dev.quoin.client.ClientTls;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import javax.net.ssl.HttpsURLConnection;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * HTTP/1.1 requests by {@link HttpURLConnection}, which starts several times faster than the JDK's newer client.
+ *
+ * @param timeout for connecting and for each read; zero waits for ever
+ * @param credentials {@code name:password}, or empty
+ */
+public record Http(@Nullable ClientTls tls, Duration timeout, String credentials) {
+
+    /** @param index the header {@code X-Etcd-Index} */
+    public record Response(int status, String body, long index, @Nullable String location) {}
+
+    public Response get(String url) throws IOException {
+        return send("GET", url, "", "");
+    }
+
+    /** @param contentType empty for a request without a body */
+    public Response send(String method, String url, String contentType, String body) throws IOException {
+        if (!url.matches("https?://.*")) {
+            throw new IOException("unsupported protocol scheme in " + url);
+        }
+        HttpURLConnection connection;
+        try {
+            connection = (HttpURLConnection) new URI(url).toURL().openConnection();
+        } catch (URISyntaxException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        if (tls != null && connection instanceof HttpsURLConnection secure) {
+            secure.setSSLSocketFactory(tls.sslContext().getSocketFactory());
+        }
+        int millis = (int) Math.min(Integer.MAX_VALUE, timeout.toMillis());
+        connection.setConnectTimeout(millis);
+        connection.setReadTimeout(millis);
+        connection.setInstanceFollowRedirects(false);
+        connection.setRequestMethod(method);
+        if (!credentials.isEmpty()) {
+            connection.setRequestProperty(
+                    "Authorization", "Basic " + Base64.getEncoder().encodeToString(Utf8.bytes(credentials).toByteArray()));
+        }
+        if (!contentType.isEmpty()) {
+            connection.setRequestProperty("Content-Type", contentType);
+            connection.setDoOutput(true);
+            try (OutputStream out = connection.getOutputStream()) {
+                Utf8.bytes(body).writeTo(out);
+            }
+        }
+        int status = connection.getResponseCode();
+        try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
+            return new Response(
+                    status,
+                    in == null ? "" : new String(in.readAllBytes(), StandardCharsets.UTF_8),
+                    connection.getHeaderFieldLong("X-Etcd-Index", 0),
+                    connection.getHeaderField("Location"));
+        }
+    }
+}

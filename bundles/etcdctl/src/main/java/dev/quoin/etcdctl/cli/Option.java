@@ -1,0 +1,58 @@
+package dev.quoin.etcdctl.cli;
+
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Model.OptionSpec;
+
+/**
+ * An option of a command.
+ *
+ * @param names its spellings; the first is the long one that it is asked for by
+ * @param fallback its default
+ */
+public record Option(List<String> names, boolean isSwitch, String fallback, String help) {
+
+    /** @param names separated by commas, without dashes, such as {@code interactive,i} */
+    public static Option flag(String names, String help) {
+        return new Option(spellings(names), true, "false", help);
+    }
+
+    /** A switch that is on unless {@code =false} is given. */
+    public static Option flagOn(String names, String help) {
+        return new Option(spellings(names), true, "true", help);
+    }
+
+    public static Option value(String names, String fallback, String help) {
+        return new Option(spellings(names), false, fallback, help);
+    }
+
+    private static List<String> spellings(String names) {
+        List<String> all = new ArrayList<>();
+        for (String name : names.split(",", -1)) {
+            all.add((name.length() == 1 ? "-" : "--") + name);
+        }
+        return all;
+    }
+
+    public String name() {
+        return names.get(0).substring(names.get(0).startsWith("--") ? 2 : 1);
+    }
+
+    OptionSpec spec() {
+        OptionSpec.Builder spec = OptionSpec.builder(names.toArray(new String[0]))
+                .description(help + (fallback.matches("|0|false") ? "" : " Default: " + fallback + "."));
+        if (isSwitch) {
+            spec.type(boolean.class).converters(Option::bool);
+        } else {
+            spec.type(String.class).paramLabel("VALUE");
+        }
+        return spec.build();
+    }
+
+    static boolean bool(String text) {
+        if (!text.matches("1|t|T|true|True|TRUE|0|f|F|false|False|FALSE")) {
+            throw Exit.error(Exit.ERROR, "invalid argument " + GoText.quote(text) + ": expected true or false");
+        }
+        return "1tT".indexOf(text.charAt(0)) >= 0;
+    }
+}

@@ -1,0 +1,66 @@
+package dev.quoin.etcdctl.v2;
+
+import dev.quoin.etcdctl.cli.Command;
+import dev.quoin.etcdctl.cli.CommandTable;
+import dev.quoin.etcdctl.cli.Completion;
+import dev.quoin.etcdctl.cli.Etcdutl;
+import dev.quoin.etcdctl.cli.Exit;
+import dev.quoin.etcdctl.cli.Option;
+import dev.quoin.etcdctl.cli.Terminal;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The table of the v2 commands. */
+public final class V2Commands {
+    private static final List<String> V3_NAMES = List.of("put", "del", "txn", "lease", "endpoint", "snapshot", "defrag", "alarm", "version");
+
+    private V2Commands() {}
+
+    public static void run(List<String> line, Terminal terminal) {
+        List<Option> backup = List.of(
+                Option.value("data-dir", "", "The member's data directory."),
+                Option.value("wal-dir", "", "Its WAL directory, if that is elsewhere."),
+                Option.value("backup-dir", "", "The directory to write."),
+                Option.value("backup-wal-dir", "", "The WAL directory to write, if that is to be elsewhere."),
+                Option.flag("with-v3", "Include the v3 keys."));
+        List<Command<V2Client>> commands = new ArrayList<>(KeyCommands.all());
+        commands.addAll(ClusterCommands.all());
+        commands.addAll(AccessCommands.all());
+        commands.add(new Command<>(
+                "backup",
+                "",
+                "Copy a data directory for a new cluster.",
+                client -> Etcdutl.run(terminal, List.of("backup"), client.arguments, backup),
+                backup));
+        if (line.equals(List.of("--version")) || line.equals(List.of("-v"))) {
+            terminal.println("etcdctl version: " + terminal.version() + "\nAPI version: 2");
+            return;
+        }
+        CommandTable<V2Client> table = new CommandTable<>(V2Client.OPTIONS, commands);
+        if (line.indexOf(Completion.COMMAND) == 0) {
+            Completion.candidates(table, line.subList(1, line.size()), (typed, prefix) -> List.of()).forEach(terminal::println);
+            return;
+        }
+        CommandTable.Match<V2Client> match = table.match(withTwoDashes(line), terminal, name -> Exit.plain(3, "No help topic for '" + name + "'")
+                .withHint(V3_NAMES.contains(name) ? "that is a command of the v3 API; set ETCDCTL_API=3" : ""));
+        if (match == null) {
+            return;
+        }
+        Command<V2Client> command = match.command();
+        if (!command.takes(match.arguments().count())) {
+            throw Exit.error(Exit.ERROR, " wrong number of arguments; usage: etcdctl " + command.name() + " " + command.synopsis());
+        }
+        command.action().accept(new V2Client(match.arguments(), terminal));
+    }
+
+    /** The v2 tool takes long options with one dash too. */
+    private static List<String> withTwoDashes(List<String> line) {
+        List<String> words = new ArrayList<>(line);
+        for (int i = 0; i < words.size() && !words.get(i).equals("--"); i++) {
+            if (words.get(i).matches("(?s)-[a-z][a-z0-9-]+(=.*)?")) {
+                words.set(i, "-" + words.get(i));
+            }
+        }
+        return words;
+    }
+}

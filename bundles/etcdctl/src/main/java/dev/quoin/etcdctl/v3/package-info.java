@@ -1,0 +1,5 @@
+/** The commands of the v3 API. */
+@NullMarked
+package dev.quoin.etcdctl.v3;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,217 @@
+package dev.quoin.etcdctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quoin.env.fixture.EtcdProcess;
+import dev.quoin.env.fixture.Ports;
+import dev.quoin.etcdctl.cli.Exit;
+import dev.quoin.etcdctl.cli.Utf8;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PipedInputStream;
+import java.io.PipedOutputStream;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import javax.naming.Context;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands that run until interrupted, and what our etcdctl adds, against two real etcds. */
+@Timeout(120)
+class CommandsTest {
+    private static EtcdProcess source;
+    private static EtcdProcess destination;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws IOException {
+        source = EtcdProcess.start(directory.resolve("source"));
+        destination = EtcdProcess.start(directory.resolve("destination"));
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        source.close();
+        destination.close();
+    }
+
+    @Test
+    void aLockPassesToTheNextWhenItsHolderIsInterrupted() {
+        Run first = run("lock mutex");
+        eventually(() -> assertThat(first.out()).startsWith("mutex/"));
+        Run second = run("lock mutex");
+        eventually(() -> assertThat(run("get mutex/ --prefix --count-only -w fields").result()).contains("\"Count\" : 2"));
+        assertThat(second.out()).isEmpty();
+        assertThat(first.interrupt()).isZero();
+        eventually(() -> assertThat(second.out()).startsWith("mutex/"));
+        assertThat(second.interrupt()).isZero();
+        assertThat(run("get mutex/ --prefix").result()).isEmpty();
+    }
+
+    @Test
+    void anObserverSeesEachLeader() {
+        Run observer = run("elect vote -l");
+        Run first = run("elect vote one");
+        eventually(() -> assertThat(observer.out()).endsWith("\none\n"));
+        Run second = run("elect vote two");
+        assertThat(first.interrupt()).isZero();
+        eventually(() -> assertThat(observer.out()).endsWith("\ntwo\n"));
+        eventually(() -> assertThat(second.out()).endsWith("\ntwo\n"));
+        assertThat(second.interrupt() + observer.interrupt()).isZero();
+    }
+
+    @Test
+    void anInteractiveWatchReportsEventsAndProgress() throws IOException {
+        String revision = put("watched");
+        PipedOutputStream typed = new PipedOutputStream();
+        Run watch = new Run(Map.of("ETCDCTL_ENDPOINTS", source.url()), new PipedInputStream(typed), List.of("watch", "-i"));
+        Utf8.bytes("watch watched --rev " + revision + "\n").writeTo(typed);
+        eventually(() -> assertThat(watch.out()).isEqualTo("PUT\nwatched\n1\n"));
+        Utf8.bytes("progress\n").writeTo(typed);
+        eventually(() -> assertThat(watch.out()).contains("progress notify: "));
+        typed.close();
+        assertThat(watch.code()).isEqualTo(Exit.INVALID_INPUT);
+    }
+
+    @Test
+    void aMirrorResumesWithDeletesAlsoAfterACompaction() {
+        String command = "make-mirror --prefix from/ --dest-prefix to/ --resume-key position --max-txn-ops 7 " + destination.url();
+        IntStream.range(0, 60).forEach(i -> run("put from/" + i + " v").result());
+        Run.of(destination.url(), "put unrelated kept").result();
+        Run mirror = run(command);
+        awaitMirrored();
+        run("put from/live 1").result();
+        awaitMirrored();
+        mirror.interrupt();
+
+        run("del from/1 --prefix").result();
+        mirror = run(command);
+        awaitMirrored();
+        mirror.interrupt();
+        assertThat(mirror.err()).doesNotContain("copying");
+
+        run("del from/2 --prefix").result();
+        run("compaction " + put("from/last")).result();
+        mirror = run(command);
+        awaitMirrored();
+        mirror.interrupt();
+        assertThat(mirror.err()).contains("copying again");
+        assertThat(Run.of(destination.url(), "get unrelated").result()).isEqualTo("unrelated\nkept\n");
+    }
+
+    /** Returns the revision. */
+    private static String put(String key) {
+        return run("put " + key + " 1 -w fields").result().replaceAll("(?s).*\"Revision\" : (\\d+).*", "$1");
+    }
+
+    private static void awaitMirrored() {
+        String expected = run("get from/ --prefix").result().replace("from/", "to/");
+        eventually(() -> assertThat(Run.of(destination.url(), "get to/ --prefix").result()).isEqualTo(expected));
+    }
+
+    @Test
+    void aSnapshotIsWholeOrAbsent(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("snapshot.db");
+        assertThat(run("snapshot save " + file).result()).isEqualTo("Snapshot saved at " + file + "\n");
+        assertThat(dev.quoin.env.fixture.Etcdctl.run("", "snapshot", "restore", file.toString(), "--data-dir=" + directory.resolve("data")).status())
+                .isZero();
+        byte[] saved = Files.readAllBytes(file);
+        assertThat(unreachable("snapshot", "save", file.toString()).code()).isEqualTo(Exit.INTERRUPTED);
+        assertThat(file).hasBinaryContent(saved);
+        assertThat(directory).isDirectoryNotContaining("glob:**.part");
+    }
+
+    @Test
+    void checksWriteTheirLoadAndRemoveIt() {
+        Run perf = run("check perf --duration 500ms --prefix load/");
+        perf.code();
+        assertThat(perf.out()).containsPattern("Throughput .* writes/s\n.*Slowest request.*\n.*Stddev.*\n(PASS|FAIL)\n");
+        assertThat(Run.of(destination.url(), "check datascale --prefix load/ --auto-defrag").result())
+                .contains("Defragmented", "PASS: Approximate system memory used");
+        assertThat(run("get load/ --prefix").result() + Run.of(destination.url(), "get load/ --prefix").result()).isEmpty();
+    }
+
+    @Test
+    void completesCommandsOptionsAndKeys() {
+        List.of("tree/a/1", "tree/a/2", "tree/b").forEach(key -> run("put " + key + " v").result());
+        assertThat(run("__complete le").result()).isEqualTo("lease\n");
+        assertThat(run("__complete -w json lease k").result()).isEqualTo("keep-alive\n");
+        assertThat(run("__complete get --pre").result()).isEqualTo("--prefix\n");
+        assertThat(run("__complete get tree/").result()).isEqualTo("tree/a/\ntree/b\n");
+        assertThat(run("completion bash").result()).contains("__complete");
+        assertThat(run("lease grant --help").result()).contains("lease grant TTL", "--endpoints");
+    }
+
+    @Test
+    void hintsAtCommonMistakesOnATerminalOnly() {
+        Run wrongApi = run("ls /");
+        assertThat(wrongApi.code()).isOne();
+        assertThat(wrongApi.err()).contains("Hint: that is a command of the v2 API");
+        Run tls = new Run(
+                Map.of("QUOIN_TERMINAL", "1"),
+                InputStream.nullInputStream(),
+                List.of("get", "a", "--dial-timeout=3s", "--endpoints=" + source.url().replace("http:", "https:")));
+        assertThat(tls.code()).isOne();
+        assertThat(tls.err()).contains("Hint: ").contains("TLS");
+        Run script = unreachable("get", "a");
+        assertThat(script.code()).isOne();
+        assertThat(script.err()).isEqualTo("Error: context deadline exceeded\n");
+    }
+
+    @Test
+    void refusesAVariableBesideItsOption() {
+        Run both = run("get a --endpoints " + source.url());
+        assertThat(both.code()).isOne();
+        assertThat(both.err()).contains("conflicting environment variable \"ETCDCTL_ENDPOINTS\"");
+    }
+
+    @Test
+    void findsEndpointsInSrvRecords() throws Exception {
+        try (DatagramSocket dns = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"))) {
+            System.setProperty(Context.PROVIDER_URL, "dns://127.0.0.1:" + dns.getLocalPort());
+            Run run = new Run(Map.of(), InputStream.nullInputStream(), List.of("-d", "cluster.test", "endpoint", "health"));
+            for (int question = 0; question < 2; question++) {
+                DatagramPacket query = new DatagramPacket(new byte[512], 512);
+                dns.receive(query);
+                boolean secure = question == 0;
+                ByteBuffer answer = ByteBuffer.allocate(512).put(query.getData(), 0, query.getLength());
+                answer.putShort(2, (short) (secure ? 0x8183 : 0x8180)).putShort(6, (short) (secure ? 0 : 1));
+                if (!secure) {
+                    answer.put(HexFormat.of().parseHex("c00c002100010000003c001100000000"));
+                    answer.putShort((short) source.clientPort()).put(Utf8.bytes("\tlocalhost\0").toByteArray());
+                }
+                dns.send(new DatagramPacket(answer.array(), answer.position(), query.getSocketAddress()));
+            }
+            assertThat(run.result()).startsWith("http://localhost:" + source.clientPort() + " is healthy");
+        } finally {
+            System.clearProperty(Context.PROVIDER_URL);
+        }
+    }
+
+    private static Run unreachable(String... arguments) {
+        return new Run(
+                Map.of("ETCDCTL_ENDPOINTS", "127.0.0.1:" + Ports.free(), "ETCDCTL_COMMAND_TIMEOUT", "200ms", "ETCDCTL_DIAL_TIMEOUT", "200ms"),
+                InputStream.nullInputStream(),
+                List.of(arguments));
+    }
+
+    private static Run run(String line) {
+        return Run.of(source.url(), line);
+    }
+
+    private static void eventually(org.awaitility.core.ThrowingRunnable assertion) {
+        await().atMost(Duration.ofMinutes(1)).pollDelay(Duration.ZERO).untilAsserted(assertion);
+    }
+}

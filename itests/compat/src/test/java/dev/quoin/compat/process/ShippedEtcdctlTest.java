@@ -1,0 +1,56 @@
+package dev.quoin.compat.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.compat.Distribution;
+import dev.quoin.compat.Server;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code bin/etcdctl} as a process against Quoin: bytes in any locale, signals, child programs, the v2 commands. */
+@Timeout(180)
+class ShippedEtcdctlTest {
+    private static final String SCRIPT = """
+            set -e
+            etcdctl put "$(printf 'k\\303\\274\\377')" "$(printf '\\376')"
+            etcdctl get k --prefix --hex
+            etcdctl lock job -- sh -c 'echo "$LC_ALL ${ETCD_LOCK_KEY%/*}"; exit 3' 2>/dev/null || echo "exit $?"
+            mkfifo held
+            etcdctl lock job >held &
+            { read -r key; read -r value; } <held
+            kill -TERM $!
+            wait $!
+            echo "released [$(etcdctl get job --prefix)]"
+            ETCDCTL_API=2 etcdctl set /tree/leaf green
+            ETCDCTL_API=2 etcdctl ls / -r
+            """;
+
+    @Test
+    void servesAShellScript(@TempDir Path directory) throws Exception {
+        try (Server server = Server.start(Server.Kind.QUOIN, directory.resolve("data"), "--enable-v2")) {
+            ProcessBuilder shell =
+                    new ProcessBuilder("sh", "-c", SCRIPT).directory(directory.toFile()).redirectErrorStream(true);
+            shell.environment().put("PATH", Distribution.program("etcdctl").getParent() + ":" + System.getenv("PATH"));
+            shell.environment().put("ETCDCTL_ENDPOINTS", server.endpoint());
+            shell.environment().put("ETCDCTL_COMMAND_TIMEOUT", "60s");
+            shell.environment().put("LC_ALL", "C");
+            Process process = shell.start();
+            assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                    .isEqualTo("""
+                            OK
+                            \\x6b\\xc3\\xbc\\xff
+                            \\xfe
+                            C job
+                            exit 3
+                            released []
+                            green
+                            /tree
+                            /tree/leaf
+                            """);
+            assertThat(process.waitFor()).isZero();
+        }
+    }
+}
