@@ -13,6 +13,7 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,7 @@ public final class Training {
     private Training() {}
 
     public static void main(String[] arguments) throws IOException {
-        Server server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(new KVGrpc.KVImplBase() {
                     @Override
                     public void put(PutRequest request, StreamObserver<PutResponse> response) {
@@ -44,7 +45,7 @@ public final class Training {
         OutputStream nowhere = OutputStream.nullOutputStream();
         for (String line : List.of("put k v", "get k", "get k -w json", "del k", "member list", "endpoint status")) {
             List<String> command = new ArrayList<>(List.of(line.split(" ")));
-            command.add("--endpoints=127.0.0.1:" + server.getPort());
+            command.add("--endpoints=localhost:" + server.getPort());
             Etcdctl.run(command, new Terminal(InputStream.nullInputStream(), nowhere, nowhere, Map.of()));
         }
         Runtime.getRuntime().halt(0);
