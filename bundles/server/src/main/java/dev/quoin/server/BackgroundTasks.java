@@ -41,7 +41,7 @@ final class BackgroundTasks implements AutoCloseable {
         this.autoCompaction = new AutoCompaction(
                 ticker,
                 retention -> new Compactor(
-                        retention, consensus.loop(), state.keyValues()::revision, requests.proposals, parts.clock()));
+                        retention, consensus.loop(), () -> state.keyValues().revision(), requests.proposals, parts.clock()));
     }
 
     /**
@@ -56,7 +56,7 @@ final class BackgroundTasks implements AutoCloseable {
         ticker.every(
                 LeaseExpiry.INTERVAL_MILLIS,
                 new LeaseExpiry(
-                        state.keyValues().lessor(),
+                        () -> state.keyValues().lessor(),
                         requests.primacy,
                         requests.proposals,
                         requests.reads,
@@ -65,7 +65,7 @@ final class BackgroundTasks implements AutoCloseable {
                         parts.meters()));
         ticker.every(
                 V2Expiry.INTERVAL_MILLIS,
-                new V2Expiry(state.tree(), consensus.loop(), requests.proposals, parts.clock()));
+                new V2Expiry(state::tree, consensus.loop(), requests.proposals, parts.clock()));
         ticker.every(PURGE_MILLIS, consensus.snapshots()::purgeSoon);
         if (state.authorizer().store().signsTokens()) {
             ticker.every(KEY_RELOAD_MILLIS, requests.gate::reloadKeys);

@@ -51,9 +51,9 @@ record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall) {
         SnapshotTaker snapshots = new SnapshotTaker(
                 snapshotSettings,
                 parts,
-                state.store(),
-                state.tree(),
-                state.keyValues(),
+                state::store,
+                state::tree,
+                state::keyValues,
                 checkpoints,
                 log,
                 booted.snapshot(),
@@ -64,7 +64,7 @@ record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall) {
                 peers.peers, parts.clock(), settings.options().raft().heartbeatMillis(), parts.meters());
         RaftLoop loop =
                 new RaftLoop(raft, booted.memberId(), log, new ApplyLoop(parts.lanes()), transport, parts.lanes());
-        state.store().checkpointBy(watcher -> snapshots.checkpoint(loop, watcher));
+        state.current().checkpointBy(watcher -> snapshots.checkpoint(loop, watcher));
         return new Consensus(loop, snapshots, stall);
     }
 

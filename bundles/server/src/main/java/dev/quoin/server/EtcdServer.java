@@ -87,17 +87,17 @@ final class EtcdServer implements AutoCloseable {
         this.consensus = Consensus.open(settings, parts, booted, state, checkpoints, peers, observer::fatal);
         peers.connect(consensus);
         this.headers = new Headers(booted.clusterId(), booted.memberId(), consensus.loop()::term);
-        IndexLimit indexLimit = IndexLimit.of(state.keyValues(), state.store());
+        IndexLimit indexLimit = IndexLimit.of(state::keyValues, state::store);
         indexLimit.observe(parts.meters());
         this.quota = new Quota(
                 options.storage().quotaBytes(),
                 () -> state.membership().appliesFrom(CompatibilityLevel.V3_5),
-                state.store()::sizeOnDisk,
+                () -> state.store().sizeOnDisk(),
                 indexLimit);
         SlowRequests slow =
                 new SlowRequests(parts.clock(), parts.meters(), options.limits().warningApplyMillis());
         TxnApplier txns = new TxnApplier(
-                state.keyValues(), headers, () -> state.membership().appliesFrom(CompatibilityLevel.V3_7));
+                state::keyValues, headers, () -> state.membership().appliesFrom(CompatibilityLevel.V3_7));
         PeerAccess access = peers.access();
         this.requests =
                 new RequestPath(options, level, parts, state, consensus.loop(), headers, txns, quota, slow, access);
@@ -122,7 +122,7 @@ final class EtcdServer implements AutoCloseable {
         this.applier = applier(
                 parts,
                 booted,
-                new RequestApplier(state.keyValues(), state.alarms(), quota, headers, txns),
+                new RequestApplier(state::keyValues, state.alarms(), quota, headers, txns),
                 slow,
                 access.transport());
         this.fetched = new FetchedDatabase(options.directory(), parts);
@@ -229,7 +229,7 @@ final class EtcdServer implements AutoCloseable {
         consensus.snapshots().close();
         peers.close();
         if (leavesOpen && rests) {
-            state.close(store -> store.leaveOpen(backend, options.directory().snap()));
+            state.close(store -> backend.leaveOpen(store, options.directory().snap()));
         } else {
             state.close();
         }
@@ -251,8 +251,8 @@ final class EtcdServer implements AutoCloseable {
             throws IOException {
         requestApplier.authorizeWith(new AuthApplier(state.authorizer(), this::header));
         EntryApplier.State applied = new EntryApplier.State(
-                state.store(),
-                state.tree(),
+                state::store,
+                state::tree,
                 state.membership(),
                 ConsistentIndex.load(state.store(), level.atLeast(CompatibilityLevel.V3_5)),
                 state.applied(),

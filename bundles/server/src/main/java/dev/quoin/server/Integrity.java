@@ -75,28 +75,28 @@ final class Integrity {
                 new PeerHashes(self, membership, new MemberInquiry(ways.peers(), headers.clusterId(), timeout));
         boolean namesMembers = level.atLeast(CompatibilityLevel.V3_6);
         corruption = new CorruptionCheck(
-                state.keyValues(),
+                state::keyValues,
                 hashes,
                 loop,
                 ways.reads(),
                 workers,
                 differs -> raiseCorrupt(namesMembers ? differs : 0));
-        compactions = new CompactionHashCheck(state.keyValues(), hashes, loop, namesMembers, this::raiseCorrupt);
+        compactions = new CompactionHashCheck(state::keyValues, hashes, loop, namesMembers, this::raiseCorrupt);
         fencing = new Fencing(new FenceMarker(options.directory(), parts.disk()), workers, parts.meters(), keepAway);
         PeerHashes patient =
                 new PeerHashes(self, membership, new MemberInquiry(ways.peers(), headers.clusterId(), READING));
-        judgement = new DivergenceCheck(state.keyValues(), patient, workers, parts.clock(), fencing);
+        judgement = new DivergenceCheck(state::keyValues, patient, workers, parts.clock(), fencing);
         Duration turn = Duration.ofMillis(ReplicaComparison.INTERVAL_MILLIS);
         ReplicaHashes others =
                 new ReplicaHashes(self, membership, new MemberInquiry(ways.peers(), headers.clusterId(), turn));
         comparison = new ReplicaComparison(
                 state.hashes(),
                 others,
-                new HistoryComparison(state.keyValues(), patient, workers, parts.clock()),
+                new HistoryComparison(state::keyValues, patient, workers, parts.clock()),
                 judgement,
                 parts.meters());
         scrub = new Scrub(
-                new Scrub.Stored(state.store(), state.keyValues()),
+                new Scrub.Stored(state::store, state::keyValues),
                 loop,
                 workers,
                 parts.clock(),

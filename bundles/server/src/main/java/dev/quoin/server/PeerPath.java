@@ -62,7 +62,7 @@ final class PeerPath implements AutoCloseable {
                 booted.clusterId(),
                 Duration.ofMillis(options.raft().electionMillis()));
         StoreFormats formats = new StoreFormats(state.membership(), inquiry);
-        sender = new SnapshotSender(peers.transport(), parts.images(), state.store(), formats, parts.lanes());
+        sender = new SnapshotSender(peers.transport(), parts.images(), state::store, formats, parts.lanes());
         databases = new ReceivedDatabases(options.directory(), parts.disk(), parts.images());
         install = new SnapshotInstall(
                 options.directory(),
@@ -70,9 +70,7 @@ final class PeerPath implements AutoCloseable {
                 settings.keyValues(),
                 databases,
                 checkpoints,
-                state.store(),
-                state.tree(),
-                state.keyValues(),
+                state.current(),
                 state.authorizer().store());
     }
 

@@ -4,9 +4,12 @@ import dev.quoin.api.auth.AuthOptions;
 import dev.quoin.api.auth.AuthStore;
 import dev.quoin.api.auth.AuthStores;
 import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.mvcc.MvccOptions;
+import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.mvcc.MvccStores;
 import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.api.v2store.V2Store;
 import dev.quoin.server.apply.Alarms;
 import dev.quoin.server.apply.AppliedHashes;
 import dev.quoin.server.apply.AppliedIndex;
@@ -15,18 +18,15 @@ import dev.quoin.server.auth.Authorizer;
 import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.config.MemberParts;
 import dev.quoin.server.membership.Membership;
-import dev.quoin.server.snapshot.SwappedKeyValues;
-import dev.quoin.server.snapshot.SwappedStore;
-import dev.quoin.server.snapshot.SwappedTree;
+import dev.quoin.server.snapshot.CurrentState;
+import dev.quoin.server.snapshot.State;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What entries change, and how far they have changed it. The apply lane changes it; everybody reads. */
 record ReplicatedState(
-        SwappedStore store,
-        SwappedTree tree,
-        SwappedKeyValues keyValues,
+        CurrentState current,
         Membership membership,
         Alarms alarms,
         Authorizer authorizer,
@@ -52,21 +52,31 @@ record ReplicatedState(
     private static ReplicatedState open(
             Booted booted, MvccStores stores, MvccOptions options, AuthStore auth, boolean clientCertAuth)
             throws IOException {
-        SwappedTree tree = new SwappedTree(booted.tree());
-        Membership membership = new Membership(tree);
+        CurrentState current =
+                new CurrentState(new State(booted.store(), booted.tree(), stores.open(booted.store(), options)));
+        Membership membership = new Membership(() -> current.get().tree());
         membership.recoverStored(booted.store());
-        SwappedKeyValues keyValues = new SwappedKeyValues(stores.open(booted.store(), options));
         Alarms alarms = new Alarms(() -> membership.appliesFrom(CompatibilityLevel.V3_5));
         alarms.load(booted.store());
         return new ReplicatedState(
-                new SwappedStore(booted.store()),
-                tree,
-                keyValues,
+                current,
                 membership,
                 alarms,
-                new Authorizer(auth, keyValues.lessor(), clientCertAuth, membership::appliesFrom),
+                new Authorizer(auth, () -> current.get().keyValues().lessor(), clientCertAuth, membership::appliesFrom),
                 new AppliedIndex(booted.snapshot().index()),
-                new AppliedHashes(keyValues));
+                new AppliedHashes(() -> current.get().keyValues()));
+    }
+
+    StateStore store() {
+        return current.get().store();
+    }
+
+    V2Store tree() {
+        return current.get().tree();
+    }
+
+    MvccStore keyValues() {
+        return current.get().keyValues();
     }
 
     /**
@@ -75,20 +85,20 @@ record ReplicatedState(
      */
     @Override
     public void close() {
-        close(SwappedStore::close);
+        close(StateStore::close);
     }
 
     /** How the store ends: closed, or left to the next member. */
     @FunctionalInterface
     interface StoreEnd {
-        void of(SwappedStore store) throws BackendException;
+        void of(StateStore store) throws BackendException;
     }
 
     void close(StoreEnd end) {
         authorizer.store().close();
-        keyValues.close();
+        keyValues().close();
         try {
-            end.of(store);
+            end.of(store());
         } catch (IOException e) {
             LOG.atError()
                     .setCause(e)

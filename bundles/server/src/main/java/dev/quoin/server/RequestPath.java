@@ -111,7 +111,7 @@ final class RequestPath {
             PeerAccess peers) {
         this.membership = state.membership();
         this.loop = loop;
-        MvccStore store = state.keyValues();
+        Supplier<MvccStore> store = state::keyValues;
         Clock clock = parts.clock();
         Meters meters = parts.meters();
         RequestIds ids = new RequestIds(headers.memberId(), clock.wallMillis());
@@ -129,7 +129,7 @@ final class RequestPath {
                 ids,
                 clock,
                 timeoutMillis,
-                new RequestSizes(options.limits().maxRequestBytes(), state.store()::valueBytesMax),
+                new RequestSizes(options.limits().maxRequestBytes(), () -> state.store().valueBytesMax()),
                 entries,
                 timeouts,
                 meters);
@@ -144,11 +144,11 @@ final class RequestPath {
         keyValues = new AuthorizedKeyValues(
                 gate, new KeyValues(store, proposals, reads, guard, headers, txns, room, workers, slow));
         CaughtUp caughtUp = new CaughtUp(loop, state.applied(), ticker);
-        Renewals renewals = new Renewals(store.lessor(), primacy, reads);
-        LeaseCalls calls = new LeaseCalls(store.lessor(), leader, renewals);
+        Renewals renewals = new Renewals(() -> store.get().lessor(), primacy, reads);
+        LeaseCalls calls = new LeaseCalls(() -> store.get().lessor(), leader, renewals);
         leases = new AuthorizedLeases(
                 gate, new Leases(store, proposals, caughtUp, calls, guard, headers, room, ids, workers));
-        streams = new Watches(store, guard);
+        streams = new Watches(state.current()::watch, guard);
         watches = new AuthorizedWatches(gate, streams);
         Reconfiguration rules = new Reconfiguration(options.cluster().strictReconfigCheck(), membership, connections);
         Promotions promotions = new Promotions(loop, membership, rules, proposals, leader, meters);
@@ -165,9 +165,9 @@ final class RequestPath {
                 headers,
                 new Integrity.Ways(loop, proposals, reads, workers, peers.requests()),
                 this::fence);
-        quoinPages = new QuoinHandlers(state.hashes(), state.store(), headers.clusterId());
+        quoinPages = new QuoinHandlers(state.hashes(), state::store, headers.clusterId());
         traffic = peers.traffic();
-        v2 = new V2Service(state.tree(), membership, proposals, reads, workers, loop, headers.clusterId(), traffic);
+        v2 = new V2Service(state::tree, membership, proposals, reads, workers, loop, headers.clusterId(), traffic);
         maintenances = new AuthorizedMaintenance(gate, maintenances(parts, level, state, loop, headers, quota), level);
     }
 
@@ -184,8 +184,8 @@ final class RequestPath {
             Headers headers,
             Quota quota) {
         Maintenances.State maintained = new Maintenances.State(
-                state.store(),
-                state.keyValues(),
+                state::store,
+                state::keyValues,
                 state.alarms(),
                 state.applied(),
                 loop,

@@ -85,28 +85,28 @@ class AppliedEntriesTest {
             LevelSettings settings = new LevelSettings(Flags.options(Map.of()), level);
             state = kept == null ? new KeyValueState(clock, settings.keyValues()) : kept;
             tree = new ReplicatedTrees(clock).create();
-            membership = new Membership(tree);
+            membership = new Membership(() -> tree);
             alarms = new Alarms(() -> membership.appliesFrom(CompatibilityLevel.V3_5));
             Headers headers = new Headers(3, 1, () -> 2);
             applier = new EntryApplier(
                     new EntryApplier.State(
-                            state.store,
-                            tree,
+                            () -> state.store,
+                            () -> tree,
                             membership,
                             ConsistentIndex.load(state.store, level.atLeast(CompatibilityLevel.V3_5)),
                             new AppliedIndex(0),
-                            new AppliedHashes(state.keyValues),
+                            new AppliedHashes(() -> state.keyValues),
                             configuration,
                             new EntryApplier.PeerSide(1, new FakePeers(), 1),
                             snapshot -> {}),
                     rafts,
                     change -> configuration,
                     new RequestApplier(
-                            state.keyValues,
+                            () -> state.keyValues,
                             alarms,
                             new Quota(-1, () -> membership.appliesFrom(CompatibilityLevel.V3_5), () -> 0),
                             headers,
-                            new TxnApplier(state.keyValues, headers, () -> false)),
+                            new TxnApplier(() -> state.keyValues, headers, () -> false)),
                     new Waiting(),
                     new NoEvents(),
                     new SlowRequests(clock, new CountedMeters(), 100));
@@ -241,7 +241,8 @@ class AppliedEntriesTest {
             member.applier.apply(List.of(log.entry(downgrade(true, "3.4.0"))));
             assertThat(member.membership.downgrading()).isTrue();
             assertThat(member.cluster("downgrade")).isEqualTo("{\"target-version\":\"3.4.0\",\"enabled\":true}");
-            Membership restarted = new Membership(new ReplicatedTrees(clock).create());
+            var emptyTree = new ReplicatedTrees(clock).create();
+            Membership restarted = new Membership(() -> emptyTree);
             restarted.recoverStored(member.state.store);
             assertThat(restarted.downgrading()).isTrue();
 
@@ -276,7 +277,7 @@ class AppliedEntriesTest {
             String stored = member.stored(Bucket.MEMBERS, "1");
             assertThat(stored).contains("\"name\":\"one\"");
 
-            Membership restarted = new Membership(member.tree);
+            Membership restarted = new Membership(() -> member.tree);
             assertThat(restarted.member(1).name()).isEmpty();
             restarted.recoverStored(member.state.store);
             assertThat(restarted.member(1)).isEqualTo(member.membership.member(1));

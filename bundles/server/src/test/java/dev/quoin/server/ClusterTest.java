@@ -144,7 +144,7 @@ final class ClusterTest {
         long begun = other.putAndWait("w", "0");
         await(() -> away.member.state.keyValues().revision() >= begun);
         List<Long> seen = new CopyOnWriteArrayList<>();
-        WatchStream stream = away.member.state.keyValues().watch(new WatchListener() {
+        WatchStream stream = away.member.state.current().watch(new WatchListener() {
             @Override
             public boolean offer(long watchId, WatchEvents events) {
                 events.events().forEach(event -> seen.add(event.getKv().getModRevision()));

@@ -2,6 +2,7 @@ package dev.quoin.server.apply;
 
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.mvcc.RunningHash;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +14,7 @@ public final class AppliedHashes {
     static final int EVERY = 256;
     static final int KEPT_MAX = 1024;
 
-    private final MvccStore store;
+    private final Supplier<MvccStore> store;
     private final @Nullable Applied[] newest = new @Nullable Applied[KEPT_MAX];
     private final @Nullable Applied[] sparse = new @Nullable Applied[KEPT_MAX];
     private long last;
@@ -21,13 +22,13 @@ public final class AppliedHashes {
     /** The state after an entry. */
     public record Applied(long index, RunningHash hash) {}
 
-    public AppliedHashes(MvccStore store) {
+    public AppliedHashes(Supplier<MvccStore> store) {
         this.store = store;
     }
 
     /** An entry was applied, and nothing after it. The apply lane. */
     public void applied(long index) {
-        Applied now = new Applied(index, store.runningHash());
+        Applied now = new Applied(index, store.get().runningHash());
         synchronized (this) {
             newest[(int) (index % KEPT_MAX)] = now;
             if (index % EVERY == 0) {

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Applies committed entries in groups: each group is one transaction of the store, with the consistent index in it, and
@@ -38,7 +39,7 @@ public final class EntryApplier implements Applier {
     private static final long GROUP_BYTES_MAX = 1 << 20;
     private static final long NO_TERM = 0;
 
-    private final StateStore store;
+    private final Supplier<StateStore> store;
     private final Restorer restorer;
     private final Rafts rafts;
     private final ConsistentIndex consistentIndex;
@@ -86,8 +87,8 @@ public final class EntryApplier implements Applier {
 
     /** What the applier works on. */
     public record State(
-            StateStore store,
-            V2Store tree,
+            Supplier<StateStore> store,
+            Supplier<V2Store> tree,
             Membership membership,
             ConsistentIndex consistentIndex,
             AppliedIndex appliedIndex,
@@ -150,7 +151,7 @@ public final class EntryApplier implements Applier {
     @Override
     public void restore(Snapshot snapshot) throws IOException {
         restorer.restore(snapshot);
-        consistentIndex.reload(store);
+        consistentIndex.reload(store.get());
         membersAligned = false;
         confChanges.restored(snapshot.metadata().confState());
         appliedIndex.reached(snapshot.index());
@@ -169,7 +170,7 @@ public final class EntryApplier implements Applier {
 
     private void applyGroup(List<Entry> entries, int from, int to) throws IOException, UnknownEntryException {
         Entry last = entries.get(to - 1);
-        StoreTxn txn = store.begin();
+        StoreTxn txn = store.get().begin();
         slow.entryBegins();
         try {
             if (!membersAligned && entries.get(from).index() > consistentIndex.get()) {

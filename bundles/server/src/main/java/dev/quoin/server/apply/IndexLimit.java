@@ -8,6 +8,7 @@ import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,14 +25,14 @@ public final class IndexLimit {
     /** Of the rest, the log in memory, requests and responses get the remainder. */
     private static final int PERCENT = 60;
 
-    private final MvccStore store;
+    private final Supplier<MvccStore> store;
     private final LongSupplier engineBytes;
     private final long heapBytes;
     private final long limitBytes;
     private volatile boolean reached;
 
     /** @param engineBytes what the storage engine keeps on the heap: the data itself, where it is the engine {@code memory} */
-    public IndexLimit(MvccStore store, LongSupplier engineBytes, long heapBytes) {
+    public IndexLimit(Supplier<MvccStore> store, LongSupplier engineBytes, long heapBytes) {
         this.engineBytes = engineBytes;
         this.store = store;
         this.heapBytes = heapBytes;
@@ -39,9 +40,9 @@ public final class IndexLimit {
     }
 
     /** For the heap of this process. */
-    public static IndexLimit of(MvccStore keyValues, StateStore store) {
+    public static IndexLimit of(Supplier<MvccStore> keyValues, Supplier<StateStore> store) {
         return new IndexLimit(
-                keyValues, () -> store.durable() ? 0 : store.sizeInUse(), Runtime.getRuntime().maxMemory());
+                keyValues, () -> store.get().durable() ? 0 : store.get().sizeInUse(), Runtime.getRuntime().maxMemory());
     }
 
     /** Publishes the limit and how much of it is used. */
@@ -57,11 +58,11 @@ public final class IndexLimit {
     }
 
     private long usedBytes() {
-        return heldBytes() + store.deletionHeapBytes(ByteString.EMPTY, ByteString.EMPTY);
+        return heldBytes() + store.get().deletionHeapBytes(ByteString.EMPTY, ByteString.EMPTY);
     }
 
     private long heldBytes() {
-        return store.heapBytes() + engineBytes.getAsLong();
+        return store.get().heapBytes() + engineBytes.getAsLong();
     }
 
     /** Whether more keys, revisions or leases may be added. */
@@ -94,7 +95,7 @@ public final class IndexLimit {
     public void checkDeletions(List<DeleteRangeRequest> deletions) throws MemberException {
         long needed = 0;
         for (DeleteRangeRequest deletion : deletions) {
-            needed += store.deletionHeapBytes(deletion.getKey(), KeyRanges.end(deletion.getRangeEnd()));
+            needed += store.get().deletionHeapBytes(deletion.getKey(), KeyRanges.end(deletion.getRangeEnd()));
         }
         // Small deletions always pass: they are the way out.
         long free = Math.max(limitBytes + limitBytes / 8 - heldBytes(), heapBytes / 32);

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What each v3 request in the log does to the state. The same on every member, whatever its settings. */
@@ -48,7 +49,7 @@ public final class RequestApplier {
 
     private final List<Row> rows = new ArrayList<>();
     private @Nullable AuthApplier auth;
-    private final MvccStore store;
+    private final Supplier<MvccStore> store;
     private final Alarms alarms;
     private final Quota quota;
     private final Headers headers;
@@ -57,7 +58,7 @@ public final class RequestApplier {
     /** Whether a client of this member waits for the entry that is being applied. */
     private boolean awaited;
 
-    public RequestApplier(MvccStore store, Alarms alarms, Quota quota, Headers headers, TxnApplier txns) {
+    public RequestApplier(Supplier<MvccStore> store, Alarms alarms, Quota quota, Headers headers, TxnApplier txns) {
         this.store = store;
         this.alarms = alarms;
         this.quota = quota;
@@ -119,7 +120,7 @@ public final class RequestApplier {
 
     private Outcome alarm(StoreTxn txn, AlarmRequest request) throws MemberException, BackendException {
         return Outcome.of(alarms.apply(txn, request)
-                .setHeader(headers.at(store.revision()))
+                .setHeader(headers.at(store.get().revision()))
                 .build());
     }
 
@@ -127,10 +128,10 @@ public final class RequestApplier {
         refuseWhenCorrupt();
         refuseWhenFull();
         boolean admitted = quota.admits(request);
-        if (request.getLease() != 0 && store.lessor().lookup(request.getLease()) == null) {
+        if (request.getLease() != 0 && store.get().lessor().lookup(request.getLease()) == null) {
             return Outcome.failed(EtcdError.LEASE_NOT_FOUND);
         }
-        MvccTxn txn = store.begin(storeTxn);
+        MvccTxn txn = store.get().begin(storeTxn);
         Outcome outcome;
         try {
             outcome = Outcome.of(new Operations(txn, awaited && admitted).put(request, headers::at));
@@ -153,7 +154,7 @@ public final class RequestApplier {
     private Outcome deleteRange(StoreTxn storeTxn, DeleteRangeRequest request)
             throws MemberException, BackendException {
         refuseWhenCorrupt();
-        MvccTxn txn = store.begin(storeTxn);
+        MvccTxn txn = store.get().begin(storeTxn);
         try {
             return Outcome.of(new Operations(txn, awaited).deleteRange(request, headers::at));
         } finally {
@@ -164,9 +165,9 @@ public final class RequestApplier {
     private Outcome compact(StoreTxn txn, CompactionRequest request)
             throws MemberException, CompactedException, FutureRevisionException {
         refuseWhenCorrupt();
-        CompletionStage<Void> physical = store.compact(txn, request.getRevision());
+        CompletionStage<Void> physical = store.get().compact(txn, request.getRevision());
         CompactionResponse response = CompactionResponse.newBuilder()
-                .setHeader(headers.at(store.revision()))
+                .setHeader(headers.at(store.get().revision()))
                 .build();
         return new Outcome(response, null, physical);
     }
@@ -177,7 +178,7 @@ public final class RequestApplier {
         boolean admitted = quota.admitsLease();
         Lease lease;
         try {
-            lease = store.lessor().grant(txn, request.getID(), request.getTTL());
+            lease = store.get().lessor().grant(txn, request.getID(), request.getTTL());
         } catch (LeaseExistsException e) {
             return Outcome.failed(EtcdError.LEASE_EXISTS);
         } catch (LeaseTtlTooLargeException e) {
@@ -187,7 +188,7 @@ public final class RequestApplier {
             return Outcome.beyondQuota();
         }
         return Outcome.of(LeaseGrantResponse.newBuilder()
-                .setHeader(headers.at(store.revision()))
+                .setHeader(headers.at(store.get().revision()))
                 .setID(lease.id())
                 .setTTL(lease.ttlSeconds())
                 .build());
@@ -196,21 +197,21 @@ public final class RequestApplier {
     private Outcome revoke(StoreTxn txn, LeaseRevokeRequest request) throws MemberException {
         refuseWhenCorrupt();
         try {
-            store.lessor().revoke(txn, store, request.getID());
+            store.get().lessor().revoke(txn, store.get(), request.getID());
         } catch (LeaseNotFoundException e) {
             return Outcome.failed(EtcdError.LEASE_NOT_FOUND);
         }
         return Outcome.of(LeaseRevokeResponse.newBuilder()
-                .setHeader(headers.at(store.revision()))
+                .setHeader(headers.at(store.get().revision()))
                 .build());
     }
 
     private Outcome checkpoint(StoreTxn txn, LeaseCheckpointRequest request) {
         for (LeaseCheckpoint checkpoint : request.getCheckpointsList()) {
-            store.lessor().checkpoint(txn, checkpoint.getID(), checkpoint.getRemainingTTL());
+            store.get().lessor().checkpoint(txn, checkpoint.getID(), checkpoint.getRemainingTTL());
         }
         return Outcome.of(LeaseCheckpointResponse.newBuilder()
-                .setHeader(headers.at(store.revision()))
+                .setHeader(headers.at(store.get().revision()))
                 .build());
     }
 

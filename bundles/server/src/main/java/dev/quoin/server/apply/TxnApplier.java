@@ -18,6 +18,7 @@ import dev.quoin.server.read.Listing;
 import dev.quoin.server.read.Query;
 import dev.quoin.server.read.TxnAnswer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,12 +32,12 @@ import org.jspecify.annotations.Nullable;
  * Ranges of nested transactions are checked by every member.
  */
 public final class TxnApplier {
-    private final MvccStore store;
+    private final Supplier<MvccStore> store;
     private final Headers headers;
     private final BooleanSupplier from37;
 
     /** @param from37 whether the cluster version is 3.7 or later */
-    public TxnApplier(MvccStore store, Headers headers, BooleanSupplier from37) {
+    public TxnApplier(Supplier<MvccStore> store, Headers headers, BooleanSupplier from37) {
         this.store = store;
         this.headers = headers;
         this.from37 = from37;
@@ -50,9 +51,9 @@ public final class TxnApplier {
     /** Decides a transaction that does not write, and pins its ranges, all at one revision. Any thread. */
     public Answer read(TxnRequest request) throws MemberException, BackendException {
         while (true) {
-            long revision = store.revision();
+            long revision = store.get().revision();
             try {
-                return read(TxnPath.decide(store, revision, request), revision);
+                return read(TxnPath.decide(store.get(), revision, request), revision);
             } catch (CompactedException e) {
                 // A compaction came in between. The next round sees it, and refuses the ranges that asked for a revision below it.
             } catch (FutureRevisionException e) {
@@ -63,13 +64,13 @@ public final class TxnApplier {
 
     private Answer read(TxnPath path, long revision)
             throws MemberException, BackendException, CompactedException, FutureRevisionException {
-        refuse(path.firstRefusal(op -> TxnPath.rangeRefusal(op, revision, store.compactRevision())));
+        refuse(path.firstRefusal(op -> TxnPath.rangeRefusal(op, revision, store.get().compactRevision())));
         TxnAnswer answer = new TxnAnswer(path.succeeded());
         answer.header(headers.at(revision));
         try {
             for (RequestOp op : path.branch()) {
                 RangeRequest request = op.getRequestRange();
-                KeyRange range = store.openRange(
+                KeyRange range = store.get().openRange(
                         request.getKey(),
                         KeyRanges.end(request.getRangeEnd()),
                         request.getRevision() > 0 ? request.getRevision() : revision);
@@ -87,8 +88,8 @@ public final class TxnApplier {
         if (!readsAtRevision(request) || from37.getAsBoolean()) {
             return null;
         }
-        TxnPath path = TxnPath.decide(store, request);
-        return path.firstRefusal(op -> TxnPath.rangeRefusal(op, store.revision(), store.compactRevision()));
+        TxnPath path = TxnPath.decide(store.get(), request);
+        return path.firstRefusal(op -> TxnPath.rangeRefusal(op, store.get().revision(), store.get().compactRevision()));
     }
 
     /**
@@ -97,9 +98,9 @@ public final class TxnApplier {
      * @param awaited whether a client of this member waits for the response; if not, its ranges stay empty
      */
     Answer apply(StoreTxn storeTxn, TxnRequest request, boolean awaited) throws MemberException, BackendException {
-        TxnPath path = TxnPath.decide(store, request);
+        TxnPath path = TxnPath.decide(store.get(), request);
         check(path);
-        MvccTxn txn = store.begin(storeTxn);
+        MvccTxn txn = store.get().begin(storeTxn);
         TxnAnswer answer;
         long revision;
         try {
@@ -108,7 +109,7 @@ public final class TxnApplier {
             revision = txn.revision();
             txn.end();
         }
-        EtcdError unreadable = path.firstRefusal(op -> TxnPath.rangeRefusal(op, revision, store.compactRevision()));
+        EtcdError unreadable = path.firstRefusal(op -> TxnPath.rangeRefusal(op, revision, store.get().compactRevision()));
         if (unreadable != null) {
             answer.close();
             throw new MemberException(unreadable);
@@ -118,12 +119,12 @@ public final class TxnApplier {
     }
 
     private void check(TxnPath path) throws MemberException, BackendException {
-        long revision = store.revision();
-        TxnPath.Check ranges = op -> TxnPath.rangeRefusal(op, revision, store.compactRevision());
+        long revision = store.get().revision();
+        TxnPath.Check ranges = op -> TxnPath.rangeRefusal(op, revision, store.get().compactRevision());
         if (from37.getAsBoolean()) {
-            refuse(path.firstRefusal(op -> op.hasRequestPut() ? TxnPath.putRefusal(op, store) : ranges.refusal(op)));
+            refuse(path.firstRefusal(op -> op.hasRequestPut() ? TxnPath.putRefusal(op, store.get()) : ranges.refusal(op)));
         } else {
-            refuse(path.firstRefusal(op -> TxnPath.putRefusal(op, store)));
+            refuse(path.firstRefusal(op -> TxnPath.putRefusal(op, store.get())));
             refuse(path.firstNestedRefusal(ranges));
         }
     }

@@ -8,14 +8,15 @@ import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.Membership;
 import dev.quoin.server.membership.MembershipJson;
 import java.io.IOException;
+import java.util.function.Supplier;
 
 /** Applies the v2 requests in the log: the tree's own operations, and the cluster's two internal writes. */
 final class V2Applier {
 
-    private final V2Store tree;
+    private final Supplier<V2Store> tree;
     private final Membership membership;
 
-    V2Applier(V2Store tree, Membership membership) {
+    V2Applier(Supplier<V2Store> tree, Membership membership) {
         this.tree = tree;
         this.membership = membership;
     }
@@ -25,7 +26,7 @@ final class V2Applier {
         try {
             return appliesMembership(txn, request)
                     ? V2Outcome.NOTHING
-                    : new V2Outcome(V2Operations.apply(tree, request), null);
+                    : new V2Outcome(V2Operations.apply(tree.get(), request), null);
         } catch (V2Exception e) {
             return new V2Outcome(null, e);
         }

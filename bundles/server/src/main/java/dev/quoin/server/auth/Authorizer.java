@@ -12,6 +12,7 @@ import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.server.auth.Access.Scope;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +26,7 @@ public final class Authorizer {
     private static final String BEARER = "Bearer ";
 
     private final AuthStore store;
-    private final Lessor lessor;
+    private final Supplier<Lessor> lessor;
     private final boolean clientCertAuth;
     private final Predicate<CompatibilityLevel> appliesFrom;
 
@@ -34,7 +35,7 @@ public final class Authorizer {
      * @param appliesFrom whether the cluster's version is at least a level
      */
     public Authorizer(
-            AuthStore store, Lessor lessor, boolean clientCertAuth, Predicate<CompatibilityLevel> appliesFrom) {
+            AuthStore store, Supplier<Lessor> lessor, boolean clientCertAuth, Predicate<CompatibilityLevel> appliesFrom) {
         this.store = store;
         this.lessor = lessor;
         this.clientCertAuth = clientCertAuth;
@@ -77,7 +78,7 @@ public final class Authorizer {
         Identity identity = identify(state, caller);
         return identity == null
                 ? new MemberException(EtcdError.INVALID_AUTH_TOKEN)
-                : refusal(new Access(state, identity, lessor, Scope.FULL), requirement);
+                : refusal(new Access(state, identity, lessor.get(), Scope.FULL), requirement);
     }
 
     /** Why a committed entry is not applied, or null. The apply thread. */
@@ -94,7 +95,7 @@ public final class Authorizer {
                 default -> Scope.APPLY_3_5;
             };
         }
-        return refusal(new Access(state, identity(entry), lessor, scope), access -> check(access, entry));
+        return refusal(new Access(state, identity(entry), lessor.get(), scope), access -> check(access, entry));
     }
 
     /**
@@ -106,7 +107,7 @@ public final class Authorizer {
         if (!state.enabled() || !entry.hasTxn() || entry.getHeader().getAuthRevision() == state.revision()) {
             return null;
         }
-        return refusal(new Access(state, identity(entry), lessor, Scope.READS), access -> access.txn(entry.getTxn()));
+        return refusal(new Access(state, identity(entry), lessor.get(), Scope.READS), access -> access.txn(entry.getTxn()));
     }
 
     /** Whether an entry changes users or roles, or enables or disables authentication. */

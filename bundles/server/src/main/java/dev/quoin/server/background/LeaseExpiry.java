@@ -26,7 +26,7 @@ public final class LeaseExpiry implements Runnable {
     private static final int REVOKED_AT_ONCE_MAX = 500;
     private static final int CHECKPOINTED_AT_ONCE_MAX = 1_000;
 
-    private final Lessor lessor;
+    private final Supplier<Lessor> lessor;
     private final LessorTerm primacy;
     private final Proposals proposals;
     private final ReadIndexes reads;
@@ -39,7 +39,7 @@ public final class LeaseExpiry implements Runnable {
      * @param rootEntry starts an entry that may delete any key while authentication is enabled
      */
     public LeaseExpiry(
-            Lessor lessor,
+            Supplier<Lessor> lessor,
             LessorTerm primacy,
             Proposals proposals,
             ReadIndexes reads,
@@ -62,8 +62,8 @@ public final class LeaseExpiry implements Runnable {
         if (term == LessorTerm.NONE) {
             return;
         }
-        List<Long> over = lessor.expired(REVOKED_AT_ONCE_MAX);
-        List<Lease> due = checkpoints ? lessor.checkpointsDue(CHECKPOINTED_AT_ONCE_MAX) : List.of();
+        List<Long> over = lessor.get().expired(REVOKED_AT_ONCE_MAX);
+        List<Lease> due = checkpoints ? lessor.get().checkpointsDue(CHECKPOINTED_AT_ONCE_MAX) : List.of();
         if (over.isEmpty() && due.isEmpty()) {
             return;
         }

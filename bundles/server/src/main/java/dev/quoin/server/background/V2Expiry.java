@@ -6,6 +6,7 @@ import dev.quoin.rpc.etcdserverpb.Request;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.request.Proposals;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * On the leader, proposes a SYNC request with its time once a node of the v2 tree is due. Runs whether or not this member
@@ -16,12 +17,12 @@ public final class V2Expiry implements Runnable {
     /** How often, as in etcd. */
     public static final long INTERVAL_MILLIS = 500;
 
-    private final V2Store tree;
+    private final Supplier<V2Store> tree;
     private final RaftLoop loop;
     private final Proposals proposals;
     private final Clock clock;
 
-    public V2Expiry(V2Store tree, RaftLoop loop, Proposals proposals, Clock clock) {
+    public V2Expiry(Supplier<V2Store> tree, RaftLoop loop, Proposals proposals, Clock clock) {
         this.tree = tree;
         this.loop = loop;
         this.proposals = proposals;
@@ -34,7 +35,7 @@ public final class V2Expiry implements Runnable {
             return;
         }
         long now = TimeUnit.MILLISECONDS.toNanos(clock.wallMillis());
-        if (tree.hasExpired(now)) {
+        if (tree.get().hasExpired(now)) {
             proposals.propose(Request.newBuilder().setMethod("SYNC").setTime(now), outcome -> {});
         }
     }

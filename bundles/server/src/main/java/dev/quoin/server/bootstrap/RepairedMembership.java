@@ -94,7 +94,7 @@ record RepairedMembership(List<ClusterMember> members, List<Long> removed, Strin
         if (!children(tree).isEmpty()) {
             throw LogRepair.refused("there are keys of the v2 API, and one of them may be among the lost entries");
         }
-        Membership before = new Membership(tree);
+        Membership before = new Membership(() -> tree);
         try {
             for (ClusterMember member : members) {
                 String path = "/0/members/" + MemberIds.hex(member.id());

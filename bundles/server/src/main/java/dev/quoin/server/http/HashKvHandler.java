@@ -17,16 +17,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /** {@code /members/hashkv}: what members compare to find out whether they have the same history. */
 final class HashKvHandler {
 
-    private final MvccStore store;
+    private final Supplier<MvccStore> store;
     private final Workers workers;
     private final CompatibilityLevel level;
     private final String clusterId;
 
-    HashKvHandler(MvccStore store, Workers workers, CompatibilityLevel level, long clusterId) {
+    HashKvHandler(Supplier<MvccStore> store, Workers workers, CompatibilityLevel level, long clusterId) {
         this.store = store;
         this.workers = workers;
         this.level = level;
@@ -55,7 +56,7 @@ final class HashKvHandler {
 
     private void answer(long revision, HttpResponder responder) {
         try {
-            KvHash hash = store.hashKv(Math.max(revision, 0));
+            KvHash hash = store.get().hashKv(Math.max(revision, 0));
             String body = "{\"header\":{\"revision\":" + hash.currentRevision() + "},\"hash\":"
                     + Integer.toUnsignedString(hash.hash()) + ",\"compact_revision\":" + hash.compactRevision()
                     + (level.atLeast(CompatibilityLevel.V3_6) ? ",\"hash_revision\":" + hash.hashRevision() : "") + "}";

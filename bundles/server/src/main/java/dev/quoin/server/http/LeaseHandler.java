@@ -17,6 +17,7 @@ import dev.quoin.server.request.Renewals;
 import dev.quoin.server.request.Workers;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /**
  * {@code /leases} and {@code /leases/internal}: what followers ask their leader about leases. Protobuf both ways, answered
@@ -28,12 +29,12 @@ final class LeaseHandler {
     private static final String NOT_FOUND = "lease not found";
     private static final String NOT_PRIMARY = "not a primary lessor";
 
-    private final Lessor lessor;
+    private final Supplier<Lessor> lessor;
     private final CaughtUp caughtUp;
     private final Renewals renewals;
     private final Workers workers;
 
-    LeaseHandler(Lessor lessor, CaughtUp caughtUp, Renewals renewals, Workers workers) {
+    LeaseHandler(Supplier<Lessor> lessor, CaughtUp caughtUp, Renewals renewals, Workers workers) {
         this.lessor = lessor;
         this.caughtUp = caughtUp;
         this.renewals = renewals;
@@ -100,10 +101,10 @@ final class LeaseHandler {
     }
 
     private void timeToLive(LeaseTimeToLiveRequest request, HttpResponder responder) {
-        LeaseTimeToLiveResponse.Builder known = LeaseCalls.known(lessor, request);
+        LeaseTimeToLiveResponse.Builder known = LeaseCalls.known(lessor.get(), request);
         if (known == null) {
             Responses.refuse(responder, 404, Map.of(), NOT_FOUND);
-        } else if (!lessor.primary()) {
+        } else if (!lessor.get().primary()) {
             // etcd 3.4 tells of a time that never ends; whoever asks is better off asking the leader.
             Responses.refuse(responder, 500, Map.of(), NOT_PRIMARY);
         } else {

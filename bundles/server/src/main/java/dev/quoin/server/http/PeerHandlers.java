@@ -13,6 +13,7 @@ import dev.quoin.server.request.Renewals;
 import dev.quoin.server.request.Workers;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** What a member answers to other members on its peer port, beside Raft's messages and its version. */
 public final class PeerHandlers {
@@ -30,7 +31,7 @@ public final class PeerHandlers {
     public PeerHandlers(
             Membership membership,
             Promotions promotions,
-            MvccStore store,
+            Supplier<MvccStore> store,
             CaughtUp caughtUp,
             Renewals renewals,
             ReadIndexes reads,
@@ -39,7 +40,7 @@ public final class PeerHandlers {
             long clusterId) {
         this.membership = membership;
         this.members = new MembersHandler(membership, promotions, clusterId);
-        this.leases = new LeaseHandler(store.lessor(), caughtUp, renewals, workers);
+        this.leases = new LeaseHandler(() -> store.get().lessor(), caughtUp, renewals, workers);
         this.hashKv = new HashKvHandler(store, workers, level, clusterId);
         this.reads = reads;
         this.level = level;

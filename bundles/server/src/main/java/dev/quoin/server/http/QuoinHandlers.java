@@ -5,6 +5,7 @@ import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.server.apply.AppliedHashes;
 import dev.quoin.server.membership.MemberIds;
+import java.util.function.Supplier;
 
 /** What a member answers on its peer port to others of its kind; etcd's members answer 404 to all of it. */
 public final class QuoinHandlers {
@@ -15,7 +16,7 @@ public final class QuoinHandlers {
     private final AppliedHashHandler appliedHash;
     private final StoreFormatHandler storeFormat;
 
-    public QuoinHandlers(AppliedHashes hashes, StateStore store, long clusterId) {
+    public QuoinHandlers(AppliedHashes hashes, Supplier<StateStore> store, long clusterId) {
         ClusterCheck cluster = new ClusterCheck(MemberIds.hex(clusterId));
         this.appliedHash = new AppliedHashHandler(hashes, cluster);
         this.storeFormat = new StoreFormatHandler(store, cluster);

@@ -6,6 +6,7 @@ import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * {@code /quoin/store} on the peer port: the format of the {@linkplain StoreFiles files} that can take this member's store's
@@ -16,10 +17,10 @@ final class StoreFormatHandler {
     /** Where it is. */
     public static final String PATH = "/quoin/store";
 
-    private final StateStore store;
+    private final Supplier<StateStore> store;
     private final ClusterCheck cluster;
 
-    StoreFormatHandler(StateStore store, ClusterCheck cluster) {
+    StoreFormatHandler(Supplier<StateStore> store, ClusterCheck cluster) {
         this.store = store;
         this.cluster = cluster;
     }
@@ -29,7 +30,7 @@ final class StoreFormatHandler {
         if (Responses.refusedMethod(request, responder) || cluster.refuses(request, responder)) {
             return;
         }
-        String format = store.fileFormat();
+        String format = store.get().fileFormat();
         if (format == null) {
             Responses.notFound(responder);
             return;

@@ -5,6 +5,7 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
 import java.util.Arrays;
+import java.util.function.Supplier;
 
 /**
  * Reads back the records of all buckets but that of the key-values, a piece at a time. Reading checks each record's sum. It
@@ -15,12 +16,12 @@ final class BucketWalk {
 
     private static final Bucket[] BUCKETS = Bucket.values();
 
-    private final StateStore store;
+    private final Supplier<StateStore> store;
     private boolean begun;
     private int bucket;
     private byte[] from = {};
 
-    BucketWalk(StateStore store) {
+    BucketWalk(Supplier<StateStore> store) {
         this.store = store;
     }
 
@@ -28,7 +29,7 @@ final class BucketWalk {
     long read(long bytesMax) throws BackendException {
         if (!begun) {
             begun = true;
-            try (BackendSnapshot snapshot = store.pin()) {
+            try (BackendSnapshot snapshot = store.get().pin()) {
                 snapshot.forgetCached();
             }
         }
@@ -45,7 +46,7 @@ final class BucketWalk {
 
     private long readOn(long bytesMax) throws BackendException {
         long bytes = 0;
-        try (BackendSnapshot snapshot = store.pin();
+        try (BackendSnapshot snapshot = store.get().pin();
                 BackendSnapshot.Cursor cursor = snapshot.scan(BUCKETS[bucket], from, null)) {
             while (bytes < bytesMax) {
                 if (!cursor.next()) {

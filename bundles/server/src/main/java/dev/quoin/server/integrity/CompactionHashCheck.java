@@ -8,6 +8,7 @@ import dev.quoin.server.membership.MemberIds;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +23,7 @@ public final class CompactionHashCheck implements Runnable {
     /** Who is wrong, where that is not known. */
     private static final long NOBODY_IN_PARTICULAR = 0;
 
-    private final MvccStore store;
+    private final Supplier<MvccStore> store;
     private final PeerHashes peers;
     private final RaftLoop loop;
     private final boolean namesMembers;
@@ -35,7 +36,7 @@ public final class CompactionHashCheck implements Runnable {
      * @param alarm raises CORRUPT for a member, or for 0 where it is not known which is wrong
      */
     public CompactionHashCheck(
-            MvccStore store, PeerHashes peers, RaftLoop loop, boolean namesMembers, LongConsumer alarm) {
+            Supplier<MvccStore> store, PeerHashes peers, RaftLoop loop, boolean namesMembers, LongConsumer alarm) {
         this.store = store;
         this.peers = peers;
         this.loop = loop;
@@ -47,7 +48,7 @@ public final class CompactionHashCheck implements Runnable {
     @Override
     public void run() {
         if (loop.leading() && peers.others() > 0 && running.compareAndSet(false, true)) {
-            List<KvHash> unchecked = store.compactionHashes().stream()
+            List<KvHash> unchecked = store.get().compactionHashes().stream()
                     .filter(hash -> hash.hashRevision() > agreedUpTo)
                     .toList();
             check(unchecked, 0);

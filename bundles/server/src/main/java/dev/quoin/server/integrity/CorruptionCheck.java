@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +28,7 @@ public final class CorruptionCheck implements Runnable {
     /** No member has this id. */
     private static final long NOBODY = 0;
 
-    private final MvccStore store;
+    private final Supplier<MvccStore> store;
     private final PeerHashes peers;
     private final RaftLoop loop;
     private final ReadIndexes reads;
@@ -39,7 +40,7 @@ public final class CorruptionCheck implements Runnable {
      * @param alarm raises CORRUPT; gets the first member that differs, which need not be the wrong one
      */
     public CorruptionCheck(
-            MvccStore store, PeerHashes peers, RaftLoop loop, ReadIndexes reads, Workers workers, LongConsumer alarm) {
+            Supplier<MvccStore> store, PeerHashes peers, RaftLoop loop, ReadIndexes reads, Workers workers, LongConsumer alarm) {
         this.store = store;
         this.peers = peers;
         this.loop = loop;
@@ -178,7 +179,7 @@ public final class CorruptionCheck implements Runnable {
 
     private KvHash newest() throws IOException {
         try {
-            return store.hashKv(0);
+            return store.get().hashKv(0);
         } catch (CompactedException | FutureRevisionException e) {
             throw new IllegalStateException("the newest revision can always be hashed", e);
         }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +36,7 @@ public final class DivergenceCheck {
     /** Of two that differ nobody can tell which is right. */
     private static final int VOTERS_MIN = 3;
 
-    private final MvccStore store;
+    private final Supplier<MvccStore> store;
     private final PeerHashes peers;
     private final Workers workers;
     private final Clock clock;
@@ -46,7 +47,7 @@ public final class DivergenceCheck {
     private final Backoff backoff;
     private long consideredNanos;
 
-    public DivergenceCheck(MvccStore store, PeerHashes peers, Workers workers, Clock clock, Fencing fencing) {
+    public DivergenceCheck(Supplier<MvccStore> store, PeerHashes peers, Workers workers, Clock clock, Fencing fencing) {
         this.store = store;
         this.peers = peers;
         this.workers = workers;
@@ -92,7 +93,7 @@ public final class DivergenceCheck {
     private void judge(long revision) {
         KvHash own;
         try {
-            own = store.hashKv(revision);
+            own = store.get().hashKv(revision);
         } catch (IOException | CompactedException | FutureRevisionException | RuntimeException e) {
             LOG.atWarn().setCause(e).log("failed to hash the local history for the divergence check");
             running.set(false);

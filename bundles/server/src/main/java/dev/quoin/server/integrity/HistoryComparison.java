@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +34,7 @@ public final class HistoryComparison {
 
     private static final Duration PAUSE_MAX = Duration.ofMinutes(30);
 
-    private final MvccStore store;
+    private final Supplier<MvccStore> store;
     private final PeerHashes peers;
     private final Workers workers;
     private final AtomicBoolean running = new AtomicBoolean();
@@ -47,7 +48,7 @@ public final class HistoryComparison {
 
     private volatile boolean differs;
 
-    public HistoryComparison(MvccStore store, PeerHashes peers, Workers workers, Clock clock) {
+    public HistoryComparison(Supplier<MvccStore> store, PeerHashes peers, Workers workers, Clock clock) {
         this.store = store;
         this.peers = peers;
         this.workers = workers;
@@ -98,7 +99,7 @@ public final class HistoryComparison {
     @SuppressWarnings("FutureReturnValueIgnored") // ends by itself
     private void compare(long revision, long member) {
         try {
-            KvHash own = store.hashKv(revision);
+            KvHash own = store.get().hashKv(revision);
             peers.ask(member, revision)
                     .whenComplete((answer, failure) -> learn(own, answer == null ? null : answer.orElse(null)));
         } catch (CompactedException | FutureRevisionException e) {

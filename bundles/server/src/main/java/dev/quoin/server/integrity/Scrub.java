@@ -1,6 +1,5 @@
 package dev.quoin.server.integrity;
 
-import dev.quoin.server.config.ScrubSettings;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.CorruptRecordException;
 import dev.quoin.api.backend.StateStore;
@@ -9,11 +8,13 @@ import dev.quoin.api.metrics.Counter;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.mvcc.StoredWalk;
+import dev.quoin.server.config.ScrubSettings;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.request.Workers;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +57,7 @@ public final class Scrub implements Runnable {
     private volatile boolean wanted;
 
     /** What is read back. */
-    public record Stored(StateStore store, MvccStore keyValues) {}
+    public record Stored(Supplier<StateStore> store, Supplier<MvccStore> keyValues) {}
 
     /**
      * @param othersVote whether there is another voting member, which can go on without this one
@@ -120,7 +121,7 @@ public final class Scrub implements Runnable {
         wanted = false;
         nextRoundNanos = clock.nanos() + roundNanos;
         loop.betweenApplies(() -> {
-            walk = stored.keyValues().walk();
+            walk = stored.keyValues().get().walk();
             buckets = new BucketWalk(stored.store());
             read();
         });

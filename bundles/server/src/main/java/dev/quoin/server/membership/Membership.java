@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,7 @@ public final class Membership {
     private static final String REMOVED = "/0/removed_members";
     private static final String VERSION = "/0/version";
 
-    private final V2Store tree;
+    private final Supplier<V2Store> tree;
     private final TreeMap<Long, ClusterMember> byId = new TreeMap<>(Long::compareUnsigned);
     private final MemberBuckets buckets = new MemberBuckets();
     private final VersionState versions = new VersionState();
@@ -41,7 +42,7 @@ public final class Membership {
     private volatile Set<Long> learnersAtJoining = Set.of();
 
     /** The membership that a tree holds. */
-    public Membership(V2Store tree) throws IOException {
+    public Membership(Supplier<V2Store> tree) throws IOException {
         this.tree = tree;
         recover();
     }
@@ -149,7 +150,7 @@ public final class Membership {
 
     /** Adds a member. */
     public void add(StoreTxn txn, ClusterMember member) throws V2Exception {
-        tree.create(path(member.id(), "raftAttributes"), false, MembershipJson.raftAttributes(member), false, 0);
+        tree.get().create(path(member.id(), "raftAttributes"), false, MembershipJson.raftAttributes(member), false, 0);
         change(txn, member);
     }
 
@@ -160,7 +161,7 @@ public final class Membership {
             return;
         }
         ClusterMember changed = known.withRaftAttributes(peerUrls, learner);
-        tree.update(path(id, "raftAttributes"), MembershipJson.raftAttributes(changed), 0, false);
+        tree.get().update(path(id, "raftAttributes"), MembershipJson.raftAttributes(changed), 0, false);
         change(txn, changed);
     }
 
@@ -178,8 +179,8 @@ public final class Membership {
 
     /** Removes a member for good. */
     public void remove(StoreTxn txn, long id) throws V2Exception {
-        tree.delete(MEMBERS + "/" + MemberIds.hex(id), true, true);
-        tree.create(REMOVED + "/" + MemberIds.hex(id), false, "", false, 0);
+        tree.get().delete(MEMBERS + "/" + MemberIds.hex(id), true, true);
+        tree.get().create(REMOVED + "/" + MemberIds.hex(id), false, "", false, 0);
         byId.remove(id);
         Set<Long> more = new HashSet<>(removed);
         more.add(id);
@@ -192,7 +193,7 @@ public final class Membership {
     public void setAttributes(StoreTxn txn, long id, String name, List<String> clientUrls) throws V2Exception {
         ClusterMember known = byId.get(id);
         if (known != null) {
-            tree.set(path(id, "attributes"), false, MembershipJson.attributes(name, clientUrls), 0, false);
+            tree.get().set(path(id, "attributes"), false, MembershipJson.attributes(name, clientUrls), 0, false);
             change(txn, known.withAttributes(name, clientUrls));
         }
     }
@@ -204,7 +205,7 @@ public final class Membership {
      */
     public void setClusterVersion(StoreTxn txn, String version) throws V2Exception, InvalidDowngradeException {
         versions.set(txn, version);
-        tree.set(VERSION, false, version, 0, false);
+        tree.get().set(VERSION, false, version, 0, false);
     }
 
     /** Whether a downgrade is in progress. */
@@ -249,7 +250,7 @@ public final class Membership {
 
     private List<V2Node> children(String path) {
         try {
-            V2Event event = tree.get(path, true, true);
+            V2Event event = tree.get().get(path, true, true);
             return new ArrayList<>(event.node().nodes());
         } catch (V2Exception e) {
             return List.of();
@@ -258,7 +259,7 @@ public final class Membership {
 
     private String value(String path) {
         try {
-            String value = tree.get(path, false, false).node().value();
+            String value = tree.get().get(path, false, false).node().value();
             return value == null ? "" : value;
         } catch (V2Exception e) {
             return "";

@@ -13,6 +13,7 @@ import dev.quoin.rpc.etcdserverpb.RangeStreamResponse;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,7 @@ public final class RangeChunks implements Pieces<RangeStreamResponse> {
     /** A chunk ends with the key-value that takes it beyond this. */
     private static final int CHUNK_BYTES = 1 << 20;
 
-    private final MvccStore store;
+    private final Supplier<MvccStore> store;
     private final Query query;
     private final @Nullable ByteString end;
     private final LongFunction<ResponseHeader> header;
@@ -40,7 +41,7 @@ public final class RangeChunks implements Pieces<RangeStreamResponse> {
 
     /** @param end as {@link MvccStore#range} takes it */
     public RangeChunks(
-            MvccStore store,
+            Supplier<MvccStore> store,
             Query query,
             @Nullable ByteString end,
             LongFunction<ResponseHeader> header,
@@ -58,7 +59,7 @@ public final class RangeChunks implements Pieces<RangeStreamResponse> {
     public void next(Reply<RangeStreamResponse> chunk) {
         readers.read(chunk, () -> {
             RangeResponse response;
-            try (KeyRange range = store.openRange(from, end, atRevision)) {
+            try (KeyRange range = store.get().openRange(from, end, atRevision)) {
                 response = read(range);
             } catch (CompactedException | FutureRevisionException | BackendException | RuntimeException e) {
                 chunk.failed(ReadFailures.of(e));

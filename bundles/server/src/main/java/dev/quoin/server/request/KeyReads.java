@@ -29,6 +29,7 @@ import dev.quoin.server.read.Listing;
 import dev.quoin.server.read.Query;
 import dev.quoin.server.read.RangeChunks;
 import dev.quoin.server.read.Readers;
+import java.util.function.Supplier;
 
 /** Reads the responses of KV requests that have been admitted: cheap ones on the caller's thread, the rest on the readers. */
 final class KeyReads {
@@ -40,13 +41,13 @@ final class KeyReads {
 
     private static final long[] NO_RANGES = {};
 
-    private final MvccStore store;
+    private final Supplier<MvccStore> store;
     private final Headers headers;
     private final TxnApplier txns;
     private final Readers readers;
     private final SlowRequests slow;
 
-    KeyReads(MvccStore store, Headers headers, TxnApplier txns, Workers workers, SlowRequests slow) {
+    KeyReads(Supplier<MvccStore> store, Headers headers, TxnApplier txns, Workers workers, SlowRequests slow) {
         this.store = store;
         this.headers = headers;
         this.txns = txns;
@@ -63,7 +64,7 @@ final class KeyReads {
             if (end == null && answeredSingle(query, reply, began)) {
                 return;
             }
-            range = store.openRange(request.getKey(), end, request.getRevision());
+            range = store.get().openRange(request.getKey(), end, request.getRevision());
         } catch (CompactedException e) {
             failed(request, reply, began, new MemberException(EtcdError.COMPACTED));
             return;
@@ -89,7 +90,7 @@ final class KeyReads {
     private boolean answeredSingle(Query query, Reply<RangeResponse> reply, long began)
             throws CompactedException, FutureRevisionException, BackendException {
         RangeRequest request = query.request();
-        RangeResult result = store.range(request.getKey(), null, request.getRevision(), 0, query.content());
+        RangeResult result = store.get().range(request.getKey(), null, request.getRevision(), 0, query.content());
         RangeResponse response = query.single(result, headers.at(result.revision()));
         int bytes = response.getSerializedSize();
         if (bytes > SMALL_BYTES_MAX && !reply.reserve(bytes)) {

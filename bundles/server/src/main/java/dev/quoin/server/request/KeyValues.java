@@ -31,6 +31,7 @@ import dev.quoin.server.apply.TxnApplier;
 import dev.quoin.server.request.Guard.Action;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +48,7 @@ public final class KeyValues implements KeyValueRequests {
     private final SlowRequests slow;
 
     public KeyValues(
-            MvccStore store,
+            Supplier<MvccStore> store,
             Proposals proposals,
             ReadIndexes reads,
             Guard guard,

@@ -18,6 +18,7 @@ import dev.quoin.server.request.LeaderCalls.Question;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What only the primary knows about leases: renewal and the time left. Answered here where this member leads. */
@@ -27,11 +28,11 @@ public final class LeaseCalls {
     private static final int OK = 200;
     private static final int NOT_FOUND = 404;
 
-    private final Lessor lessor;
+    private final Supplier<Lessor> lessor;
     private final LeaderCalls leader;
     private final Renewals renewals;
 
-    public LeaseCalls(Lessor lessor, LeaderCalls leader, Renewals renewals) {
+    public LeaseCalls(Supplier<Lessor> lessor, LeaderCalls leader, Renewals renewals) {
         this.lessor = lessor;
         this.leader = leader;
         this.renewals = renewals;
@@ -82,10 +83,10 @@ public final class LeaseCalls {
         leader.ask(new Question("/leases/internal", PROTOBUF, body), new Caller() {
             @Override
             public @Nullable Runnable here() {
-                if (!lessor.primary()) {
+                if (!lessor.get().primary()) {
                     return null;
                 }
-                LeaseTimeToLiveResponse.Builder known = known(lessor, request);
+                LeaseTimeToLiveResponse.Builder known = known(lessor.get(), request);
                 return () -> found.accept(known == null ? unknown(request) : known);
             }
 

@@ -20,11 +20,12 @@ import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.quoin.server.apply.Headers;
 import dev.quoin.server.request.Guard.Action;
+import java.util.function.Supplier;
 
 /** The Lease requests. */
 public final class Leases implements LeaseRequests {
 
-    private final MvccStore store;
+    private final Supplier<MvccStore> store;
     private final Proposals proposals;
     private final CaughtUp caughtUp;
     private final LeaseCalls calls;
@@ -35,7 +36,7 @@ public final class Leases implements LeaseRequests {
     private final Workers workers;
 
     public Leases(
-            MvccStore store,
+            Supplier<MvccStore> store,
             Proposals proposals,
             CaughtUp caughtUp,
             LeaseCalls calls,
@@ -84,7 +85,7 @@ public final class Leases implements LeaseRequests {
         }
         // Before it is renewed: a header that is older than the renewal promises nothing that the lease does not keep.
         LeaseKeepAliveResponse.Builder response = LeaseKeepAliveResponse.newBuilder()
-                .setHeader(headers.at(store.revision()))
+                .setHeader(headers.at(store.get().revision()))
                 .setID(request.getID());
         caughtUp.thenAsLeader(
                 () -> calls.renew(
@@ -100,7 +101,7 @@ public final class Leases implements LeaseRequests {
         Runnable answer = () -> calls.timeToLive(
                 request,
                 found ->
-                        reply.done(found.setHeader(headers.at(store.revision())).build()),
+                        reply.done(found.setHeader(headers.at(store.get().revision())).build()),
                 reply::failed);
         // There may be a hundred thousand keys to sort, and that it has caught up is told by the apply lane.
         caughtUp.thenAsLeader(request.getKeys() ? () -> workers.read(reply, answer) : answer, reply);
@@ -111,8 +112,8 @@ public final class Leases implements LeaseRequests {
         if (refused(caller, reply)) {
             return;
         }
-        LeaseLeasesResponse.Builder response = LeaseLeasesResponse.newBuilder().setHeader(headers.at(store.revision()));
-        for (Lease lease : store.lessor().leases()) {
+        LeaseLeasesResponse.Builder response = LeaseLeasesResponse.newBuilder().setHeader(headers.at(store.get().revision()));
+        for (Lease lease : store.get().lessor().leases()) {
             response.addLeases(LeaseStatus.newBuilder().setID(lease.id()));
         }
         reply.done(response.build());

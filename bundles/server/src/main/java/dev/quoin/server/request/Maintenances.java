@@ -47,6 +47,7 @@ import dev.quoin.server.membership.Version;
 import dev.quoin.server.membership.VersionState;
 import dev.quoin.server.request.Guard.Action;
 import java.io.IOException;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,8 +67,8 @@ public final class Maintenances implements MaintenanceRequests {
 
     /** What is maintained. */
     public record State(
-            StateStore store,
-            MvccStore keyValues,
+            Supplier<StateStore> store,
+            Supplier<MvccStore> keyValues,
             Alarms alarms,
             AppliedIndex applied,
             RaftLoop loop,
@@ -119,14 +120,14 @@ public final class Maintenances implements MaintenanceRequests {
         ClusterMember self = state.membership().member(headers.memberId());
         VersionState versions = state.membership().versions();
         StatusResponse.Builder response = StatusResponse.newBuilder()
-                .setHeader(headers.at(state.keyValues().revision()))
+                .setHeader(headers.at(state.keyValues().get().revision()))
                 .setVersion(versions.own().version().toString())
                 .setLeader(state.loop().leader())
                 .setRaftIndex(state.loop().committed())
                 .setRaftAppliedIndex(state.applied().get())
                 .setRaftTerm(state.loop().term())
-                .setDbSize(state.store().sizeOnDisk())
-                .setDbSizeInUse(state.store().sizeInUse())
+                .setDbSize(state.store().get().sizeOnDisk())
+                .setDbSizeInUse(state.store().get().sizeInUse())
                 .setIsLearner(self != null && self.learner());
         if (state.level().atLeast(CompatibilityLevel.V3_6)) {
             response.setStorageVersion(versions.storageVersion())
@@ -155,7 +156,7 @@ public final class Maintenances implements MaintenanceRequests {
         workers.maintain(reply, () -> {
             LOG.info("starting defragment");
             try {
-                state.store().defragment(reply.nanosLeft(), new DefragmentLog(clock));
+                state.store().get().defragment(reply.nanosLeft(), new DefragmentLog(clock));
             } catch (MoveRefusedException | MoveCanceledException e) {
                 // The store is as it was, and well.
                 LOG.atWarn().addKeyValue("error", e.getMessage()).log("failed to defragment");
@@ -172,8 +173,8 @@ public final class Maintenances implements MaintenanceRequests {
             return;
         }
         workers.maintain(reply, () -> {
-            long revision = state.keyValues().revision();
-            int hash = state.keyValues().hash();
+            long revision = state.keyValues().get().revision();
+            int hash = state.keyValues().get().hash();
             return HashResponse.newBuilder()
                     .setHeader(headers.at(revision))
                     .setHash(hash)
@@ -223,7 +224,7 @@ public final class Maintenances implements MaintenanceRequests {
 
     private HashKVResponse hashKv(long revision) throws MemberException, IOException {
         try {
-            KvHash hash = state.keyValues().hashKv(revision);
+            KvHash hash = state.keyValues().get().hashKv(revision);
             HashKVResponse.Builder response = HashKVResponse.newBuilder()
                     .setHeader(headers.at(hash.currentRevision()))
                     .setHash(hash.hash())
@@ -242,9 +243,9 @@ public final class Maintenances implements MaintenanceRequests {
     private void stream(Reply<PinnedImage> reply) {
         PinnedImage pinned;
         long began = clock.nanos();
-        try (BackendSnapshot snapshot = state.store().pin()) {
+        try (BackendSnapshot snapshot = state.store().get().pin()) {
             pinned = new PinnedImage(
-                    headers.at(state.keyValues().revision()), state.images().prepare(snapshot));
+                    headers.at(state.keyValues().get().revision()), state.images().prepare(snapshot));
             LOG.atInfo().addKeyValue("total-bytes", pinned.image().size()).log("sending database snapshot to client");
             reply.done(pinned);
             snapshotSeconds.observeNanos(clock.nanos() - began);

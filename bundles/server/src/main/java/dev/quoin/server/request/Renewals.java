@@ -6,6 +6,7 @@ import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Renewals {
 
-    private final Lessor lessor;
+    private final Supplier<Lessor> lessor;
     private final LessorTerm primacy;
     private final ReadIndexes reads;
 
-    public Renewals(Lessor lessor, LessorTerm primacy, ReadIndexes reads) {
+    public Renewals(Supplier<Lessor> lessor, LessorTerm primacy, ReadIndexes reads) {
         this.lessor = lessor;
         this.primacy = primacy;
         this.reads = reads;
@@ -44,14 +45,14 @@ public final class Renewals {
                         unconfirmed.accept(new MemberException(EtcdError.LEADER_CHANGED));
                     } else {
                         // A revocation that an earlier leader proposed may have been applied only now.
-                        renewed.accept(lessor.lookup(id) == null ? 0 : ttl);
+                        renewed.accept(lessor.get().lookup(id) == null ? 0 : ttl);
                     }
                 });
     }
 
     private long ttlSeconds(long id) {
         try {
-            return lessor.renew(id);
+            return lessor.get().renew(id);
         } catch (LeaseNotFoundException e) {
             return 0;
         }

@@ -22,12 +22,13 @@ import dev.quoin.server.peers.AppendTraffic;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The v2 API's requests. Writes go through the log; quorum reads use a read index and add no entry. */
 public final class V2Service implements V2Requests {
 
-    private final V2Store tree;
+    private final Supplier<V2Store> tree;
     private final Membership membership;
     private final Proposals proposals;
     private final ReadIndexes reads;
@@ -39,7 +40,7 @@ public final class V2Service implements V2Requests {
     private volatile boolean open;
 
     public V2Service(
-            V2Store tree,
+            Supplier<V2Store> tree,
             Membership membership,
             Proposals proposals,
             ReadIndexes reads,
@@ -70,7 +71,7 @@ public final class V2Service implements V2Requests {
     /** Refuses all requests from now on, and ends the watches. */
     public void refuse(EtcdError reason) {
         refusal = reason;
-        tree.endWatches();
+        tree.get().endWatches();
     }
 
     @Override
@@ -116,7 +117,7 @@ public final class V2Service implements V2Requests {
 
     /** A directory may be large, so it is never listed on the caller's thread. */
     private void read(String path, boolean recursive, V2Reply reply) {
-        V2Node node = tree.peek(path);
+        V2Node node = tree.get().peek(path);
         if (node == null || !node.directory()) {
             readNow(path, recursive, reply);
         } else if (!workers.read(() -> readNow(path, recursive, reply))) {
@@ -126,7 +127,7 @@ public final class V2Service implements V2Requests {
 
     private void readNow(String path, boolean recursive, V2Reply reply) {
         try {
-            reply.done(tree.get(path, recursive, true));
+            reply.done(tree.get().get(path, recursive, true));
         } catch (V2Exception e) {
             reply.refused(e);
         }
@@ -136,23 +137,23 @@ public final class V2Service implements V2Requests {
     public V2Watch watch(Request request, V2Watcher watcher) throws V2Exception, MemberException {
         String path = V2Operations.text(request.getPathBytes());
         admit(path);
-        return tree.watch(path, request.getRecursive(), request.getStream(), request.getSince(), watcher);
+        return tree.get().watch(path, request.getRecursive(), request.getStream(), request.getSince(), watcher);
     }
 
     @Override
     public @Nullable String value(String path) {
-        V2Node node = tree.peek(path);
+        V2Node node = tree.get().peek(path);
         return node == null ? null : node.value();
     }
 
     @Override
     public long treeBytes() {
-        return tree.bytes();
+        return tree.get().bytes();
     }
 
     @Override
     public byte[] storeStatistics() {
-        return tree.statistics();
+        return tree.get().statistics();
     }
 
     @Override

@@ -2,7 +2,6 @@ package dev.quoin.server.request;
 
 import dev.quoin.api.mvcc.DuplicateWatchIdException;
 import dev.quoin.api.mvcc.EmptyWatchRangeException;
-import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.mvcc.WatchListener;
 import dev.quoin.api.mvcc.WatchSpec;
 import dev.quoin.api.mvcc.WatchStream;
@@ -16,17 +15,18 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 
 /** The watch streams, which end when the member stops. */
 public final class Watches implements WatchRequests {
 
-    private final MvccStore store;
+    private final Function<WatchListener, WatchStream> opener;
     private final Guard guard;
     private final Set<Runnable> open = new LinkedHashSet<>();
     private boolean stopped;
 
-    public Watches(MvccStore store, Guard guard) {
-        this.store = store;
+    public Watches(Function<WatchListener, WatchStream> opener, Guard guard) {
+        this.opener = opener;
         this.guard = guard;
     }
 
@@ -42,7 +42,7 @@ public final class Watches implements WatchRequests {
             }
             open.add(whenStopped);
         }
-        return new Registered(store.watch(listener), whenStopped);
+        return new Registered(opener.apply(listener), whenStopped);
     }
 
     @Override

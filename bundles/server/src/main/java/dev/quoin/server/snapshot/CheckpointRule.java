@@ -5,6 +5,7 @@ import dev.quoin.api.env.Disk;
 import dev.quoin.server.config.DataDirectory;
 import java.io.IOException;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * When the log has grown so much since the last checkpoint that another one is worth its price: reading and writing the whole
@@ -24,7 +25,7 @@ final class CheckpointRule {
      */
     private static final int PUT_OFF_MAX = 8;
 
-    private final StateStore store;
+    private final Supplier<StateStore> store;
     private final LongSupplier logBytes;
     private long logBytesAtLast;
     private int putOff;
@@ -33,7 +34,7 @@ final class CheckpointRule {
      * @param logBytes what this member has written to its log
      * @param logBytesBefore what the log held already when it started
      */
-    CheckpointRule(StateStore store, LongSupplier logBytes, long logBytesBefore) {
+    CheckpointRule(Supplier<StateStore> store, LongSupplier logBytes, long logBytesBefore) {
         this.store = store;
         this.logBytes = logBytes;
         this.logBytesAtLast = -logBytesBefore;
@@ -54,8 +55,8 @@ final class CheckpointRule {
 
     /** Asked once at each snapshot. */
     boolean due() {
-        boolean due = store.durable() ? grownBy() > Math.max(LOG_BYTES_MIN, store.sizeInUse()) : !coversVolatile();
-        if (due && store.moving() && putOff < PUT_OFF_MAX) {
+        boolean due = store.get().durable() ? grownBy() > Math.max(LOG_BYTES_MIN, store.get().sizeInUse()) : !coversVolatile();
+        if (due && store.get().moving() && putOff < PUT_OFF_MAX) {
             putOff++;
             return false;
         }
@@ -65,7 +66,7 @@ final class CheckpointRule {
 
     /** Whether the last checkpoint is young enough for a store that keeps nothing. */
     boolean coversVolatile() {
-        return grownBy() <= store.sizeInUse() / SHARE_OF_VOLATILE;
+        return grownBy() <= store.get().sizeInUse() / SHARE_OF_VOLATILE;
     }
 
     private long grownBy() {

@@ -10,6 +10,7 @@ import dev.quoin.api.env.FileStart;
 import dev.quoin.api.mvcc.MvccOptions;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.raft.Snapshot;
+import dev.quoin.api.v2store.V2Store;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.MemberParts;
@@ -37,16 +38,11 @@ public final class SnapshotInstall implements AutoCloseable {
     private final MvccOptions options;
     private final ReceivedDatabases databases;
     private final Checkpoints checkpoints;
-    private final SwappedStore store;
-    private final SwappedTree tree;
-    private final SwappedKeyValues keyValues;
+    private final CurrentState current;
     private final AuthStore auth;
     private final MemberExecutors.Timer timer;
     private volatile boolean underWay;
     private final List<State> former = new ArrayList<>();
-
-    /** A store, and what is kept in memory over it. */
-    private record State(MvccStore keyValues, StateStore store) {}
 
     public SnapshotInstall(
             DataDirectory directory,
@@ -54,9 +50,7 @@ public final class SnapshotInstall implements AutoCloseable {
             MvccOptions options,
             ReceivedDatabases databases,
             Checkpoints checkpoints,
-            SwappedStore store,
-            SwappedTree tree,
-            SwappedKeyValues keyValues,
+            CurrentState current,
             AuthStore auth) {
         this.auth = auth;
         this.directory = directory;
@@ -64,9 +58,7 @@ public final class SnapshotInstall implements AutoCloseable {
         this.options = options;
         this.databases = databases;
         this.checkpoints = checkpoints;
-        this.store = store;
-        this.tree = tree;
-        this.keyValues = keyValues;
+        this.current = current;
         this.timer = parts.lanes().timer("quoin-former-state");
     }
 
@@ -81,7 +73,7 @@ public final class SnapshotInstall implements AutoCloseable {
         LOG.atInfo()
                 .addKeyValue("incoming-leader-snapshot-index", snapshot.index())
                 .log("applying snapshot");
-        State next = open(snapshot.index());
+        State next = open(snapshot.index(), parts.v2stores().recover(snapshot.data()));
         try {
             // First, so that the new keys are never read with the old permissions.
             auth.reload(next.store());
@@ -91,8 +83,7 @@ public final class SnapshotInstall implements AutoCloseable {
             next.store().close();
             throw e;
         }
-        tree.swap(parts.v2stores().recover(snapshot.data()));
-        retire(new State(keyValues.swap(next.keyValues()), store.swap(next.store())));
+        retire(current.replace(next));
         databases.taken(snapshot.index(), checkpoints);
         LOG.atInfo()
                 .addKeyValue("incoming-leader-snapshot-index", snapshot.index())
@@ -100,13 +91,13 @@ public final class SnapshotInstall implements AutoCloseable {
                 .log("applied snapshot");
     }
 
-    private State open(long index) throws IOException {
+    private State open(long index, V2Store tree) throws IOException {
         CopiedFiles files = databases.files(index);
         StateStore next = files == null
                 ? parts.backend().openNext(directory.snap())
                 : parts.backend().openNext(directory.snap(), files);
         try {
-            return new State(files == null ? imported(index, next) : adopted(index, next), next);
+            return new State(next, tree, files == null ? imported(index, next) : adopted(index, next));
         } catch (IOException | RuntimeException e) {
             next.close();
             throw e;

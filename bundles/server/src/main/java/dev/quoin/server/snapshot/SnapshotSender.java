@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +42,7 @@ public final class SnapshotSender implements AutoCloseable {
 
     private final PeerTransport transport;
     private final DatabaseImages images;
-    private final StateStore store;
+    private final Supplier<StateStore> store;
     private final StoreFormats formats;
     private final MemberExecutors.Pool pool;
     private final MemberExecutors.Timer timer;
@@ -60,7 +61,7 @@ public final class SnapshotSender implements AutoCloseable {
     }
 
     public SnapshotSender(
-            PeerTransport transport, DatabaseImages images, StateStore store, StoreFormats formats, MemberExecutors lanes) {
+            PeerTransport transport, DatabaseImages images, Supplier<StateStore> store, StoreFormats formats, MemberExecutors lanes) {
         this.transport = transport;
         this.images = images;
         this.store = store;
@@ -86,7 +87,7 @@ public final class SnapshotSender implements AutoCloseable {
             loop().snapshotSent(message.to(), false);
             return;
         }
-        if (store.fileFormat() == null) {
+        if (store.get().fileFormat() == null) {
             loop().betweenApplies(() -> pin(message, Optional.empty()));
         } else {
             var unused =

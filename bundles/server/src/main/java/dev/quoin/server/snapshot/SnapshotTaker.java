@@ -1,6 +1,5 @@
 package dev.quoin.server.snapshot;
 
-import dev.quoin.server.config.SnapshotSettings;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Durability;
@@ -14,8 +13,8 @@ import dev.quoin.api.raft.SnapshotSource;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.server.apply.ConsistentIndex;
-import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.MemberParts;
+import dev.quoin.server.config.SnapshotSettings;
 import dev.quoin.server.loop.LogWriter;
 import dev.quoin.server.loop.MemberExecutors;
 import dev.quoin.server.loop.RaftLoop;
@@ -27,6 +26,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,9 +50,9 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
 
     private final SnapshotSettings settings;
     private final MemberParts parts;
-    private final StateStore store;
-    private final V2Store tree;
-    private final MvccStore keyValues;
+    private final Supplier<StateStore> store;
+    private final Supplier<V2Store> tree;
+    private final Supplier<MvccStore> keyValues;
     private final Checkpoints checkpoints;
     private final LogWriter log;
     private final Consumer<Throwable> failed;
@@ -87,9 +87,9 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     public SnapshotTaker(
             SnapshotSettings settings,
             MemberParts parts,
-            StateStore store,
-            V2Store tree,
-            MvccStore keyValues,
+            Supplier<StateStore> store,
+            Supplier<V2Store> tree,
+            Supplier<MvccStore> keyValues,
             Checkpoints checkpoints,
             LogWriter log,
             SnapshotMetadata start,
@@ -136,12 +136,12 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
                 .log("triggering snapshot");
         busy = true;
         began(index);
-        Snapshot snapshot = new Snapshot(applied, tree.save());
+        Snapshot snapshot = new Snapshot(applied, tree.get().save());
         boolean cut = cutRequested;
         cutRequested = false;
         BackendSnapshot pinned;
         try {
-            pinned = cut || checkpointRule.due() ? store.pin() : null;
+            pinned = cut || checkpointRule.due() ? store.get().pin() : null;
         } catch (BackendException e) {
             failed.accept(e);
             return;
@@ -189,12 +189,12 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     /** The state at the applied index, pinned; null where the store is ahead of it, as it is while a log is replayed. */
     public @Nullable PinnedState pin() throws IOException {
         SnapshotMetadata point = applied;
-        BackendSnapshot pinned = store.pin();
+        BackendSnapshot pinned = store.get().pin();
         if (ConsistentIndex.read(pinned) != point.index()) {
             pinned.close();
             return null;
         }
-        return new PinnedState(new Snapshot(point, tree.save()), pinned, keyValues.indexImage(pinned));
+        return new PinnedState(new Snapshot(point, tree.get().save()), pinned, keyValues.get().indexImage(pinned));
     }
 
     /** Goes on from a snapshot that a leader sent and that is installed. The apply lane. */
@@ -344,7 +344,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     }
 
     private void save(Snapshot snapshot, @Nullable BackendSnapshot pinned, RaftLoop loop) throws IOException {
-        store.commit(Durability.SYNCED);
+        store.get().commit(Durability.SYNCED);
         parts.snapshots().save(settings.directory().snap(), snapshot);
         ConfState confState = settings.markWithConfState() ? snapshot.metadata().confState() : null;
         log.saveMark(new SnapshotMark(snapshot.index(), snapshot.term(), confState));

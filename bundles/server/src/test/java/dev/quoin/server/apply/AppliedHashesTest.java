@@ -19,7 +19,7 @@ class AppliedHashesTest {
     @BeforeEach
     void open() throws Exception {
         state = new KeyValueState(new ManualClock());
-        hashes = new AppliedHashes(state.keyValues);
+        hashes = new AppliedHashes(() -> state.keyValues);
     }
 
     @AfterEach

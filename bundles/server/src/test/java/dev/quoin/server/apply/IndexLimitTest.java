@@ -58,7 +58,7 @@ class IndexLimitTest {
     }
 
     private Quota quota(KeyValueState state) {
-        return new Quota(-1, () -> true, () -> 0, new IndexLimit(state.keyValues, () -> engineBytes, HEAP_BYTES));
+        return new Quota(-1, () -> true, () -> 0, new IndexLimit(() -> state.keyValues, () -> engineBytes, HEAP_BYTES));
     }
 
     private static DeleteRangeRequest deletion(String key, String end) {

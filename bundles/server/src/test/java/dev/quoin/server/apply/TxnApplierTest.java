@@ -33,7 +33,7 @@ class TxnApplierTest {
 
     private final KeyValueState state = state();
     private boolean from37;
-    private final TxnApplier txns = new TxnApplier(state.keyValues, new Headers(3, 1, () -> 2), () -> from37);
+    private final TxnApplier txns = new TxnApplier(() -> state.keyValues, new Headers(3, 1, () -> 2), () -> from37);
 
     @BeforeEach
     void fill() {

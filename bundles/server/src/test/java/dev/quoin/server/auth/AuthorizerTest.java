@@ -69,7 +69,7 @@ class AuthorizerTest {
         try (KeyValueState state = new KeyValueState(clock);
                 AuthStore store = new BucketAuthStores(clock).open(state.store, AuthOptions.DEFAULTS)) {
             setUp(state, store);
-            Authorizer authorizer = new Authorizer(store, state.keyValues.lessor(), true, level -> true);
+            Authorizer authorizer = new Authorizer(store, () -> state.keyValues.lessor(), true, level -> true);
             for (int i = 0; i < TXNS_PER_SEED; i++) {
                 TxnRequest txn = txn(0);
                 boolean expected = permits(txn);

@@ -225,9 +225,9 @@ class PeerHandlersTest {
                 members.membership,
                 new Promotions(
                         scripted.loop, members.membership, rules, proposing.proposals, leader, new CountedMeters()),
-                state.keyValues,
+                () -> state.keyValues,
                 new CaughtUp(scripted.loop, applied, ticker),
-                new Renewals(state.keyValues.lessor(), primacy, reads),
+                new Renewals(() -> state.keyValues.lessor(), primacy, reads),
                 reads,
                 new Workers(lanes),
                 level,

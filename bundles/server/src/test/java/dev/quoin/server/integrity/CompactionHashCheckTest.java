@@ -87,7 +87,7 @@ class CompactionHashCheckTest {
     private CompactionHashCheck check(boolean namesMembers) {
         PeerHashes asked =
                 new PeerHashes(1, members.membership, new MemberInquiry(peers, 0xabc, Duration.ofSeconds(7)));
-        return new CompactionHashCheck(state.keyValues, asked, scripted.loop, namesMembers, alarms::add);
+        return new CompactionHashCheck(() -> state.keyValues, asked, scripted.loop, namesMembers, alarms::add);
     }
 
     /** Lets a member answer the newest compaction with hashes and compactions that are so far off, older ones like its own. */

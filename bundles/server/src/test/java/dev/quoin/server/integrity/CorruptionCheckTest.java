@@ -45,8 +45,9 @@ class CorruptionCheckTest {
     void build() throws Exception {
         scripted.leads(ScriptedLoop.ID);
         peers.answers("http://p:2", 200, SAME);
+        KeyValueState state = new KeyValueState(clock);
         check = new CorruptionCheck(
-                new KeyValueState(clock).keyValues,
+                () -> state.keyValues,
                 new PeerHashes(1, members.membership, new MemberInquiry(peers, 0xabc, Duration.ofSeconds(7))),
                 scripted.loop,
                 reads,

@@ -153,7 +153,7 @@ class DivergenceCheckTest {
     private DivergenceCheck judgement() {
         PeerHashes hashes =
                 new PeerHashes(1, members.membership, new MemberInquiry(peers, 0xabc, Duration.ofSeconds(7)));
-        return new DivergenceCheck(state.keyValues, hashes, workers, clock, fencing);
+        return new DivergenceCheck(() -> state.keyValues, hashes, workers, clock, fencing);
     }
 
     private void answers(long member, String what, long compacted) {

@@ -44,17 +44,17 @@ class ReplicaComparisonTest {
     void build() throws Exception {
         own = new KeyValueState(clock);
         other = new KeyValueState(clock);
-        hashes = new AppliedHashes(own.keyValues);
-        others = new AppliedHashes(other.keyValues);
+        hashes = new AppliedHashes(() -> own.keyValues);
+        others = new AppliedHashes(() -> other.keyValues);
         Workers workers = new Workers(new ManualExecutors(clock));
         FenceMarker note = new FenceMarker(DataDirectory.of(Path.of("/m"), ""), new CrashableDisk());
         Fencing fencing = new Fencing(note, workers, meters, () -> {});
         PeerHashes histories = new PeerHashes(1, members.membership, new MemberInquiry(peers, 0xabc, SECOND));
-        DivergenceCheck judgement = new DivergenceCheck(own.keyValues, histories, workers, clock, fencing);
+        DivergenceCheck judgement = new DivergenceCheck(() -> own.keyValues, histories, workers, clock, fencing);
         comparison = new ReplicaComparison(
                 hashes,
                 new ReplicaHashes(1, members.membership, new MemberInquiry(peers, 0xabc, SECOND)),
-                new HistoryComparison(own.keyValues, histories, workers, clock),
+                new HistoryComparison(() -> own.keyValues, histories, workers, clock),
                 judgement,
                 meters);
         peers.answers("http://p:2", 404, "");
@@ -102,7 +102,7 @@ class ReplicaComparisonTest {
     void aMemberThatBeganLaterDiffersByAConstantOnly() {
         own.put("before", "the other knew it when it started");
         other.put("before", "the other knew it when it started");
-        others = new AppliedHashes(other.keyValues);
+        others = new AppliedHashes(() -> other.keyValues);
         both("k", "1");
         twoRounds();
         both("k", "2");

@@ -52,7 +52,7 @@ class ScrubTest {
         Workers workers = new Workers(new ManualExecutors(clock));
         fencing = new Fencing(new FenceMarker(directory, disk), workers, meters, () -> {});
         scrub = new Scrub(
-                new Scrub.Stored(state.store, state.keyValues),
+                new Scrub.Stored(() -> state.store, () -> state.keyValues),
                 scripted.loop,
                 workers,
                 clock,

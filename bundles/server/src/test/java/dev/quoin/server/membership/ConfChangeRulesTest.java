@@ -20,7 +20,8 @@ class ConfChangeRulesTest {
     @BeforeEach
     void found() throws Exception {
         MapStore store = new MapStore();
-        membership = new Membership(new ReplicatedTrees(new ManualClock()).create());
+        var emptyTree = new ReplicatedTrees(new ManualClock()).create();
+        membership = new Membership(() -> emptyTree);
         membership.add(store.begin(), member(1, "http://a:1", false));
         membership.add(store.begin(), member(2, "http://b:1", true));
         membership.add(store.begin(), member(9, "http://z:1", false));

@@ -15,7 +15,8 @@ class MembershipTest {
     /** Else a learner would serve clients while its log has not come to its own addition. */
     @Test
     void whatWasToldAtJoiningCountsUntilTheLogSaysWhoLearns() throws Exception {
-        Membership membership = new Membership(new ReplicatedTrees(new ManualClock()).create());
+        var emptyTree = new ReplicatedTrees(new ManualClock()).create();
+        Membership membership = new Membership(() -> emptyTree);
         ClusterMember voter = new ClusterMember(1, URLS, false, "", List.of());
         ClusterMember learner = new ClusterMember(2, URLS, true, "", List.of());
         membership.joins(List.of(voter, learner));

@@ -51,7 +51,7 @@ class ListingTest {
                 RangeRequest request = RangeRequest.newBuilder().setKey(FROM).setLimit(limit).build();
                 RangeResponse expected = oracle(state.keyValues, request);
                 RangeChunks chunks = new RangeChunks(
-                        state.keyValues,
+                        () -> state.keyValues,
                         new Query(request, false),
                         ByteString.EMPTY,
                         revision -> HEADER,

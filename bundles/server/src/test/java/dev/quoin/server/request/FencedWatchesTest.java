@@ -25,7 +25,7 @@ class FencedWatchesTest {
     void refusesWatchesAsCorruptWhileFencedAndAsStoppedAfterwards() throws Exception {
         try (KeyValueState state = new KeyValueState(new ManualClock())) {
             Guard guard = new Guard(() -> false, CompatibilityLevel.V3_5);
-            Watches watches = new Watches(state.keyValues, guard);
+            Watches watches = new Watches(state.keyValues::watch, guard);
             guard.fence();
             watches.stopped();
             assertThatThrownBy(() -> watches.open(DEAF, () -> {})).hasMessage(EtcdError.CORRUPT.text());

@@ -67,12 +67,12 @@ class KeyValuesTest {
         RequestIds ids = new RequestIds(ScriptedLoop.ID, 0);
         proposals = new Proposing(scripted, new FakeMembers().membership, clock, meters).proposals;
         keyValues = new KeyValues(
-                state.keyValues,
+                () -> state.keyValues,
                 proposals,
                 new ReadIndexes(scripted.loop, applied, ids, clock, 7_000, meters),
                 guard,
                 headers,
-                new TxnApplier(state.keyValues, headers, () -> false),
+                new TxnApplier(() -> state.keyValues, headers, () -> false),
                 new QuotaCheck(
                         new Quota(QUOTA_BYTES, () -> false, state.store::sizeOnDisk),
                         new NoSpaceAlarm(ScriptedLoop.ID, new Alarms(() -> false), proposals)),

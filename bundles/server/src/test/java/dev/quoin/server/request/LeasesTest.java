@@ -53,11 +53,11 @@ class LeasesTest {
                 new LeaderCalls(scripted.loop, members.membership, proposing.peers, ticker, clock, 7_000, 1_000);
         ReadIndexes reads = new ReadIndexes(scripted.loop, applied, ids, clock, 7_000, new CountedMeters());
         leases = new Leases(
-                state.keyValues,
+                () -> state.keyValues,
                 proposing.proposals,
                 new CaughtUp(scripted.loop, applied, ticker),
                 new LeaseCalls(
-                        state.keyValues.lessor(), leader, new Renewals(state.keyValues.lessor(), new LessorTerm(), reads)),
+                        () -> state.keyValues.lessor(), leader, new Renewals(() -> state.keyValues.lessor(), new LessorTerm(), reads)),
                 new Guard(() -> false, CompatibilityLevel.V3_4),
                 new Headers(3, ScriptedLoop.ID, () -> 2),
                 new QuotaCheck(

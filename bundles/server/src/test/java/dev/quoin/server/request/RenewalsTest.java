@@ -37,7 +37,7 @@ class RenewalsTest {
         state.keyValues.lessor().promote(0);
         primacy.gained(2);
         state.keyValues.lessor().grant(state.store.begin(), LEASE, 10);
-        renewals = new Renewals(state.keyValues.lessor(), primacy, reads);
+        renewals = new Renewals(() -> state.keyValues.lessor(), primacy, reads);
         scripted.leads(ScriptedLoop.ID);
     }
 

@@ -12,7 +12,7 @@ class CheckpointRuleTest {
 
     private final MapStore store = new MapStore();
     private long logBytes;
-    private final CheckpointRule rule = new CheckpointRule(store, () -> logBytes, 0);
+    private final CheckpointRule rule = new CheckpointRule(() -> store, () -> logBytes, 0);
 
     @BeforeEach
     void theStoreHasOneGibibyte() {
@@ -31,7 +31,7 @@ class CheckpointRuleTest {
 
     @Test
     void whatTheLogHeldBeforeTheStartCountsToo() {
-        assertThat(new CheckpointRule(store, () -> 0, GIB + 1).due()).isTrue();
+        assertThat(new CheckpointRule(() -> store, () -> 0, GIB + 1).due()).isTrue();
     }
 
     @Test

@@ -20,12 +20,12 @@ import java.util.function.Consumer;
  *
  * <p>Lock order: this, then the state's. The listener is called with the state's lock held and so takes no lock here.
  */
-final class SwappedStream implements WatchStream {
+final class ResumingWatchStream implements WatchStream {
 
     private static final long CHOSEN = 0;
 
     private final WatchListener listener;
-    private final Consumer<SwappedStream> closed;
+    private final Consumer<ResumingWatchStream> closed;
     private final TreeMap<Long, WatchSpec> watchers = new TreeMap<>();
 
     /** The first revision that a watcher has not seen. */
@@ -36,7 +36,7 @@ final class SwappedStream implements WatchStream {
     private long nextId;
     private volatile boolean leaving;
 
-    SwappedStream(WatchListener listener, MvccStore store, Consumer<SwappedStream> closed) {
+    ResumingWatchStream(WatchListener listener, MvccStore store, Consumer<ResumingWatchStream> closed) {
         this.listener = listener;
         this.closed = closed;
         this.store = store;

@@ -1,0 +1,56 @@
+package dev.quoin.server.snapshot;
+
+import dev.quoin.api.backend.StateStore;
+import dev.quoin.api.mvcc.WatchListener;
+import dev.quoin.api.mvcc.WatchStream;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the member's {@link State}. Whatever outlives one request asks for it at each use. When it is replaced, reads in
+ * progress end on the old state, and watchers continue on the new one without missing an event.
+ */
+public final class CurrentState {
+
+    private final Set<ResumingWatchStream> streams = new LinkedHashSet<>();
+    private volatile State state;
+    private StateStore.@Nullable Checkpoint checkpoint;
+
+    public CurrentState(State first) {
+        state = first;
+    }
+
+    public State get() {
+        return state;
+    }
+
+    /** Sets how this store and each later one has a checkpoint written. */
+    public synchronized void checkpointBy(StateStore.Checkpoint writer) {
+        checkpoint = writer;
+        state.store().checkpointBy(writer);
+    }
+
+    public synchronized WatchStream watch(WatchListener listener) {
+        ResumingWatchStream stream = new ResumingWatchStream(listener, state.keyValues(), this::forget);
+        streams.add(stream);
+        return stream;
+    }
+
+    /** Returns the old state, which its readers may still need. The apply thread, between transactions. */
+    synchronized State replace(State next) {
+        State former = state;
+        if (checkpoint != null) {
+            next.store().checkpointBy(checkpoint);
+        }
+        streams.forEach(ResumingWatchStream::leave);
+        state = next;
+        streams.forEach(stream -> stream.enter(next.keyValues()));
+        former.tree().endWatches();
+        return former;
+    }
+
+    private synchronized void forget(ResumingWatchStream stream) {
+        streams.remove(stream);
+    }
+}
