@@ -20,17 +20,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.quoin</groupId>
-      <artifactId>rpc</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.quoin</groupId>
-      <artifactId>lib.grpc</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java</artifactId>
+      <artifactId>client</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>

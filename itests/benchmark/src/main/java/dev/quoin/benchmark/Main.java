@@ -39,6 +39,11 @@ public final class Main {
             return;
         }
         System.out.println(Report.header());
+        if (options.proxies) {
+            new ProxyRows(options, etcd, quoin, rows).run();
+            finish();
+            return;
+        }
         if (options.cluster) {
             new ClusterRows(options, etcd, quoin, rows, this::total).run();
             finish();

@@ -14,6 +14,7 @@ final class Options {
     String tag = "bound";
     boolean memoryOnly;
     boolean cluster;
+    boolean proxies;
     int leaderKills = 40;
 
     static Options parse(String[] args) {
@@ -31,6 +32,10 @@ final class Options {
                 case "--cluster" -> {
                     options.cluster = true;
                     options.tag = options.tag.equals("bound") ? "cluster" : options.tag;
+                }
+                case "--proxies" -> {
+                    options.proxies = true;
+                    options.tag = options.tag.equals("bound") ? "proxies" : options.tag;
                 }
                 case "--leader-kills" -> options.leaderKills = Integer.parseInt(value);
                 case "--smoke" -> {
@@ -65,6 +70,7 @@ final class Options {
               --tag=NAME        part of their file names (bound)
               --memory          the memory and disk rows alone, nothing written
               --cluster         the rows of three members of each instead
+              --proxies         the rows of the three proxies instead
               --leader-kills=N  how often the leader is killed in these (40)
               --smoke           a few requests of each operation, nothing written""";
 }

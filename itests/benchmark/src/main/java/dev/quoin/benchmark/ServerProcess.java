@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /** A server under test: one process on a fresh directory, bound to its processors, watched from outside. */
@@ -65,6 +66,30 @@ final class ServerProcess implements AutoCloseable {
             throws IOException {
         long begun = System.nanoTime();
         Process process = launch(subject, cpus, false, port, directory, name, membership);
+        return new ServerProcess(subject, process, directory, port, false, begun);
+    }
+
+    /** Starts a proxy with the arguments for its port, and waits until it has printed a line. */
+    static ServerProcess proxy(Subject subject, String cpus, int port, IntFunction<List<String>> arguments, String line)
+            throws IOException {
+        Path directory = Files.createTempDirectory("benchmark-" + subject.name() + "-");
+        List<String> command = new ArrayList<>(List.of("taskset", "-c", cpus));
+        subject.command().forEach(word -> command.add(Path.of(word).toAbsolutePath().toString()));
+        command.addAll(arguments.apply(port));
+        Path log = directory.resolve("log");
+        Process process = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        long begun = System.nanoTime();
+        while (!Files.readString(log).contains(line)) {
+            if (!process.isAlive() || System.nanoTime() - begun > READY_MAX.toNanos()) {
+                process.destroyForcibly();
+                throw new IOException("the proxy is not ready: " + Files.readString(log));
+            }
+            pause();
+        }
         return new ServerProcess(subject, process, directory, port, false, begun);
     }
 

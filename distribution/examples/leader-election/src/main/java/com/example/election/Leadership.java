@@ -1,14 +1,10 @@
 package com.example.election;
 
-/** A service that is there on the elected member only: components that need it are active where it is. */
+import dev.quoin.client.Ownership;
+
+/** A service that exists only on the elected member. A component that refers to it is active only there. */
 public interface Leadership {
 
-    /** Name of the key that the elected member holds. */
-    String key();
-
-    /**
-     * Grows with each election. Who writes checks that the key still has it as its create revision, in the same transaction:
-     * then nothing of a member that was replaced without knowing it is written.
-     */
-    long fencingToken();
+    /** The leader's key, with its fence and fencing token. */
+    Ownership ownership();
 }

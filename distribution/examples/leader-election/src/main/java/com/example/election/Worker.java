@@ -1,34 +1,39 @@
 package com.example.election;
 
-import io.grpc.Channel;
-import io.grpc.StatusRuntimeException;
+import dev.quoin.client.Client;
+import dev.quoin.client.Keys;
+import dev.quoin.client.Ownership;
+import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.etcdserverpb.RequestOp;
+import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import java.util.function.Function;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
-/**
- * What is to be done by one member only. Declarative Services activate it where {@link Leadership} is, and nowhere else: there
- * is nothing about elections in it but the fence around what it writes.
- */
+/** Work that only one member may do. It knows nothing of the election but the fence around its writes. */
 @Component(service = Function.class, immediate = true, property = "example=worker")
 public final class Worker implements Function<String, String> {
-    private final Ballot store;
-    private final long token;
+    private final Client client;
+    private final Ownership leader;
 
     @Activate
-    public Worker(@Reference Leadership leadership, @Reference(target = "(quoin.role=member)") Channel channel) {
-        store = new Ballot(channel, leadership.key());
-        token = leadership.fencingToken();
+    public Worker(@Reference Leadership leadership, @Reference Client client) {
+        this.client = client;
+        leader = leadership.ownership();
     }
 
-    /** Writes a piece of work, and tells the token that it was written under, or why it was not. */
+    /** Writes a piece of work. Returns the token that it was written under, or why it was not written. */
     @Override
     public String apply(String work) {
-        try {
-            return store.putFenced(token, "example/work", work) ? Long.toString(token) : "no longer elected";
-        } catch (StatusRuntimeException e) {
-            return "not reached";
-        }
+        PutRequest.Builder put = PutRequest.newBuilder().setKey(Keys.of("example/work")).setValue(Keys.of(work));
+        TxnRequest fenced = TxnRequest.newBuilder()
+                .addCompare(leader.fence())
+                .addSuccess(RequestOp.newBuilder().setRequestPut(put))
+                .build();
+        return client.txn(fenced)
+                .thenApply(result -> result.getSucceeded() ? Long.toString(leader.fencingToken()) : "no longer elected")
+                .exceptionally(failure -> "not reached")
+                .join();
     }
 }

@@ -37,8 +37,13 @@ final class Session implements AutoCloseable {
     private final Map<String, Stream> streams = new HashMap<>();
 
     Session(Server server) {
+        this(server, server.clientPort());
+    }
+
+    /** With gRPC calls sent to another port, such as a proxy's. */
+    Session(Server server, int grpcPort) {
         this.server = server;
-        this.channel = ManagedChannelBuilder.forAddress("127.0.0.1", server.clientPort())
+        this.channel = ManagedChannelBuilder.forAddress("127.0.0.1", grpcPort)
                 .usePlaintext()
                 .build();
         this.calls = new Calls(ClientInterceptors.intercept(channel, credentials));

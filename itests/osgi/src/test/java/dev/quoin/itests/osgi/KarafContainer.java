@@ -167,6 +167,11 @@ final class KarafContainer implements AutoCloseable {
     void configure(String pid, Map<String, String> changed) throws IOException {
         Map<String, String> settings = shipped(pid);
         settings.putAll(changed);
+        write(pid, settings);
+    }
+
+    /** Writes {@code etc/<pid>.cfg} with these settings alone. */
+    void write(String pid, Map<String, String> settings) throws IOException {
         StringBuilder lines = new StringBuilder();
         settings.forEach(
                 (key, value) -> lines.append(key).append(" = ").append(value).append('\n'));

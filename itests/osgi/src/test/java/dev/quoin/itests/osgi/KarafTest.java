@@ -3,6 +3,7 @@ package dev.quoin.itests.osgi;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quoin.env.fixture.EtcdProcess;
 import dev.quoin.env.fixture.Ports;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -135,5 +136,28 @@ final class KarafTest {
         client.putWhenServed("key/4", "4");
         assertThat(client.term()).isGreaterThan(term);
         assertThat(client.range("key/")).isEqualTo(Map.of("key/1", "1", "key/2", "2", "key/3", "3", "key/4", "4"));
+    }
+
+    @Test
+    @Order(20)
+    void runsTheGrpcProxyAndTheGatewayWithoutAMember(@TempDir Path directory) throws Exception {
+        EtcdProcess.assumeInstalled();
+        karaf.shell("feature:uninstall quoin");
+        int gatewayPort = Ports.free();
+        try (EtcdProcess etcd = EtcdProcess.start(directory);
+                Client viaGateway = new Client(gatewayPort)) {
+            karaf.configure(
+                    MemberSettings.ENDPOINT,
+                    Map.of("listen-client-urls", "http://127.0.0.1:" + port, "listen-peer-urls", ""));
+            karaf.write("dev.quoin.proxy.grpc", Map.of("endpoints", etcd.url(), "namespace", "ns/"));
+            karaf.write(
+                    "dev.quoin.proxy.gateway",
+                    Map.of("endpoints", etcd.url(), "listen-addr", "127.0.0.1:" + gatewayPort));
+            karaf.shell("feature:install proxy");
+            client.putWhenServed("proxied", "1");
+            viaGateway.putWhenServed("ns/forwarded", "2");
+            assertThat(viaGateway.range("ns/")).isEqualTo(Map.of("ns/proxied", "1", "ns/forwarded", "2"));
+            assertThat(karaf.shell("bundle:list -s -t 0")).doesNotContain("dev.quoin.server", "dev.quoin.wal");
+        }
     }
 }

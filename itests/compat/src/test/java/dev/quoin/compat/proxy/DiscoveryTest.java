@@ -1,0 +1,115 @@
+package dev.quoin.compat.proxy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.compat.Server;
+import dev.quoin.env.fixture.DnsServer;
+import dev.quoin.env.fixture.Ports;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The discovery service is a Quoin member, and the name server is the test's own, both on loopback. */
+@Timeout(300)
+final class DiscoveryTest {
+    private static final String READY = "ready to serve client requests";
+
+    @TempDir
+    static Path shared;
+
+    @TempDir
+    Path directory;
+
+    private static Server service;
+
+    @BeforeAll
+    static void start() throws IOException {
+        service = Server.start(Server.Kind.QUOIN, shared.resolve("service"), "--enable-v2");
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        service.close();
+    }
+
+    private Program member(Server.Kind kind, String name, String... flags) throws IOException {
+        return new Program(kind, directory, "", Program.member(name, Ports.free(), flags));
+    }
+
+    private static String token(String name, int size) throws Exception {
+        String url = service.endpoint() + "/v2/keys/" + name;
+        Http.send("PUT", url + "/_config/size", "value=" + size);
+        return "--discovery=" + url;
+    }
+
+    @Test
+    void quoinAndEtcdFoundAClusterAndALatecomerBecomesAProxy() throws Exception {
+        String discovery = token("mixed", 2);
+        try (Program quoin = member(Server.Kind.QUOIN, "q", discovery, "--enable-v2");
+                Program etcd = member(Server.Kind.ETCD, "e", discovery, "--enable-v2")) {
+            quoin.awaitLine(READY);
+            etcd.awaitLine(READY);
+            quoin.etcdctl("put", "k", "v");
+            assertThat(etcd.etcdctl("get", "k")).isEqualToIgnoringWhitespace("k v");
+            try (Program late = member(Server.Kind.QUOIN, "late", discovery)) {
+                late.awaitLine("httpproxy: endpoints found");
+                assertThat(Http.send("PUT", late.url() + "/v2/keys/k", "value=v").statusCode()).isEqualTo(201);
+                assertThat(directory.resolve("late.etcd/member")).doesNotExist();
+            }
+        }
+    }
+
+    @Test
+    void aMemberThatWaitsForOthersStopsOnASignal() throws Exception {
+        try (Program waiting = member(Server.Kind.QUOIN, "q", token("waiting", 3))) {
+            waiting.awaitLine("waiting for more");
+            assertThat(waiting.stop()).isZero();
+        }
+    }
+
+    @Test
+    void v3DiscoveryFoundsAClusterAndRefusesALatecomer() throws Exception {
+        service.etcdctl("put", "/_etcd/registry/three/_config/size", "1");
+        List<String> flags = List.of("--discovery-endpoints=" + service.endpoint(), "--discovery-token=three");
+        try (Program first = Program.atLevel("3.6", directory, Program.member("a", Ports.free(), flags.toArray(String[]::new)))) {
+            first.awaitLine(READY);
+            String id = first.etcdctl("member", "list").split(",", -1)[0];
+            assertThat(service.etcdctl("get", "/_etcd/registry/three/members/" + id).text()).contains("a=http://127.0.0.1:");
+        }
+        try (Program late = Program.atLevel("3.6", directory, Program.member("b", Ports.free(), flags.toArray(String[]::new)))) {
+            assertThat(late.awaitExit()).isOne();
+            assertThat(late.log()).contains("discovery: cluster is full");
+        }
+    }
+
+    /** Names resolve from a hosts file of the test's own. */
+    @Test
+    void aMemberAndAGatewayFindTheirRecords() throws Exception {
+        Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost m.example.test\n");
+        int peerPort = Ports.free();
+        try (DnsServer dns = new DnsServer()) {
+            String resolver = "-Ddns.server=127.0.0.1:" + dns.address().getPort() + " -Djdk.net.hosts.file=" + hosts;
+            dns.add("_etcd-server-blue._tcp.example.test", 0, 0, peerPort, "m.example.test");
+            try (Program member = new Program(Server.Kind.QUOIN, directory, resolver,
+                    Program.member("m", peerPort, "--discovery-srv=example.test.", "--discovery-srv-name=blue"))) {
+                dns.add("_etcd-client._tcp.example.test", 0, 0, Ports.free(), "m.example.test");
+                dns.add("_etcd-client._tcp.example.test", 1, 0, member.port(), "m.example.test");
+                try (Program gateway = new Program(Server.Kind.QUOIN, directory, resolver, List.of(
+                        "gateway", "start", "--listen-addr=127.0.0.1:PORT", "--discovery-srv=example.test.", "--insecure-discovery",
+                        "--endpoints=127.0.0.1:" + Ports.free()))) {
+                    member.awaitLine(READY);
+                    gateway.awaitLine("ready to proxy client requests");
+                    assertThat(gateway.etcdctl("member", "list")).contains("http://m.example.test:" + peerPort);
+                    assertThat(gateway.log()).contains("deactivated endpoint");
+                    assertThat(gateway.stop()).isZero();
+                }
+            }
+        }
+    }
+}
