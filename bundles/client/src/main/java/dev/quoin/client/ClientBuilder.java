@@ -124,7 +124,11 @@ public final class ClientBuilder {
         return this;
     }
 
-    /** @throws IllegalArgumentException if there is no endpoint, or one is malformed */
+    /**
+     * Creates the client.
+     *
+     * @throws IllegalArgumentException if there is no endpoint, or one is malformed
+     */
     public Client build() {
         if (endpoints.isEmpty() && channels.isEmpty()) {
             throw new IllegalArgumentException("etcdclient: no available endpoints");

@@ -10,6 +10,7 @@ import io.grpc.Status;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -107,7 +108,7 @@ public final class Election {
 
         private void report() {
             KeyValue leader = queue.isEmpty() ? null : queue.values().iterator().next();
-            if (leader != null && !leader.equals(reported) && !done.isDone()) {
+            if (leader != null && !Objects.equals(leader, reported) && !done.isDone()) {
                 reported = leader;
                 listener.accept(leader);
             }

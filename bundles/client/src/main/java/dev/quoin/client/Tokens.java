@@ -74,11 +74,12 @@ final class Tokens {
     }
 
     /** Drops a token that the server rejected. Returns whether the next call will have another. */
+    @SuppressWarnings("ReferenceEquality") // A future stands for one authentication.
     synchronized boolean invalidate(CompletableFuture<String> used) {
-        if (settings.user == null || NONE.equals(used)) {
+        if (settings.user == null || used == NONE) {
             return false;
         }
-        if (used.equals(token)) {
+        if (used == token) {
             token = null;
         }
         return true;

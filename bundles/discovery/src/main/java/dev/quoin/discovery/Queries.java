@@ -1,7 +1,7 @@
 package dev.quoin.discovery;
 
 import dev.quoin.api.discovery.DiscoveryException;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -11,7 +11,7 @@ final class Queries implements AutoCloseable {
         T run() throws DiscoveryException, InterruptedException;
     }
 
-    private final Set<CompletableFuture<?>> running = ConcurrentHashMap.newKeySet();
+    private final Map<Thread, CompletableFuture<?>> running = new ConcurrentHashMap<>();
 
     @SuppressWarnings("Interruption") // The thread is this class's own.
     <T> CompletableFuture<T> run(Query<T> query) {
@@ -28,10 +28,10 @@ final class Queries implements AutoCloseable {
                 },
                 "discovery");
         thread.setDaemon(true);
-        running.add(result);
+        running.put(thread, result);
         thread.start();
         var unused = result.whenComplete((value, failure) -> {
-            running.remove(result);
+            running.remove(thread);
             thread.interrupt();
         });
         return result;
@@ -39,6 +39,6 @@ final class Queries implements AutoCloseable {
 
     @Override
     public void close() {
-        running.forEach(query -> query.completeExceptionally(new DiscoveryException("discovery: the bundle was stopped")));
+        running.values().forEach(query -> query.completeExceptionally(new DiscoveryException("discovery: the bundle was stopped")));
     }
 }

@@ -56,8 +56,7 @@ final class GrpcProxy implements ProxyRun.Opener {
         for (ServerServiceDefinition service : services.definitions()) {
             run.publish(BindableService.class, () -> service, Map.of());
         }
-        boolean withReason = config.compatibility$_$level().compareTo("3.5") >= 0;
-        HealthHandler health = new HealthHandler(services.backend(), loop, withReason);
+        HealthHandler health = new HealthHandler(services.backend(), loop, !options().before35());
         run.serve("/health", health, "client", "metrics");
         run.serve(HealthHandler.PROXY_PATH, health, "client", "metrics");
         run.serve("/metrics", new MemberMetricsHandler(cluster, network, tls), "client", "metrics");
@@ -75,7 +74,8 @@ final class GrpcProxy implements ProxyRun.Opener {
                 new Registration.Options(
                         config.advertise$_$client$_$url(), config.resolver$_$prefix(), config.resolver$_$ttl()),
                 limit(config.max$_$send$_$bytes()),
-                config.experimental$_$enable$_$grpc$_$logging());
+                config.experimental$_$enable$_$grpc$_$logging(),
+                config.compatibility$_$level().compareTo("3.5") < 0);
     }
 
     private void checkRegistration() throws ProxyException {

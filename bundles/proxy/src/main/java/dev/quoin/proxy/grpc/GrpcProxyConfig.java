@@ -71,6 +71,6 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
     @AttributeDefinition(description = "Log the method, status and duration of each call")
     boolean experimental$_$enable$_$grpc$_$logging() default false;
 
-    @AttributeDefinition(description = "The etcd version whose form of /health to use")
+    @AttributeDefinition(description = "The etcd version whose proxy to behave as")
     String compatibility$_$level() default "3.5";
 }

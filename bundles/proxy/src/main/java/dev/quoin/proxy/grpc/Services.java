@@ -51,7 +51,8 @@ final class Services implements AutoCloseable {
             String leasingPrefix,
             Registration.Options registration,
             int maxSendBytes,
-            boolean logCalls) {}
+            boolean logCalls,
+            boolean before35) {}
 
     private static final List<ServiceDescriptor> SERVICES = List.of(
             KVGrpc.getServiceDescriptor(),
@@ -100,7 +101,7 @@ final class Services implements AutoCloseable {
         }
         handlers.put(
                 WatchGrpc.getWatchMethod().getFullMethodName(),
-                new WatchProxy(backend, loop, meters, options.maxSendBytes()).definition());
+                new WatchProxy(backend, loop, meters, options.maxSendBytes(), options.before35()).definition());
         handle(LeaseGrpc.getLeaseKeepAliveMethod(), new KeepAliveProxy(Backend.over(backend.channel(), RENEWAL_TIMEOUT), loop));
         if (!options.registration().address().isEmpty()) {
             handle(ClusterGrpc.getMemberListMethod(), new UnaryHandler<>((caller, request) -> registration.members()));

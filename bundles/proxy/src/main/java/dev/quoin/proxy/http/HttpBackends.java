@@ -48,7 +48,11 @@ public final class HttpBackends {
 
         void end();
 
-        /** @param sent whether the member may have received the request */
+        /**
+     * Reports that there is no complete response.
+     *
+     * @param sent whether the member may have received the request
+     */
         void failed(Throwable cause, boolean sent);
     }
 

@@ -35,7 +35,7 @@ final class RunningProxy implements AutoCloseable {
                 cluster,
                 network.loops().next(),
                 Meters.NONE,
-                new Services.Options(namespace, false, leasingPrefix, registration, 1 << 20, false));
+                new Services.Options(namespace, false, leasingPrefix, registration, 1 << 20, false, false));
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .directExecutor()
                 .addServices(services.definitions())

@@ -57,8 +57,8 @@ final class V2ProxyTest {
     private static String describe(HttpResponse<String> response, Program member) {
         Map<String, List<String>> headers = new TreeMap<>(response.headers().map());
         headers.keySet().retainAll(COMPARED_HEADERS);
-        if (response.body().length() > 1000) {
-            headers.remove("content-length"); // Either may send a long body in chunks.
+        if (response.body().length() > 1000 || response.uri().toString().contains("wait=true")) {
+            headers.remove("content-length"); // Either may send a long body or a watch in chunks.
         }
         String body = response.body().replace(member.url(), "MEMBER");
         return response.statusCode() + " " + headers + " " + (body.length() > 1000 ? body.hashCode() : body);

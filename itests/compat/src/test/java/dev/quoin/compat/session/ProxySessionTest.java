@@ -46,8 +46,13 @@ final class ProxySessionTest {
 
     private static List<String> hold(Script script, Path directory, Server.@Nullable Kind proxyKind) throws Exception {
         Path data = Files.createDirectories(directory).resolve("data");
+        // A proxy splits watch responses by its own limit, which must equal the member's in that script.
+        String[] limit = script.options().stream()
+                .filter(option -> script.name().equals("watch") && option.startsWith("--max-request-bytes="))
+                .map(option -> option.replace("request", "send"))
+                .toArray(String[]::new);
         try (Server server = Server.start(Server.Kind.ETCD, data, script.options().toArray(String[]::new));
-                Program proxy = proxyKind == null ? null : Program.grpcProxy(proxyKind, directory, server.endpoint())) {
+                Program proxy = proxyKind == null ? null : Program.grpcProxy(proxyKind, directory, server.endpoint(), limit)) {
             if (proxy != null) {
                 proxy.awaitLine("started gRPC proxy");
             }

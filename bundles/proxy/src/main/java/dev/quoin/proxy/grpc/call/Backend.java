@@ -16,7 +16,11 @@ public interface Backend {
         return over(channel, Duration.ZERO);
     }
 
-    /** @param timeout of each call, beside the caller's own deadline; zero for none */
+    /**
+     * Sends calls over a channel.
+     *
+     * @param timeout of each call, beside the caller's own deadline; zero for none
+     */
     static Backend over(Channel channel, Duration timeout) {
         return new Backend() {
             @Override

@@ -28,7 +28,11 @@ public final class Session implements AutoCloseable {
     private volatile @Nullable Lease lease;
     private volatile boolean closed;
 
-    /** @param setUp runs for each new lease; if it fails, the lease is revoked and another is granted */
+    /**
+     * Creates a session that is not started.
+     *
+     * @param setUp runs for each new lease; if it fails, the lease is revoked and another is granted
+     */
     public Session(Client client, ScheduledExecutorService timer, Duration ttl, Function<Lease, CompletableFuture<?>> setUp) {
         this.client = client;
         this.timer = timer;

@@ -32,7 +32,11 @@ public final class CachingBackend implements Backend {
     private final RangeCache cache;
     private final LongSupplier revisionMin;
 
-    /** @param revisionMin the oldest revision that a cached response may have */
+    /**
+     * Puts a cache in front of {@code next}.
+     *
+     * @param revisionMin the oldest revision that a cached response may have
+     */
     public CachingBackend(Backend next, RangeCache cache, LongSupplier revisionMin) {
         this.next = next;
         this.cache = cache;

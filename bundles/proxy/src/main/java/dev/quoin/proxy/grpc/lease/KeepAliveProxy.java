@@ -39,7 +39,11 @@ public final class KeepAliveProxy implements ServerCallHandler<LeaseKeepAliveReq
 
     private final Set<Key> inFlight = new HashSet<>();
 
-    /** @param cluster must time out, since a renewal outlives the call that started it */
+    /**
+     * Creates the handler.
+     *
+     * @param cluster must time out, since a renewal outlives the call that started it
+     */
     public KeepAliveProxy(Backend cluster, Executor loop) {
         this.cluster = cluster;
         this.loop = loop;

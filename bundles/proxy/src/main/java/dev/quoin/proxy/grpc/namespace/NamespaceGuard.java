@@ -20,7 +20,11 @@ public final class NamespaceGuard implements Backend {
     private final Backend cluster;
     private final Backend next;
 
-    /** @param cluster the channel outside the namespace */
+    /**
+     * Guards the calls that go to {@code next}.
+     *
+     * @param cluster the channel outside the namespace
+     */
     public NamespaceGuard(Namespace namespace, Channel cluster, Backend next) {
         this.namespace = namespace;
         this.cluster = Backend.over(cluster);

@@ -27,10 +27,13 @@ public final class WatchProxy {
     final Feeds feeds;
     final LeaderMonitor leader;
     final long fragmentBytes;
+    /** Before etcd 3.5, a negative start revision means the oldest. */
+    final boolean refusesNegativeStart;
     /** The bytes in the queues of all streams. */
     long queuedBytes;
 
-    public WatchProxy(Client cluster, ScheduledExecutorService loop, Meters meters, int requestBytesMax) {
+    public WatchProxy(Client cluster, ScheduledExecutorService loop, Meters meters, int requestBytesMax, boolean before35) {
+        refusesNegativeStart = !before35;
         this.loop = loop;
         Client onLoop = cluster.intercept(new ClientInterceptor() {
             @Override

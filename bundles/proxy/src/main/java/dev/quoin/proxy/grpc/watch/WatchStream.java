@@ -15,6 +15,7 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -33,6 +34,9 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
     private final Outbox outbox;
     private final Map<Long, Watcher> watchers = new HashMap<>();
     private final Set<Watcher> paused = new LinkedHashSet<>();
+    /** As on a member, the ID of a compacted watch stays in use until the client cancels it. */
+    private final Set<Long> compactedIds = new HashSet<>();
+
     private ResponseHeader header = ResponseHeader.getDefaultInstance();
     private @Nullable ProgressRequest progress;
     private long nextId;
@@ -130,11 +134,11 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         boolean bounded = !range.end().isEmpty() && !range.end().equals(Keys.UNBOUNDED);
         if (bounded && ByteString.unsignedLexicographicalComparator().compare(range.key(), range.end()) >= 0) {
             refuse("mvcc: watcher range is empty");
-        } else if (request.getStartRevision() < 0) {
+        } else if (request.getStartRevision() < 0 && proxy.refusesNegativeStart) {
             refuse("etcdserver: mvcc: required revision has been compacted");
-        } else if (request.getWatchId() != 0 && watchers.containsKey(request.getWatchId())) {
+        } else if (request.getWatchId() != 0 && isTaken(request.getWatchId())) {
             refuse("mvcc: duplicate watch ID provided on the WatchStream");
-        } else if (watchers.size() >= WATCHERS_MAX) {
+        } else if (watchers.size() + compactedIds.size() >= WATCHERS_MAX) {
             refuse("grpc-proxy: a stream may have at most " + WATCHERS_MAX + " watches");
         } else {
             Watcher watcher = new Watcher(this, request.getWatchId() == 0 ? freeId() : request.getWatchId(), range, request);
@@ -149,8 +153,12 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         }
     }
 
+    private boolean isTaken(long id) {
+        return watchers.containsKey(id) || compactedIds.contains(id);
+    }
+
     private long freeId() {
-        while (watchers.containsKey(nextId)) {
+        while (isTaken(nextId)) {
             nextId++;
         }
         return nextId++;
@@ -164,6 +172,8 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         Watcher watcher = watchers.get(id);
         if (watcher != null) {
             end(watcher, WatchResponse.newBuilder());
+        } else if (compactedIds.remove(id)) {
+            send(WatchResponse.newBuilder().setWatchId(id).setCanceled(true));
         }
         readNext();
     }
@@ -176,6 +186,7 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
     }
 
     void compacted(Watcher watcher, long compactRevision) {
+        compactedIds.add(watcher.id);
         end(watcher, WatchResponse.newBuilder().setCompactRevision(compactRevision));
     }
 
@@ -244,7 +255,9 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
     private void send(WatchResponse.Builder response) {
         if (!closed) {
             ResponseHeader.Builder current = header.toBuilder();
-            if (!response.getCreated()) {
+            if (response.getCompactRevision() != 0) {
+                current.clearRevision();
+            } else if (!response.getCreated()) {
                 current.setRevision(Math.max(header.getRevision(), newestEvent));
             }
             outbox.add(Frame.of(response.setHeader(current)));

@@ -25,6 +25,6 @@ final class Watcher {
                 request.getFiltersList().contains(WatchCreateRequest.FilterType.NOPUT),
                 request.getFiltersList().contains(WatchCreateRequest.FilterType.NODELETE),
                 request.getFragment());
-        next = request.getStartRevision();
+        next = request.getStartRevision() < 0 ? 1 : request.getStartRevision();
     }
 }

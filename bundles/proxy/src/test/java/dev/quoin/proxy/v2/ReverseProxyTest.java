@@ -1,0 +1,188 @@
+package dev.quoin.proxy.v2;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.api.endpoint.HttpRequest;
+import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.metrics.Meters;
+import dev.quoin.client.ClientTls;
+import dev.quoin.proxy.host.Network;
+import dev.quoin.proxy.http.HttpBackends;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Against members that are plain sockets, so that they can hang and break off. */
+@Timeout(120)
+final class ReverseProxyTest {
+    private final Network network = new Network("test", 1);
+    private final AtomicLong now = new AtomicLong();
+    private final Director director = new Director(5_000, now::get);
+    private final Answer answer = new Answer();
+    private ServerSocket first;
+    private ServerSocket second;
+
+    @BeforeEach
+    void listen() throws IOException {
+        ServerSocket one = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        ServerSocket other = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        director.replace(List.of("http://127.0.0.1:" + one.getLocalPort(), "http://127.0.0.1:" + other.getLocalPort()));
+        boolean inOrder = director.available().get(0).port() == one.getLocalPort();
+        first = inOrder ? one : other;
+        second = inOrder ? other : one;
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        network.close();
+        first.close();
+        second.close();
+    }
+
+    private void send(String method, long readMillis) {
+        HttpBackends members = new HttpBackends(network, ClientTls.system(), new HttpBackends.Timeouts(0, 0, readMillis));
+        Map<String, List<String>> headers = Map.of("x-forwarded-for", List.of("earlier"), "connection", List.of("close"));
+        new ReverseProxy(members, director, false, Meters.NONE)
+                .handle(new HttpRequest(method, "/k", Map.of(), headers, new byte[0], "client", "[::1]:9", ""), answer);
+    }
+
+    private static List<String> head(Socket member) throws IOException {
+        BufferedReader in = new BufferedReader(new InputStreamReader(member.getInputStream(), UTF_8));
+        return in.lines().takeWhile(line -> !line.isEmpty()).toList();
+    }
+
+    @Test
+    void aWriteMovesOnFromAMemberThatNeverGotIt() throws IOException {
+        first.close();
+        send("PUT", 0);
+        try (Socket member = second.accept()) {
+            assertThat(head(member)).contains("PUT /k HTTP/1.1", "x-forwarded-for: earlier, ::1").doesNotContain("connection: close");
+            member.getOutputStream().write("HTTP/1.1 201 Created\r\nContent-Length: 2\r\n\r\nok".getBytes(UTF_8));
+            assertThat(answer.result.join()).isEqualTo("201 ok");
+        }
+        assertThat(director.available()).hasSize(1);
+        now.set(TimeUnit.SECONDS.toNanos(5));
+        assertThat(director.available()).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GET, 2", "POST, 1"})
+    void onlyAReadIsRepeatedAfterAMemberHung(String method, int attempts) {
+        send(method, 50);
+        assertThat(answer.result.join())
+                .isEqualTo("502 {\"message\":\"httpproxy: unable to get response from " + attempts + " endpoint(s)\"}");
+    }
+
+    @Test
+    void aClientThatReadsNothingStopsTheMemberAndLosesNothing() throws Exception {
+        int length = 64 << 20;
+        send("GET", 0);
+        try (Socket member = first.accept()) {
+            head(member);
+            FutureTask<Boolean> writer = new FutureTask<>(() -> {
+                member.getOutputStream().write(("HTTP/1.1 200 OK\r\nContent-Length: " + length + "\r\n\r\n").getBytes(UTF_8));
+                member.getOutputStream().write(new byte[length]);
+                return true;
+            });
+            new Thread(writer).start();
+            Runnable resume = answer.resume.join();
+            assertThatThrownBy(() -> writer.get(300, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
+            assertThat(answer.streamed.get()).isLessThan(1 << 20);
+            answer.writable = true;
+            resume.run();
+            assertThat(answer.result.join()).isEqualTo("streamed " + length);
+        }
+    }
+
+    @Test
+    void aWatchEndsAtTheMemberWhenItsClientLeaves() throws IOException {
+        send("GET", 0);
+        try (Socket member = first.accept()) {
+            head(member);
+            answer.disconnect.run();
+            assertThat(member.getInputStream().read()).isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void aResponseThatBreaksOffIsNotPassedOnAsComplete() throws IOException {
+        send("GET", 0);
+        try (Socket member = first.accept()) {
+            head(member);
+            member.getOutputStream().write("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n".getBytes(UTF_8));
+        }
+        assertThat(answer.result.join()).isEqualTo("aborted");
+    }
+
+    private static final class Answer implements HttpResponder, HttpResponder.HttpBody {
+        final CompletableFuture<String> result = new CompletableFuture<>();
+        final CompletableFuture<Runnable> resume = new CompletableFuture<>();
+        final AtomicLong streamed = new AtomicLong();
+        volatile boolean writable;
+        volatile Runnable disconnect;
+
+        @Override
+        public void respond(int status, Map<String, String> headers, byte[] body) {
+            result.complete(status + " " + new String(body, UTF_8));
+        }
+
+        @Override
+        public HttpBody stream(int status, Map<String, String> headers) {
+            return this;
+        }
+
+        @Override
+        public void onDisconnect(Runnable task) {
+            disconnect = task;
+        }
+
+        @Override
+        public void abort() {
+            result.complete("aborted");
+        }
+
+        @Override
+        public String requestTarget() {
+            return "/k";
+        }
+
+        @Override
+        public boolean write(byte[] part) {
+            streamed.addAndGet(part.length);
+            return writable;
+        }
+
+        @Override
+        public void onWritable(Runnable task) {
+            resume.complete(task);
+        }
+
+        @Override
+        public boolean open() {
+            return true;
+        }
+
+        @Override
+        public void end() {
+            result.complete("streamed " + streamed.get());
+        }
+    }
+}
