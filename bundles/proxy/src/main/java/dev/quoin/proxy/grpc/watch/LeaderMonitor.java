@@ -19,7 +19,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** While streams require a leader, keeps an empty stream of that kind open at the cluster and ends them when it is refused. */
+/** Once a stream requires a leader, keeps an empty one of that kind open at the cluster, and ends them when it does. */
 final class LeaderMonitor {
     private static final long REOPEN_MILLIS = 200;
     private static final Caller CALLER = new Caller(Identity.ANONYMOUS, true, "", Context.ROOT);
@@ -41,9 +41,7 @@ final class LeaderMonitor {
     }
 
     void remove(WatchStream stream) {
-        if (streams.remove(stream) && streams.isEmpty() && call != null) {
-            call.cancel("no stream requires a leader", null);
-        }
+        streams.remove(stream);
     }
 
     private void open() {
