@@ -14,7 +14,9 @@
 
   <properties>
     <whole.containers>%regex[.*(KarafTest|GuideTest|ContainerTest).*]</whole.containers>
-    <without.equinox>true</without.equinox>
+    <equinox.tests>ContainerTest#servesAndKeepsItsDataWhenTheContainerIsStartedAnew</equinox.tests>
+    <without.equinox>false</without.equinox>
+    <without.short.karaf>false</without.short.karaf>
     <quoin.home>${project.basedir}/../../distribution/target/quoin</quoin.home>
     <bnd.skip>true</bnd.skip>
     <maven.install.skip>true</maven.install.skip>
@@ -258,6 +260,18 @@
           </classpathDependencyExcludes>
         </configuration>
         <executions>
+          <!-- The first of KarafTest's steps; -Dfull runs them all. -->
+          <execution>
+            <id>karaf</id>
+            <phase>test</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <skip>${without.short.karaf}</skip>
+              <test>KarafTest#servesOnceTheFeatureIsInstalled</test>
+            </configuration>
+          </execution>
           <!-- What every container has to do, in Equinox too. -->
           <execution>
             <id>equinox</id>
@@ -267,7 +281,7 @@
             </goals>
             <configuration>
               <skip>${without.equinox}</skip>
-              <test>ContainerTest,LeakTest</test>
+              <test>${equinox.tests}</test>
               <excludedGroups>felix</excludedGroups>
               <reportNameSuffix>equinox</reportNameSuffix>
               <argLine>${container.jvm}</argLine>
@@ -300,7 +314,20 @@
       </activation>
       <properties>
         <whole.containers>none</whole.containers>
-        <without.equinox>false</without.equinox>
+        <equinox.tests>ContainerTest,LeakTest</equinox.tests>
+        <without.short.karaf>true</without.short.karaf>
+      </properties>
+    </profile>
+    <profile>
+      <id>one-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <without.equinox>true</without.equinox>
+        <without.short.karaf>true</without.short.karaf>
       </properties>
     </profile>
     <!-- mvn -Dequinox verify: all tests in the other framework. -->

@@ -39,7 +39,7 @@ import org.osgi.framework.ServiceRegistration;
  * or none, on their class path. Any thread.
  */
 public final class InProcessMember implements AutoCloseable {
-    private static final String CANNOT_START = "the member gave up: ";
+    private static final String CANNOT_START = "the member failed: ";
 
     private final Launch.Plan plan;
     private final List<BundleEntry> bundles;

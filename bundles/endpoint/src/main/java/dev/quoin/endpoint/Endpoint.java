@@ -83,7 +83,13 @@ final class Endpoint implements AutoCloseable {
         }
         for (MemberUrl url : settings.client()) {
             TlsAdmission admission = tls.client(url, loops);
-            serve(url, client, !split, admission);
+            // As in etcd, one address may be listed both with and without TLS: the TLS listener serves both.
+            boolean both = url.port() != 0
+                    && settings.client().stream()
+                            .anyMatch(other -> other.place().equals(url.place()) && other.secure() != url.secure());
+            if (admission != null || !both) {
+                serve(url, client, !split, admission != null && both ? admission.orPlainText() : admission);
+            }
             logClient(url, split ? "grpc" : "grpc+http");
         }
         for (MemberUrl url : settings.clientHttp()) {

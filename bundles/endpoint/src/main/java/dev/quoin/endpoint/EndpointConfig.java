@@ -54,7 +54,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
     @AttributeDefinition(description = "Host names that plain HTTP requests may name; * means all")
     String[] host$_$whitelist() default "*";
 
-    @AttributeDefinition(description = "How much /metrics tells: basic, or extensive for histograms of every RPC")
+    @AttributeDefinition(description = "Detail of /metrics: basic, or extensive for histograms of every RPC")
     String metrics() default "basic";
 
     @AttributeDefinition(description = "Certificate shown to clients (PEM)")

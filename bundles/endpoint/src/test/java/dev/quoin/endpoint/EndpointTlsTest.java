@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.endpoint.tls.TestAuthority;
+import dev.quoin.env.fixture.Ports;
 import dev.quoin.rpc.grpc.health.HealthGrpc;
 import dev.quoin.rpc.health.HealthCheckRequest;
 import dev.quoin.rpc.health.HealthCheckResponse.ServingStatus;
@@ -67,6 +68,21 @@ final class EndpointTlsTest {
         try (Running endpoint = open()) {
             assertThat(check(endpoint, "")).isEqualTo(ServingStatus.SERVING);
             assertThat(get(endpoint, "", HttpClient.Version.HTTP_1_1).body()).isEqualTo("name=");
+        }
+    }
+
+    @Test
+    void servesPlainTextAndTlsOnAnAddressThatIsListedForBoth() throws Exception {
+        String address = "127.0.0.1:" + Ports.free();
+        flags.put("listen-client-urls", "http://" + address + ",https://" + address);
+        flags.put("trusted-ca-file", authority.certificate().toString());
+        authority.issue("client", "root", "127.0.0.1");
+        try (Running endpoint = open()) {
+            assertThat(check(endpoint, "client")).isEqualTo(ServingStatus.SERVING);
+            assertThatThrownBy(() -> get(endpoint, "", HttpClient.Version.HTTP_1_1)).isInstanceOf(IOException.class);
+            URI secure = request(endpoint.port()).uri();
+            assertThat(URI.create(secure.toString().replace("https:", "http:")).toURL().openStream())
+                    .hasContent("name=");
         }
     }
 

@@ -179,7 +179,7 @@ class CommandsTest {
 
     @Test
     void findsEndpointsInSrvRecords() throws Exception {
-        try (DatagramSocket dns = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"))) {
+        try (DatagramSocket dns = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             System.setProperty(Context.PROVIDER_URL, "dns://127.0.0.1:" + dns.getLocalPort());
             Run run = new Run(Map.of(), InputStream.nullInputStream(), List.of("-d", "cluster.test", "endpoint", "health"));
             for (int question = 0; question < 2; question++) {

@@ -63,7 +63,7 @@ final class IndexReader {
             sum.reset();
             sum.update(block.duplicate());
             if ((int) sum.getValue() != expected) {
-                throw new IOException("a block's sum is wrong");
+                throw new IOException("a block has a wrong checksum");
             }
             loader.add(block);
         }

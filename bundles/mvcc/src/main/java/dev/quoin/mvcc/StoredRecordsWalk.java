@@ -91,6 +91,6 @@ final class StoredRecordsWalk implements StoredWalk {
         return !ended || same || revisions.compacted > revision
                 ? null
                 : "the stored records of the keys alive at revision " + revision
-                        + " sum up to something else than the index says";
+                        + " have another checksum than the index";
     }
 }

@@ -34,7 +34,7 @@ import org.osgi.service.component.runtime.ServiceComponentRuntime;
 final class Assembly implements AutoCloseable {
     /** Where the launcher keeps jars that this member prefers; a container sets none. */
     private static final String OVERRIDES = "quoin.updates";
-    /** Who is told that the member gave up, or that its cluster goes on without it. */
+    /** Who is told that the member failed, or that its cluster goes on without it. */
     private static final String[] ENDS = {Member.FATAL, Member.RETIRED};
 
     private final BundleContext context;

@@ -85,7 +85,7 @@ final class FrameworkNotifier {
                 }
             }
         } catch (InvalidSyntaxException | IllegalStateException e) {
-            throw new IllegalStateException("cannot tell the launcher: " + why, e);
+            throw new IllegalStateException("cannot notify the launcher: " + why, e);
         }
     }
 }

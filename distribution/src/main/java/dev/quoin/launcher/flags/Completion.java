@@ -1,7 +1,6 @@
 package dev.quoin.launcher.flags;
 
 import dev.quoin.launcher.flags.Flag.Status;
-import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.lib.log.LogLevel;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,29 +34,6 @@ final class Completion {
                 log.write(LogLevel.WARN, "flag is not acted on by Quoin, ignoring", "flag", "--" + name);
                 settings.forget(name);
             }
-        }
-    }
-
-    /** Refuses what is still to come, after the checks: what etcd refuses too is refused in its words. */
-    void refuseWhatIsToCome() throws Refusal {
-        for (String name : settings.explicit()) {
-            Flag flag = settings.table().get(name);
-            if (flag.status() == Status.LATER && !isDefault(flag)) {
-                throw new Refusal(Form.VERIFY, "--" + name + " is known, but what it asks for is not in Quoin yet");
-            }
-        }
-    }
-
-    private boolean isDefault(Flag flag) {
-        try {
-            for (Level level : Level.values()) {
-                if (flag.parse(flag.defaultAt(level)).equals(settings.value(flag))) {
-                    return true;
-                }
-            }
-            return false;
-        } catch (FlagValueException e) {
-            throw new IllegalStateException(e);
         }
     }
 

@@ -31,8 +31,6 @@ record Flag(
     enum Status {
         /** Takes effect. */
         WORK,
-        /** Known, but its feature is still to come: only the default is accepted. */
-        LATER,
         /** Accepted with a warning: not acted on. */
         VOID
     }

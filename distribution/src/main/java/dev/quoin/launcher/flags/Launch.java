@@ -113,7 +113,6 @@ public final class Launch {
         }
         completion.complete();
         new Validation(settings).check();
-        completion.refuseWhatIsToCome();
         PackageLogLevels packages = packageLevels();
         LogSettings chosen = LogChoice.of(settings);
         LogSettings choice = packages.others().map(chosen::withLevel).orElse(chosen);

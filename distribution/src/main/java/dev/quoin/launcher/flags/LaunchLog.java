@@ -130,7 +130,7 @@ public final class LaunchLog {
 
     /** A member that was started cannot go on. */
     public void gaveUp(String reason) {
-        log.write(LogLevel.FATAL, classic ? AREA : CALLER, "the member gave up", "error", reason);
+        log.write(LogLevel.FATAL, classic ? AREA : CALLER, "the member failed", "error", reason);
     }
 
     void configFile(String path) {

@@ -70,7 +70,6 @@ final class Usage {
         out.append(
                 switch (flag.status()) {
                     case WORK -> "\n";
-                    case LATER -> " [to come]\n";
                     case VOID -> flag.kind() == Kind.BOOLS ? "\n" : " [ignored]\n";
                 });
     }

@@ -75,7 +75,7 @@ public final class ServerProcess {
         try {
             manager.tellReady(cache.libraries());
         } catch (IOException e) {
-            log.write(LogLevel.WARN, "cannot tell the service manager that the member is ready", "error", e.toString());
+            log.write(LogLevel.WARN, "cannot notify the service manager that the member is ready", "error", e.toString());
         }
     }
 
@@ -171,7 +171,7 @@ public final class ServerProcess {
         }
         try {
             if (!framework.stop()) {
-                log.write(LogLevel.ERROR, "bundles are still not stopped, giving up");
+                log.write(LogLevel.ERROR, "timed out waiting for bundles to stop");
                 status = 1;
             }
             cache.close();

@@ -55,6 +55,6 @@ public final class Updates {
     }
 
     private static String cure(Path update) {
-        return update + " (an update; remove it to go back to the distribution's own)";
+        return update + " (an update; remove it to use the distribution's jar)";
     }
 }

@@ -190,7 +190,7 @@ class MemberOnBadDiskTest {
                                 member.fatal(), puts.get(puts.size() - 1).handle((revision, failure) -> revision))
                         .get(30, TimeUnit.SECONDS);
             }
-            assertThat(member.fatal()).as("the member gave up").isDone();
+            assertThat(member.fatal()).as("the member failed").isDone();
         }
         try (SimulatedMember member = SimulatedMember.start(disk, SNAPSHOT_COUNT)) {
             check(member, acknowledged, proposed);

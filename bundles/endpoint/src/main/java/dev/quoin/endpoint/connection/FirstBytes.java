@@ -50,7 +50,7 @@ public final class FirstBytes extends ByteToMessageDecoder {
         }
         silence = ctx.executor().schedule(() -> ctx.close(), SILENCE_SECONDS_MAX, TimeUnit.SECONDS);
         if (admission != null) {
-            ctx.pipeline().addBefore(ctx.name(), null, admission.newHandler(ctx));
+            ctx.pipeline().addBefore(ctx.name(), null, admission.firstHandler(ctx, () -> admitted = true));
         }
     }
 

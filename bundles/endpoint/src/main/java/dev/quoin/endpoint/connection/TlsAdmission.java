@@ -3,8 +3,11 @@ package dev.quoin.endpoint.connection;
 import dev.quoin.endpoint.tls.ClientCertificates;
 import dev.quoin.endpoint.tls.ReloadingTls;
 import dev.quoin.endpoint.tls.RemoteAddress;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.OptionalSslHandler;
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import java.net.SocketAddress;
 import java.net.SocketException;
@@ -24,12 +27,41 @@ import org.slf4j.spi.LoggingEventBuilder;
  *
  * @param lookups runs the questions to the name service that some client certificates make necessary; bounded, rejects
  * @param listener {@code client}, {@code metrics} or {@code peer}
+ * @param optional whether the port also serves plain text
  */
-public record TlsAdmission(ReloadingTls tls, Executor lookups, String listener) {
+public record TlsAdmission(ReloadingTls tls, Executor lookups, String listener, boolean optional) {
     private static final Logger LOG = LoggerFactory.getLogger(TlsAdmission.class);
     private static final int HANDSHAKE_SECONDS_MAX = 10;
 
-    SslHandler newHandler(ChannelHandlerContext ctx) {
+    public TlsAdmission(ReloadingTls tls, Executor lookups, String listener) {
+        this(tls, lookups, listener, false);
+    }
+
+    /** The same for a port that is listed with both {@code http} and {@code https}. */
+    public TlsAdmission orPlainText() {
+        return new TlsAdmission(tls, lookups, listener, true);
+    }
+
+    /** The first handler of a connection; {@code plainText} runs if the connection turns out to have no TLS. */
+    ChannelHandler firstHandler(ChannelHandlerContext ctx, Runnable plainText) {
+        if (!optional) {
+            return newHandler(ctx);
+        }
+        return new OptionalSslHandler(tls.context()) {
+            @Override
+            protected SslHandler newSslHandler(ChannelHandlerContext context, SslContext sslContext) {
+                return newHandler(context);
+            }
+
+            @Override
+            protected @Nullable ChannelHandler newNonSslHandler(ChannelHandlerContext context) {
+                plainText.run();
+                return null;
+            }
+        };
+    }
+
+    private SslHandler newHandler(ChannelHandlerContext ctx) {
         SslHandler handler = tls.context().newHandler(ctx.alloc());
         handler.setHandshakeTimeout(HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS);
         return handler;

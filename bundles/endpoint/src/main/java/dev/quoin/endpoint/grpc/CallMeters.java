@@ -94,7 +94,7 @@ public final class CallMeters extends ServerStreamTracer.Factory {
         }
         return new Method(
                 descriptor.getType() != MethodDescriptor.MethodType.UNARY,
-                meters.counter("grpc_server_started_total", "Calls that began.", labels),
+                meters.counter("grpc_server_started_total", "Total number of RPCs started on the server.", labels),
                 meters.counter("grpc_server_msg_received_total", "Messages received in calls.", labels),
                 meters.counter("grpc_server_msg_sent_total", "Messages sent in calls.", labels),
                 handled,

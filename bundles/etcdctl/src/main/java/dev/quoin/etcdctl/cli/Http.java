@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record Http(@Nullable ClientTls tls, Duration timeout, String credentials) {
 
-    /** @param index the header {@code X-Etcd-Index} */
+    /** A response; {@code index} is the header {@code X-Etcd-Index}. */
     public record Response(int status, String body, long index, @Nullable String location) {}
 
     public Response get(String url) throws IOException {
         return send("GET", url, "", "");
     }
 
-    /** @param contentType empty for a request without a body */
+    /** Sends one request; the content type is empty for one without a body. */
     public Response send(String method, String url, String contentType, String body) throws IOException {
         if (!url.matches("https?://.*")) {
             throw new IOException("unsupported protocol scheme in " + url);

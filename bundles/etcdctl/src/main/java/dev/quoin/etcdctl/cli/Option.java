@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.OptionSpec;
  */
 public record Option(List<String> names, boolean isSwitch, String fallback, String help) {
 
-    /** @param names separated by commas, without dashes, such as {@code interactive,i} */
+    /** A switch. Names are separated by commas and have no dashes, such as {@code interactive,i}. */
     public static Option flag(String names, String help) {
         return new Option(spellings(names), true, "false", help);
     }

@@ -21,7 +21,7 @@ public final class MissingParts implements Absence {
 
     /**
      * @param finder tells what is missing, and may block
-     * @param failure tells why the member gave up though nothing is missing, or the empty string
+     * @param failure tells why the member failed though nothing is missing, or the empty string
      */
     public MissingParts(Supplier<List<String>> finder, Supplier<String> failure) {
         this.finder = finder;

@@ -35,7 +35,7 @@ public final class Readiness {
         return ready != null;
     }
 
-    /** Why the member gave up and has not served since; the empty string where it did not. */
+    /** Why the member failed and has not served since; the empty string where it did not. */
     public synchronized String failure() {
         return failure == null ? "" : failure;
     }

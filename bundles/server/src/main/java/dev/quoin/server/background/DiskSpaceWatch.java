@@ -42,11 +42,11 @@ public final class DiskSpaceWatch implements Runnable {
                         .addKeyValue("usable-bytes", usable)
                         .addKeyValue("reserve-bytes", RESERVE_BYTES)
                         .log(
-                                "the disk is nearly full: writes are refused, reads go on; free space, then disarm NOSPACE");
+                                "the disk is nearly full: writes are refused, reads continue; free space, then disarm NOSPACE");
                 alarm.raiseThen(() -> {});
             }
         } catch (IOException e) {
-            LOG.atWarn().setCause(e).log("cannot tell how much space the disk has");
+            LOG.atWarn().setCause(e).log("cannot read the free disk space");
         }
     }
 }

@@ -115,7 +115,7 @@ final class LogRepair {
                 .addKeyValue("lost-below", found.wholeFrom())
                 .addKeyValue("acknowledged", found.end().index())
                 .log(
-                        "acknowledged entries are lost: the log, kept as .broken, begins anew behind the backend, and this"
+                        "acknowledged entries are lost: the log, kept as .broken, restarts after the backend's index, and this"
                                 + " member does not campaign, nor votes for one that lacks them, until the leader has sent all again");
     }
 

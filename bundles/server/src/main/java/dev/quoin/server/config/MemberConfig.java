@@ -33,7 +33,7 @@ public @interface MemberConfig {
     @AttributeDefinition(description = "milliseconds without a leader before an election")
     long election$_$timeout() default 1000;
 
-    @AttributeDefinition(description = "whether the first election is not waited for where nobody else can win it")
+    @AttributeDefinition(description = "whether to shorten the wait for the first election after a start")
     boolean initial$_$election$_$tick$_$advance() default true;
 
     @AttributeDefinition(description = "true, false, or empty for the level's default")
@@ -126,10 +126,10 @@ public @interface MemberConfig {
     @AttributeDefinition(description = "etcd's features on or off, from level 3.6 on: Name=true,Other=false")
     String feature$_$gates() default "";
 
-    @AttributeDefinition(description = "bytes a second that are read back of what is stored; 0 for none")
+    @AttributeDefinition(description = "rate limit of the background checksum scan, in bytes/s; 0 turns it off")
     long scrub$_$rate() default 1_048_576;
 
-    @AttributeDefinition(description = "milliseconds from one time that everything is read back to the next")
+    @AttributeDefinition(description = "milliseconds between two background checksum scans")
     long scrub$_$interval() default 86_400_000;
 
     @AttributeDefinition(description = "milliseconds that a stream from another member may be silent")
@@ -141,7 +141,7 @@ public @interface MemberConfig {
     @AttributeDefinition(description = "compare the data with the other members' before it is served")
     boolean experimental$_$initial$_$corrupt$_$check() default false;
 
-    @AttributeDefinition(description = "go on alone with the data, whoever else was in the cluster")
+    @AttributeDefinition(description = "start a one-member cluster from this data, removing all other members")
     boolean force$_$new$_$cluster() default false;
 
     @AttributeDefinition(description = "milliseconds between comparisons of all members' data; 0 for none")

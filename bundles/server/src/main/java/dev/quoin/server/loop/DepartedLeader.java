@@ -36,7 +36,7 @@ final class DepartedLeader {
         }
         LOG.atWarn()
                 .addKeyValue("leader-member-id", Long.toHexString(member))
-                .log("nobody listens at the leader's peer URLs any more; its followers need not wait for it");
+                .log("the leader's peer URLs refuse connections; starting an election early");
         raft.forgetLeader();
         List<Long> candidates = raft.confState().voters().stream()
                 .filter(voter -> voter != member)

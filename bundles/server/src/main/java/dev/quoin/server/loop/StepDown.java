@@ -44,12 +44,12 @@ final class StepDown {
         }
         long successor = successor(status, self);
         if (successor == Raft.NONE) {
-            LOG.warn("no other voter has written what hangs here: this member goes on leading with a stalled disk");
+            LOG.warn("no other voter has the stalled entries; this member stays leader with a stalled disk");
             return false;
         }
         long now = clock.nanos();
         if (before && now - lastNanos < backOffNanos) {
-            LOG.warn("stepped down for a stalled disk not long ago: this member goes on leading");
+            LOG.warn("leadership was recently transferred for a stalled disk; this member stays leader");
             return false;
         }
         boolean forgotten = before && now - lastNanos > FORGOTTEN_NANOS;

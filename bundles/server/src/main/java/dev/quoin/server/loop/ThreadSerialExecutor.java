@@ -93,7 +93,7 @@ final class ThreadSerialExecutor implements SerialExecutor {
                     .addKeyValue("lane", thread.getName())
                     .addKeyValue("waited", closeMax)
                     .addKeyValue("at", Arrays.toString(thread.getStackTrace()))
-                    .log("a lane of the member did not end; does the disk hang?");
+                    .log("a thread of the member did not stop; the disk may be stalled");
         }
     }
 

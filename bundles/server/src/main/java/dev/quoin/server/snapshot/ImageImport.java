@@ -40,7 +40,7 @@ public final class ImageImport {
 
     /** Copies all pairs and makes them durable. */
     public static void copy(BackendSnapshot image, StateStore store) throws IOException {
-        begin(image, store);
+        begin(store);
         long pairs = 0;
         for (Bucket bucket : Bucket.values()) {
             if (bucket.inImages()) {
@@ -51,11 +51,11 @@ public final class ImageImport {
     }
 
     /**
-     * The same, where somebody needs the records too: they are read from the image once, by him, and put into the store as he
-     * comes by. All other buckets are there before he begins. What he made is his caller's to close where this fails.
+     * The same, for a reader that needs the records too: each is stored as the reader passes it, so the image is read once.
+     * All other buckets are stored first. If this fails, the caller closes what the reader has created.
      */
     public static <T> T copy(BackendSnapshot image, StateStore store, Reader<T> reader) throws IOException {
-        begin(image, store);
+        begin(store);
         long pairs = 0;
         for (Bucket bucket : Bucket.values()) {
             if (bucket.inImages() && bucket != Bucket.KEY) {
@@ -68,7 +68,7 @@ public final class ImageImport {
         return made;
     }
 
-    private static void begin(BackendSnapshot image, StateStore store) throws IOException {
+    private static void begin(StateStore store) throws IOException {
         StoreTxn begin = store.begin();
         begin.put(Bucket.LOCAL, NOTE, NOTHING);
         begin.end();

@@ -12,6 +12,7 @@ import dev.quoin.v3.call.MemberSlot;
 import dev.quoin.v3.call.Statuses;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Streams the leaders of an election and their values. It reads the next events only when the client keeps up. */
@@ -83,7 +84,7 @@ final class ObserveCall extends SessionCall<LeaderRequest, LeaderResponse> imple
     }
 
     private void announce(Session session, KeyValue leader, long revision) {
-        if (!leader.equals(lastSent)) {
+        if (!Objects.equals(leader, lastSent)) {
             lastSent = leader;
             send(LeaderResponse.newBuilder()
                     .setHeader(session.header(revision))

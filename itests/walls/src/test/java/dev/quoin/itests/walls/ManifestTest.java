@@ -21,7 +21,9 @@ final class ManifestTest {
 
     /** Who may speak gRPC and use the generated messages. */
     private static final Set<String> EDGES =
-            Set.of("v3", "v2", "proxy", "peer", "ctl", "server", "endpoint", "rpc", "operations", "shell");
+            Set.of("v3", "v3.gateway", "v2", "proxy", "discovery", "client", "tracing", "profiling", "peer", "ctl", "etcdctl", "server", "endpoint", "rpc", "operations", "shell");
+    /** Who may use the client library. */
+    private static final Set<String> CLIENTS = Set.of("proxy", "discovery", "etcdctl", "ctl", "etcdhelper");
     /** Who may use the generated messages alone. */
     private static final Set<String> FORMATS = Set.of("api", "wal", "snapshot", "mvcc", "auth", "v2store");
 
@@ -65,6 +67,8 @@ final class ManifestTest {
         Set<String> exports = bundle.header("Export-Package").keySet();
         if (bundle.folder().equals("api") || bundle.folder().equals("rpc")) {
             assertThat(exports).isNotEmpty().allMatch(name -> name.startsWith(bundle.rootPackage() + "."));
+        } else if (bundle.folder().equals("client")) {
+            assertThat(exports).containsExactly("dev.quoin.client");
         } else if (bundle.folder().startsWith("lib.")) {
             assertThat(exports).isNotEmpty().noneMatch(name -> name.startsWith("dev.quoin."));
         } else {
@@ -90,6 +94,7 @@ final class ManifestTest {
         boolean library = bundle.folder().startsWith("lib.");
         SoftAssertions.assertSoftly(softly -> bundle.imports().stream()
                 .filter(name -> name.startsWith("dev.quoin."))
+                .filter(name -> !(name.equals("dev.quoin.client") && CLIENTS.contains(bundle.folder())))
                 .forEach(name -> softly.assertThat(name)
                         .satisfiesAnyOf(
                                 contract -> assertThat(!library && contract.startsWith("dev.quoin.api."))
@@ -125,7 +130,7 @@ final class ManifestTest {
         if (!folder.equals("backend.mvstore")) {
             assertThat(bundle.imports()).noneMatch(name -> name.startsWith("org.h2"));
         }
-        if (!Set.of("endpoint", "peer", "proxy", "operations", "lib.grpc").contains(folder)) {
+        if (!Set.of("endpoint", "peer", "proxy", "client", "operations", "lib.grpc").contains(folder)) {
             // v3 asks on which event loop it is, to answer there.
             boolean edge = folder.equals("v3");
             assertThat(bundle.imports())
