@@ -80,8 +80,7 @@ final class EndpointTlsTest {
         try (Running endpoint = open()) {
             assertThat(check(endpoint, "client")).isEqualTo(ServingStatus.SERVING);
             assertThatThrownBy(() -> get(endpoint, "", HttpClient.Version.HTTP_1_1)).isInstanceOf(IOException.class);
-            URI secure = request(endpoint.port()).uri();
-            assertThat(URI.create(secure.toString().replace("https:", "http:")).toURL().openStream())
+            assertThat(URI.create("http://" + address + "/name").toURL().openStream())
                     .hasContent("name=");
         }
     }

@@ -16,15 +16,21 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.osgi.service.metatype.annotations.AttributeDefinition;
+import org.osgi.service.metatype.annotations.Designate;
+import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
 /** Serves profiles to root, or to everyone while authentication is off. */
 @Component(
         service = HttpHandler.class,
         configurationPid = "dev.quoin.endpoint",
         property = {HttpHandler.PATHS + "=" + Pprof.PATH, HttpHandler.LISTENERS + "=client"})
+@Designate(ocd = PprofComponent.Config.class)
 public final class PprofComponent implements HttpHandler {
 
+    @ObjectClassDefinition(name = "Quoin profiling")
     @interface Config {
+        @AttributeDefinition(description = "Serve profiles under /debug/pprof/")
         boolean enable$_$pprof() default false;
 
         /** For a process that runs a proxy and never a member. */

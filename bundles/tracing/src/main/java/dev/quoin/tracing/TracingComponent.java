@@ -9,11 +9,13 @@ import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.metatype.annotations.Designate;
 
 /** Offers the endpoint a tracer while tracing is enabled. Otherwise no class of OpenTelemetry is loaded. */
 @Component(
         service = {},
         configurationPid = TracingConfig.PID)
+@Designate(ocd = TracingConfig.class)
 public final class TracingComponent {
 
     private @Nullable CallTracing tracing;
