@@ -90,7 +90,8 @@ public final class Main {
                     plan.settings().text("name"),
                     "data-dir",
                     plan.settings().text("data-dir"));
-            WritableDirectories.check(plan.settings().text("data-dir"), plan.settings().text("wal-dir"));
+            WritableDirectories.check(
+                    plan.settings().text("data-dir"), plan.settings().text("wal-dir"));
             process = ServerProcess.create(home, log, FrameworkFacts.of(plan.settings(), known, features));
             process.whenServing(Optional.ofNullable(System.getenv(ServiceManager.SOCKET))
                     .filter(socket -> !socket.isEmpty())

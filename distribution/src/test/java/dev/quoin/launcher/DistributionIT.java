@@ -144,7 +144,13 @@ class DistributionIT {
         try (DatagramListener manager = new DatagramListener(socket, PATIENCE.toSeconds())) {
             Process etcd = start(
                     clientUrl,
-                    Map.of("TMPDIR", unusable, "QUOIN_JAVA_OPTS", "-Djava.io.tmpdir=" + unusable, "NOTIFY_SOCKET", socket));
+                    Map.of(
+                            "TMPDIR",
+                            unusable,
+                            "QUOIN_JAVA_OPTS",
+                            "-Djava.io.tmpdir=" + unusable,
+                            "NOTIFY_SOCKET",
+                            socket));
             try {
                 assertThat(manager.receive()).describedAs(log()).isEqualTo("READY=1");
             } finally {
@@ -159,8 +165,9 @@ class DistributionIT {
     void theArchiveServesWhereverItIsUnpacked() throws Exception {
         Path place = Files.createDirectories(directory.resolve("my programs"));
         try (Stream<Path> files = Files.list(HOME.getParent())) {
-            Path archive =
-                    files.filter(file -> file.toString().endsWith(".tar.gz")).findFirst().orElseThrow();
+            Path archive = files.filter(file -> file.toString().endsWith(".tar.gz"))
+                    .findFirst()
+                    .orElseThrow();
             Process tar = new ProcessBuilder("tar", "-xzf", archive.toString(), "--strip-components=1")
                     .directory(place.toFile())
                     .start();

@@ -58,7 +58,9 @@ final class AuditFile implements AuditLog, AutoCloseable {
             log.append("");
         } catch (IOException e) {
             throw new IOException(
-                    "--auth-audit-log: cannot write " + file + " (" + e.getClass().getSimpleName() + ")", e);
+                    "--auth-audit-log: cannot write " + file + " ("
+                            + e.getClass().getSimpleName() + ")",
+                    e);
         }
         log.writer.setDaemon(true);
         log.writer.start();
@@ -122,9 +124,12 @@ final class AuditFile implements AuditLog, AutoCloseable {
     }
 
     private void append(String lines) throws IOException {
-        FileAttribute<?>[] ownerOnly = file.getFileSystem().supportedFileAttributeViews().contains("posix")
-                ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))}
-                : new FileAttribute<?>[0];
+        FileAttribute<?>[] ownerOnly =
+                file.getFileSystem().supportedFileAttributeViews().contains("posix")
+                        ? new FileAttribute<?>[] {
+                            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
+                        }
+                        : new FileAttribute<?>[0];
         try (SeekableByteChannel out =
                 Files.newByteChannel(file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND), ownerOnly)) {
             ByteBuffer bytes = UTF_8.encode(lines);

@@ -52,7 +52,10 @@ final class AuthBuckets {
     }
 
     static void putRevision(StoreTxn txn, long revision) {
-        txn.put(Bucket.AUTH, REVISION.clone(), ByteBuffer.allocate(Long.BYTES).putLong(revision).array());
+        txn.put(
+                Bucket.AUTH,
+                REVISION.clone(),
+                ByteBuffer.allocate(Long.BYTES).putLong(revision).array());
     }
 
     static void put(StoreTxn txn, User user) {

@@ -33,7 +33,8 @@ final class JdkSignatures implements JWSSigner, JWSVerifier {
     }
 
     static JdkSignatures hmac(JWSAlgorithm method, byte[] secret) {
-        return new JdkSignatures(method, new SecretKeySpec(secret, "HmacSHA" + method.getName().substring(2)));
+        return new JdkSignatures(
+                method, new SecretKeySpec(secret, "HmacSHA" + method.getName().substring(2)));
     }
 
     /** Signs with a private key, or verifies with a public one. */

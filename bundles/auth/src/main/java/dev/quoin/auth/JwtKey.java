@@ -85,8 +85,8 @@ record JwtKey(JWSAlgorithm method, @Nullable JWSSigner signer, JWSVerifier verif
     }
 
     private SignedJWT signedWith(JWSSigner with, JWTClaimsSet claims) throws JOSEException {
-        SignedJWT token =
-                new SignedJWT(new JWSHeader.Builder(method).type(JOSEObjectType.JWT).build(), claims);
+        SignedJWT token = new SignedJWT(
+                new JWSHeader.Builder(method).type(JOSEObjectType.JWT).build(), claims);
         token.sign(with);
         return token;
     }

@@ -33,7 +33,8 @@ final class JwtKeyFiles {
             return null;
         }
         try {
-            JwtKey key = JwtKey.of(method, content.get(0).toByteArray(), content.get(1).toByteArray());
+            JwtKey key = JwtKey.of(
+                    method, content.get(0).toByteArray(), content.get(1).toByteArray());
             loaded = content;
             return key;
         } catch (GeneralSecurityException e) {
@@ -50,7 +51,8 @@ final class JwtKeyFiles {
         try (InputStream in = Files.newInputStream(Path.of(file))) {
             bytes = in.readNBytes(FILE_BYTES_MAX + 1);
         } catch (IOException e) {
-            throw new IOException("cannot read " + option + "=" + file + " (" + e.getClass().getSimpleName() + ")", e);
+            throw new IOException(
+                    "cannot read " + option + "=" + file + " (" + e.getClass().getSimpleName() + ")", e);
         }
         if (bytes.length == 0 || bytes.length > FILE_BYTES_MAX) {
             throw new IOException(option + "=" + file + " is empty or larger than 1 MiB");

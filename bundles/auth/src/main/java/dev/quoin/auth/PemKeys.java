@@ -63,7 +63,10 @@ final class PemKeys {
                                 .getPublicKey()
                                 .getEncoded();
                     case "RSA PUBLIC KEY" ->
-                        element(SEQUENCE, identifier, element(BIT_STRING, new byte[1], block.der().toByteArray()));
+                        element(
+                                SEQUENCE,
+                                identifier,
+                                element(BIT_STRING, new byte[1], block.der().toByteArray()));
                     default -> block.der().toByteArray();
                 };
         return KeyFactory.getInstance(algorithm).generatePublic(new X509EncodedKeySpec(der));
@@ -74,7 +77,9 @@ final class PemKeys {
         while (block.find()) {
             if (labels.contains(block.group(1)) && !block.group(2).contains("ENCRYPTED")) {
                 try {
-                    return new Block(block.group(1), ByteString.copyFrom(Base64.getMimeDecoder().decode(block.group(2))));
+                    return new Block(
+                            block.group(1),
+                            ByteString.copyFrom(Base64.getMimeDecoder().decode(block.group(2))));
                 } catch (IllegalArgumentException e) {
                     throw new InvalidKeyException(option + " is not valid base64", e);
                 }

@@ -33,7 +33,8 @@ final class PublicKeys {
             return points(ec);
         } else if (key instanceof EdECPrivateKey ed && ed.getBytes().isPresent()) {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("Ed25519");
-            generator.initialize(NamedParameterSpec.ED25519, new Seed(ed.getBytes().get()));
+            generator.initialize(
+                    NamedParameterSpec.ED25519, new Seed(ed.getBytes().get()));
             return List.of(generator.generateKeyPair().getPublic());
         }
         throw new InvalidKeyException("the public key cannot be derived from priv-key; give pub-key too");

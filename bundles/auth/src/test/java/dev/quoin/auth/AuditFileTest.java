@@ -21,9 +21,11 @@ class AuditFileTest {
             log.add("a\"\n{", "Put", "k".repeat(5_000), "");
         }
         assertThat(Files.readAllLines(file))
-                .containsExactly("{\"ts\":\"2027-01-15T08:00:00Z\",\"user\":\"a\\\"\\n{\",\"action\":\"Put\",\"target\":\""
-                        + "k".repeat(AuditFile.FIELD_CHARS_MAX) + "...\",\"result\":\"ok\"}");
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file))).isEqualTo("rw-------");
+                .containsExactly(
+                        "{\"ts\":\"2027-01-15T08:00:00Z\",\"user\":\"a\\\"\\n{\",\"action\":\"Put\",\"target\":\""
+                                + "k".repeat(AuditFile.FIELD_CHARS_MAX) + "...\",\"result\":\"ok\"}");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
     }
 
     @Test

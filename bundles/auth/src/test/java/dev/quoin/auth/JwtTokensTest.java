@@ -68,8 +68,10 @@ class JwtTokensTest {
         Path publicKey = KEYS.resolve("rsa.pub");
         Tokens tokens = open("sign-method=RS256,pub-key=" + publicKey);
         String confused = open("sign-method=HS256,priv-key=" + publicKey).sign("root", 1);
-        String otherDigest = open("sign-method=RS512,priv-key=" + KEYS.resolve("rsa.key")).sign("root", 1);
-        String unsigned = "eyJhbGciOiJub25lIn0" + confused.substring(confused.indexOf('.'), confused.lastIndexOf('.') + 1);
+        String otherDigest =
+                open("sign-method=RS512,priv-key=" + KEYS.resolve("rsa.key")).sign("root", 1);
+        String unsigned =
+                "eyJhbGciOiJub25lIn0" + confused.substring(confused.indexOf('.'), confused.lastIndexOf('.') + 1);
         String deep = Base64.getUrlEncoder().encodeToString("[".repeat(10_000).getBytes(UTF_8)) + ".e30.AA";
         for (String token : List.of(confused, otherDigest, unsigned, deep, "", ".", "..", "a.b.c", "bnVsbA.e30.AA")) {
             assertThat(owner(tokens, token)).as(token).isNull();

@@ -171,8 +171,8 @@ final class ActiveStore implements ActiveBackend {
             throws BackendException {
         BufferedStore before = store;
         if (before == null || next != null) {
-            throw new BackendException("cannot open a replacement store: none is open, or it is already being"
-                    + " replaced");
+            throw new BackendException(
+                    "cannot open a replacement store: none is open, or it is already being" + " replaced");
         }
         // Before the marker is read: a move that cannot be canceled any more changes it.
         before.replacing(true);
@@ -370,7 +370,8 @@ final class ActiveStore implements ActiveBackend {
             return offer.has(used);
         }
         return !offer.isEmpty()
-                && (offer.has(configured.isEmpty() ? EngineRegistry.PREFERRED : configured) || noneAwaited.getAsBoolean());
+                && (offer.has(configured.isEmpty() ? EngineRegistry.PREFERRED : configured)
+                        || noneAwaited.getAsBoolean());
     }
 
     /** Closes the store if somebody has not done so, or left it to the next one. */

@@ -236,8 +236,7 @@ final class BufferedStore implements StateStore {
 
     @Override
     public void defragment(long nanosLeft, LongConsumer progress) throws BackendException {
-        rewriteInTurn(nanosLeft, copied -> progress.accept(copied.keys()))
-                .await();
+        rewriteInTurn(nanosLeft, copied -> progress.accept(copied.keys())).await();
     }
 
     /** The move under way cannot stand in for it: that one copies what was deleted since it began, too. */
@@ -282,8 +281,7 @@ final class BufferedStore implements StateStore {
         return move;
     }
 
-    private Migration prepare(
-            BackendFactory target, @Nullable String configured, Consumer<MoveProgress> listener)
+    private Migration prepare(BackendFactory target, @Nullable String configured, Consumer<MoveProgress> listener)
             throws MoveRefusedException {
         BackendException broken = failure();
         if (closed.get() || broken != null) {
@@ -298,7 +296,8 @@ final class BufferedStore implements StateStore {
         FreeSpaceCheck freeSpace = new FreeSpaceCheck(directory.disk(), directory.path("."));
         freeSpace.require(writer.factory(), target, sizeInUse());
         Migration move = new Migration(
-                new Migration.Parts(this, queue, writer, directory, freeSpace, limiter, checkpoint, this::underMarkerLock),
+                new Migration.Parts(
+                        this, queue, writer, directory, freeSpace, limiter, checkpoint, this::underMarkerLock),
                 target,
                 configured,
                 listener);

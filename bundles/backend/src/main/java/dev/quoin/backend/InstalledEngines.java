@@ -89,7 +89,9 @@ final class InstalledEngines {
         Enumeration<String> all = bundle.getEntryPaths(clause.substring(0, clause.lastIndexOf('/') + 1));
         return all == null
                 ? List.of()
-                : Collections.list(all).stream().filter(path -> path.endsWith(".xml")).toList();
+                : Collections.list(all).stream()
+                        .filter(path -> path.endsWith(".xml"))
+                        .toList();
     }
 
     private static String text(URL entry) throws IOException {

@@ -33,7 +33,8 @@ class FreeSpaceCheckTest extends ThreeEngines {
         assertThatCode(() -> room.require(from, to, bytes)).doesNotThrowAnyException();
     }
 
-    private static void refused(FreeSpaceCheck room, BackendFactory from, BackendFactory to, long bytes, String message) {
+    private static void refused(
+            FreeSpaceCheck room, BackendFactory from, BackendFactory to, long bytes, String message) {
         assertThatThrownBy(() -> room.require(from, to, bytes))
                 .isInstanceOf(MoveRefusedException.class)
                 .hasMessageContaining(message);

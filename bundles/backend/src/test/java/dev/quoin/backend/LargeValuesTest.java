@@ -39,7 +39,9 @@ class LargeValuesTest extends ThreeEngines {
                 assertHolds(store);
                 write(store, random);
                 assertHolds(store);
-                new BackendOperations(offer, active).switchTo(engine, progress -> {}).await();
+                new BackendOperations(offer, active)
+                        .switchTo(engine, progress -> {})
+                        .await();
                 write(store, random);
                 assertHolds(store);
             }
@@ -53,7 +55,8 @@ class LargeValuesTest extends ThreeEngines {
             BUCKETS.forEach(bucket -> oracle.of(bucket).keySet().forEach(key -> txn.delete(bucket, key)));
             txn.end();
         }
-        assertThat(xodus.stored(root.resolve("backend/xodus-5")).count(Bucket.LOCAL)).isZero();
+        assertThat(xodus.stored(root.resolve("backend/xodus-5")).count(Bucket.LOCAL))
+                .isZero();
     }
 
     @Test
@@ -70,7 +73,9 @@ class LargeValuesTest extends ThreeEngines {
                 xodus.damage(directory, Bucket.LOCAL, key);
             }
             try (BackendSnapshot pinned = store.pin()) {
-                assertThat(pinned.files()).as("older members cannot read such files").isNull();
+                assertThat(pinned.files())
+                        .as("older members cannot read such files")
+                        .isNull();
             }
         }
     }

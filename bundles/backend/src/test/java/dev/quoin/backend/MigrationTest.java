@@ -176,7 +176,10 @@ class MigrationTest extends ThreeEngines {
                                     () -> moves.switchTo("memory", MigrationTest::nobody),
                                     Reason.BUSY,
                                     "wait for it, or cancel it");
-                            refused(() -> moves.defragment(MigrationTest::nobody), Reason.BUSY, "wait for it, or cancel it");
+                            refused(
+                                    () -> moves.defragment(MigrationTest::nobody),
+                                    Reason.BUSY,
+                                    "wait for it, or cancel it");
                             busy.incrementAndGet();
                         }
                     })
@@ -299,8 +302,9 @@ class MigrationTest extends ThreeEngines {
             store.checkpointBy(watcher -> {
                 throw new BackendException("no checkpoint now");
             });
-            assertThatThrownBy(() ->
-                            moves(active).switchTo("memory", MigrationTest::nobody).await())
+            assertThatThrownBy(() -> moves(active)
+                            .switchTo("memory", MigrationTest::nobody)
+                            .await())
                     .hasMessage("no checkpoint now");
             assertThat(store.engine()).isEqualTo("xodus");
             store.checkpointBy(watcher -> checkpoints.incrementAndGet());

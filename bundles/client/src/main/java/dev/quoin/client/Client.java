@@ -166,7 +166,10 @@ public final class Client implements AutoCloseable {
     }
 
     public CompletableFuture<PutResponse> put(String key, String value) {
-        return put(PutRequest.newBuilder().setKey(Keys.of(key)).setValue(Keys.of(value)).build());
+        return put(PutRequest.newBuilder()
+                .setKey(Keys.of(key))
+                .setValue(Keys.of(value))
+                .build());
     }
 
     public CompletableFuture<PutResponse> put(PutRequest request) {

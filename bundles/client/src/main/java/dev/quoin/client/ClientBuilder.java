@@ -15,15 +15,19 @@ public final class ClientBuilder {
     private List<String> endpoints = List.of();
     private List<Channel> channels = List.of();
 
-    @Nullable ClientTls tls;
+    @Nullable
+    ClientTls tls;
 
-    @Nullable String user;
+    @Nullable
+    String user;
 
     String password = "";
 
-    @Nullable String token;
+    @Nullable
+    String token;
 
-    @Nullable Executor executor;
+    @Nullable
+    Executor executor;
 
     Duration failoverTimeout = Duration.ofSeconds(5);
     Duration requestTimeout = Duration.ofSeconds(30);

@@ -51,8 +51,12 @@ final class Contender {
     private void create(ByteString value) {
         TxnRequest txn = TxnRequest.newBuilder()
                 .addSuccess(RequestOp.newBuilder()
-                        .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(value).setLease(lease.id())))
-                .addSuccess(RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)))
+                        .setRequestPut(PutRequest.newBuilder()
+                                .setKey(key)
+                                .setValue(value)
+                                .setLease(lease.id())))
+                .addSuccess(RequestOp.newBuilder()
+                        .setRequestRange(RangeRequest.newBuilder().setKey(key)))
                 .build();
         Calls.onDone(client.txn(txn), (response, failure) -> {
             if (failure != null) {

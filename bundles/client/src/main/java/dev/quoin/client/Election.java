@@ -33,8 +33,9 @@ public final class Election {
 
     /** The leader's key and value, if there is a leader. */
     public CompletableFuture<Optional<KeyValue>> leader() {
-        return Calls.map(client.range(candidates().setLimit(1).build()), response -> response.getKvsList().stream()
-                .findFirst());
+        return Calls.map(
+                client.range(candidates().setLimit(1).build()),
+                response -> response.getKvsList().stream().findFirst());
     }
 
     /**
@@ -78,7 +79,8 @@ public final class Election {
             candidates.getKvsList().forEach(entry -> queue.put(entry.getKey(), entry));
             report();
             long next = candidates.getHeader().getRevision() + 1;
-            Watch watch = client.watch(Keys.watchOfPrefix(prefix).setStartRevision(next).build(), this::apply);
+            Watch watch = client.watch(
+                    Keys.watchOfPrefix(prefix).setStartRevision(next).build(), this::apply);
             Calls.onDone(done, (ignored, failure) -> watch.close());
             Calls.onDone(watch.done(), (ignored, failure) -> {
                 if (failure == null) {

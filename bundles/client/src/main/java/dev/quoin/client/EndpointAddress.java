@@ -10,7 +10,8 @@ record EndpointAddress(String host, int port, boolean secure) {
     static EndpointAddress parse(String endpoint, boolean secureByDefault) {
         if (endpoint.startsWith("unix:") || endpoint.startsWith("unixs:")) {
             String path = endpoint.substring(endpoint.indexOf(':') + 1);
-            return new EndpointAddress(path.startsWith("//") ? path.substring(2) : path, UNIX, endpoint.charAt(4) == 's');
+            return new EndpointAddress(
+                    path.startsWith("//") ? path.substring(2) : path, UNIX, endpoint.charAt(4) == 's');
         }
         int schemeEnd = endpoint.indexOf("://");
         boolean secure =

@@ -49,7 +49,8 @@ final class Endpoints {
         return dropped;
     }
 
-    @Nullable Channel channel(String name) {
+    @Nullable
+    Channel channel(String name) {
         Table known = table;
         int index = known.names().indexOf(name);
         return index < 0 ? null : known.channels().get(index);
@@ -61,7 +62,8 @@ final class Endpoints {
     }
 
     /** A connected endpoint, or null. Those that it passes over start to connect. */
-    @Nullable Channel connected() {
+    @Nullable
+    Channel connected() {
         List<Channel> channels = table.channels();
         int first = current.get();
         for (int i = 0; i < channels.size(); i++) {

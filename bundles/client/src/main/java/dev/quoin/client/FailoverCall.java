@@ -283,7 +283,8 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
                     && RetryPolicy.mayRetry(method, status, tracer.sent || !tracer.attached, endpoints)
                     && (remainingNanos() > BACKOFF_NANOS || (attempts < endpoints && tracer.sent))) {
                 waiter = channel.endpoints.pause(
-                        attempts % endpoints == 0 ? BACKOFF_NANOS : 0, () -> serial.execute(FailoverCall.this::authenticate));
+                        attempts % endpoints == 0 ? BACKOFF_NANOS : 0,
+                        () -> serial.execute(FailoverCall.this::authenticate));
             } else {
                 ended = true;
                 close(status, trailers);

@@ -30,7 +30,9 @@ public final class Keys {
 
     /** A request for all keys with this prefix. */
     public static RangeRequest.Builder rangeOfPrefix(ByteString prefix) {
-        return RangeRequest.newBuilder().setKey(prefix.isEmpty() ? UNBOUNDED : prefix).setRangeEnd(prefixEnd(prefix));
+        return RangeRequest.newBuilder()
+                .setKey(prefix.isEmpty() ? UNBOUNDED : prefix)
+                .setRangeEnd(prefixEnd(prefix));
     }
 
     /** A watch of all keys with this prefix. */

@@ -63,7 +63,9 @@ public final class Lease implements AutoCloseable {
     /** Stops renewing and revokes the lease, which deletes its keys. */
     public CompletableFuture<LeaseRevokeResponse> revoke() {
         close();
-        return client.call(LeaseGrpc.getLeaseRevokeMethod(), LeaseRevokeRequest.newBuilder().setID(id).build());
+        return client.call(
+                LeaseGrpc.getLeaseRevokeMethod(),
+                LeaseRevokeRequest.newBuilder().setID(id).build());
     }
 
     /** Stops renewing. The lease expires by itself. */

@@ -42,17 +42,22 @@ public final class Ownership {
 
     /** Replaces the value that observers of the election see. Completes with false if the ownership is lost. */
     public CompletableFuture<Boolean> proclaim(ByteString value) {
-        PutRequest.Builder put = PutRequest.newBuilder().setKey(key()).setValue(value).setLease(lease.id());
+        PutRequest.Builder put =
+                PutRequest.newBuilder().setKey(key()).setValue(value).setLease(lease.id());
         return fenced(RequestOp.newBuilder().setRequestPut(put));
     }
 
     /** Unlocks or resigns. Completes with false if the ownership was already lost. */
     public CompletableFuture<Boolean> release() {
-        return fenced(RequestOp.newBuilder().setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key())));
+        return fenced(RequestOp.newBuilder()
+                .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key())));
     }
 
     private CompletableFuture<Boolean> fenced(RequestOp.Builder operation) {
-        TxnRequest txn = TxnRequest.newBuilder().addCompare(fence()).addSuccess(operation).build();
+        TxnRequest txn = TxnRequest.newBuilder()
+                .addCompare(fence())
+                .addSuccess(operation)
+                .build();
         return Calls.map(client.txn(txn), TxnResponse::getSucceeded);
     }
 }

@@ -46,7 +46,8 @@ final class Pem {
             CertificateFactory factory = CertificateFactory.getInstance("X.509");
             while (blocks.find()) {
                 if (blocks.group(1).equals("CERTIFICATE")) {
-                    certificates.add((X509Certificate) factory.generateCertificate(new ByteArrayInputStream(der(blocks))));
+                    certificates.add(
+                            (X509Certificate) factory.generateCertificate(new ByteArrayInputStream(der(blocks))));
                 }
             }
         } catch (CertificateException | IllegalArgumentException e) {
@@ -146,7 +147,10 @@ final class Pem {
     }
 
     private static byte[] join(byte[] first, byte[] second) {
-        return ByteBuffer.allocate(first.length + second.length).put(first).put(second).array();
+        return ByteBuffer.allocate(first.length + second.length)
+                .put(first)
+                .put(second)
+                .array();
     }
 
     private static byte[] hex(String digits) {

@@ -168,7 +168,10 @@ public final class Watch implements AutoCloseable {
             } else if (response.getFragment()) {
                 fragments.addAll(response.getEventsList());
             } else if (response.getEventsCount() > 0) {
-                nextRevision = response.getEvents(response.getEventsCount() - 1).getKv().getModRevision() + 1;
+                nextRevision = response.getEvents(response.getEventsCount() - 1)
+                                .getKv()
+                                .getModRevision()
+                        + 1;
                 listener.accept(joined(response));
             } else {
                 // Older servers answer a progress request (watch ID -1) even while the watch is still catching up.

@@ -64,7 +64,8 @@ final class ClientTest {
     }
 
     private static Consumer<WatchResponse> valuesTo(BlockingQueue<String> values) {
-        return response -> response.getEventsList().forEach(e -> values.add(e.getKv().getValue().toStringUtf8()));
+        return response -> response.getEventsList()
+                .forEach(e -> values.add(e.getKv().getValue().toStringUtf8()));
     }
 
     private static void assertFails(CompletableFuture<?> future, Status.Code code) {
@@ -76,7 +77,10 @@ final class ClientTest {
     void skipsADeadEndpointAlsoForBlockingStubs() {
         try (Client client = builder("127.0.0.1:" + Ports.free(), etcd.url()).build()) {
             KVGrpc.newBlockingStub(client.channel())
-                    .put(PutRequest.newBuilder().setKey(Keys.of("a")).setValue(Keys.of("1")).build());
+                    .put(PutRequest.newBuilder()
+                            .setKey(Keys.of("a"))
+                            .setValue(Keys.of("1"))
+                            .build());
             assertThat(client.get("a").join().orElseThrow().getValue()).isEqualTo(Keys.of("1"));
             assertThat(client.delete("a").join().getDeleted()).isOne();
             assertFails(client.put("", "v"), Status.Code.INVALID_ARGUMENT);
@@ -85,7 +89,8 @@ final class ClientTest {
 
     @Test
     void movesToNewEndpointsAndLimitsTheRequestSize() {
-        try (Client client = builder("127.0.0.1:" + Ports.free()).maxMessageBytes(100, 1000).build()) {
+        try (Client client =
+                builder("127.0.0.1:" + Ports.free()).maxMessageBytes(100, 1000).build()) {
             CompletableFuture<PutResponse> waiting = client.put("moved", "1");
             client.setEndpoints(List.of(etcd.url()));
             assertThat(waiting.join().getHeader().getRevision()).isPositive();
@@ -95,7 +100,9 @@ final class ClientTest {
 
     @Test
     void saysWhyNoEndpointIsReachable() {
-        try (Client client = builder("127.0.0.1:" + Ports.free()).failoverTimeout(Duration.ofMillis(200)).build()) {
+        try (Client client = builder("127.0.0.1:" + Ports.free())
+                .failoverTimeout(Duration.ofMillis(200))
+                .build()) {
             assertThatThrownBy(client.put("a", "1")::join).hasStackTraceContaining("Connection refused");
         }
     }
@@ -105,7 +112,9 @@ final class ClientTest {
         BlockingQueue<String> values = new LinkedBlockingQueue<>();
         try (TcpRelay relay = new TcpRelay(etcd.clientPort());
                 Client client = builder(relay.url()).build()) {
-            client.watch(Keys.watchOfPrefix(Keys.of("w/")).build(), valuesTo(values)).created().join();
+            client.watch(Keys.watchOfPrefix(Keys.of("w/")).build(), valuesTo(values))
+                    .created()
+                    .join();
             for (int round = 0; round < 3; round++) {
                 relay.cut();
                 direct.put("w/k", "missed" + round).join();
@@ -121,8 +130,12 @@ final class ClientTest {
     void watchOfACompactedRevisionFails() {
         direct.put("c", "1").join();
         long revision = direct.put("c", "2").join().getHeader().getRevision();
-        direct.call(KVGrpc.getCompactMethod(), CompactionRequest.newBuilder().setRevision(revision).build()).join();
-        Watch watch = direct.watch(Keys.watchOfPrefix(Keys.of("c")).setStartRevision(1).build(), response -> {});
+        direct.call(
+                        KVGrpc.getCompactMethod(),
+                        CompactionRequest.newBuilder().setRevision(revision).build())
+                .join();
+        Watch watch = direct.watch(
+                Keys.watchOfPrefix(Keys.of("c")).setStartRevision(1).build(), response -> {});
         assertFails(watch.done(), Status.Code.OUT_OF_RANGE);
     }
 
@@ -130,7 +143,9 @@ final class ClientTest {
     void leaseIsRenewedAndLostWhenCutOff() throws Exception {
         try (TcpRelay relay = new TcpRelay(etcd.clientPort());
                 Client client = builder(relay.url()).build()) {
-            long id = direct.call(LeaseGrpc.getLeaseGrantMethod(), LeaseGrantRequest.newBuilder().setTTL(4).build())
+            long id = direct.call(
+                            LeaseGrpc.getLeaseGrantMethod(),
+                            LeaseGrantRequest.newBuilder().setTTL(4).build())
                     .join()
                     .getID();
             Semaphore renewals = new Semaphore(0);
@@ -146,7 +161,8 @@ final class ClientTest {
     @Test
     void lockPassesInOrderAndFencesTheFormerOwner() {
         Ownership first = direct.lock("l", direct.lease(TTL).join()).join();
-        CompletableFuture<Ownership> withdrawn = direct.lock("l", direct.lease(TTL).join());
+        CompletableFuture<Ownership> withdrawn =
+                direct.lock("l", direct.lease(TTL).join());
         awaitKeys("l/", 2);
         CompletableFuture<Ownership> second = direct.lock("l", direct.lease(TTL).join());
         awaitKeys("l/", 3);
@@ -155,18 +171,22 @@ final class ClientTest {
         assertThat(second).isNotDone();
         first.lease().revoke().join();
         assertThat(second.join().fencingToken()).isGreaterThan(first.fencingToken());
-        assertThat(direct.txn(TxnRequest.newBuilder().addCompare(first.fence()).build()).join().getSucceeded())
+        assertThat(direct.txn(TxnRequest.newBuilder().addCompare(first.fence()).build())
+                        .join()
+                        .getSucceeded())
                 .isFalse();
         assertThat(second.join().release().join()).isTrue();
     }
 
     @Test
     void lockWaitsForEtcdctl() throws Exception {
-        Process holder =
-                new ProcessBuilder(EtcdProcess.CLIENT.toString(), "--endpoints=" + etcd.url(), "lock", "shared").start();
+        Process holder = new ProcessBuilder(
+                        EtcdProcess.CLIENT.toString(), "--endpoints=" + etcd.url(), "lock", "shared")
+                .start();
         try {
             String key = holder.inputReader(UTF_8).readLine();
-            CompletableFuture<Ownership> ours = direct.lock("shared", direct.lease(TTL).join());
+            CompletableFuture<Ownership> ours =
+                    direct.lock("shared", direct.lease(TTL).join());
             awaitKeys("shared/", 2);
             assertThat(ours).isNotDone();
             direct.delete(key).join();
@@ -184,15 +204,19 @@ final class ClientTest {
     @Test
     void observerSeesEachLeaderAndProclamation() throws Exception {
         Election election = direct.election("e");
-        Ownership first = election.campaign(direct.lease(TTL).join(), Keys.of("one")).join();
+        Ownership first =
+                election.campaign(direct.lease(TTL).join(), Keys.of("one")).join();
         BlockingQueue<String> seen = new LinkedBlockingQueue<>();
-        CompletableFuture<Void> observing = election.observe(leader -> seen.add(leader.getValue().toStringUtf8()));
+        CompletableFuture<Void> observing =
+                election.observe(leader -> seen.add(leader.getValue().toStringUtf8()));
         assertThat(seen.take()).isEqualTo("one");
-        CompletableFuture<Ownership> second = election.campaign(direct.lease(TTL).join(), Keys.of("two"));
+        CompletableFuture<Ownership> second =
+                election.campaign(direct.lease(TTL).join(), Keys.of("two"));
         assertThat(first.proclaim(Keys.of("still one")).join()).isTrue();
         first.release().join();
         assertThat(List.of(seen.take(), seen.take())).containsExactly("still one", "two");
-        assertThat(election.leader().join().orElseThrow().getKey()).isEqualTo(second.join().key());
+        assertThat(election.leader().join().orElseThrow().getKey())
+                .isEqualTo(second.join().key());
         assertThat(first.proclaim(Keys.of("late")).join()).isFalse();
         observing.cancel(false);
     }
@@ -201,24 +225,38 @@ final class ClientTest {
     void authenticatesAgainWhenTheTokenIsRejected() throws Exception {
         try (Client root = builder(etcd.url()).credentials("root", "pw").build();
                 Client wrong = builder(etcd.url()).credentials("root", "other").build()) {
-            root.call(AuthGrpc.getUserAddMethod(), AuthUserAddRequest.newBuilder()
-                            .setName("root").setPassword("pw").setOptions(
-                                    dev.quoin.rpc.authpb.UserAddOptions.getDefaultInstance()).build())
+            root.call(
+                            AuthGrpc.getUserAddMethod(),
+                            AuthUserAddRequest.newBuilder()
+                                    .setName("root")
+                                    .setPassword("pw")
+                                    .setOptions(dev.quoin.rpc.authpb.UserAddOptions.getDefaultInstance())
+                                    .build())
                     .join();
-            root.call(AuthGrpc.getUserGrantRoleMethod(),
-                            AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build())
+            root.call(
+                            AuthGrpc.getUserGrantRoleMethod(),
+                            AuthUserGrantRoleRequest.newBuilder()
+                                    .setUser("root")
+                                    .setRole("root")
+                                    .build())
                     .join();
-            root.call(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance()).join();
+            root.call(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance())
+                    .join();
             try {
                 root.put("secret", "1").join();
                 assertFails(wrong.get("secret"), Status.Code.INVALID_ARGUMENT);
                 // A password change invalidates the user's tokens.
-                root.call(AuthGrpc.getUserChangePasswordMethod(),
-                                AuthUserChangePasswordRequest.newBuilder().setName("root").setPassword("pw").build())
+                root.call(
+                                AuthGrpc.getUserChangePasswordMethod(),
+                                AuthUserChangePasswordRequest.newBuilder()
+                                        .setName("root")
+                                        .setPassword("pw")
+                                        .build())
                         .join();
                 assertThat(root.get("secret").join()).isPresent();
             } finally {
-                root.call(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance()).join();
+                root.call(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance())
+                        .join();
             }
         }
     }

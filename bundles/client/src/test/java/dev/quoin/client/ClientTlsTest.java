@@ -53,12 +53,17 @@ final class ClientTlsTest {
         issue("pkcs1", "RSA", false);
         issue("pkcs8", "EC", true);
         port = Ports.free();
-        etcd = EtcdProcess.launch(EtcdProcess.SERVER, files.resolve("data"), Ports.free(), Map.of(), List.of(
-                "--listen-client-urls=https://127.0.0.1:" + port + ",unix://client-test:" + port,
-                "--client-cert-auth",
-                "--trusted-ca-file=" + files.resolve("ca.crt"),
-                "--cert-file=" + files.resolve("server.crt"),
-                "--key-file=" + files.resolve("server.key")));
+        etcd = EtcdProcess.launch(
+                EtcdProcess.SERVER,
+                files.resolve("data"),
+                Ports.free(),
+                Map.of(),
+                List.of(
+                        "--listen-client-urls=https://127.0.0.1:" + port + ",unix://client-test:" + port,
+                        "--client-cert-auth",
+                        "--trusted-ca-file=" + files.resolve("ca.crt"),
+                        "--cert-file=" + files.resolve("server.crt"),
+                        "--key-file=" + files.resolve("server.key")));
     }
 
     @AfterAll
@@ -78,7 +83,9 @@ final class ClientTlsTest {
                         new X500Name("CN=" + name),
                         pair.getPublic())
                 .addExtension(Extension.basicConstraints, true, new BasicConstraints(authority == null))
-                .addExtension(Extension.subjectAlternativeName, false,
+                .addExtension(
+                        Extension.subjectAlternativeName,
+                        false,
                         new GeneralNames(new GeneralName(GeneralName.dNSName, "localhost")))
                 .build(new JcaContentSignerBuilder("SHA256withECDSA")
                         .build((authority == null ? pair : authority).getPrivate()));
@@ -99,7 +106,11 @@ final class ClientTlsTest {
     }
 
     private static long put(String endpoint, ClientTls tls, int seconds) {
-        try (Client client = Client.builder().endpoints(endpoint).tls(tls).failoverTimeout(Duration.ofSeconds(seconds)).build()) {
+        try (Client client = Client.builder()
+                .endpoints(endpoint)
+                .tls(tls)
+                .failoverTimeout(Duration.ofSeconds(seconds))
+                .build()) {
             return client.put("k", "v").join().getHeader().getRevision();
         }
     }
@@ -114,7 +125,8 @@ final class ClientTlsTest {
     void checksTheServersName() throws IOException {
         String endpoint = "https://127.0.0.1:" + port;
         assertThat(put(endpoint, tls("sec1", "sec1", true), 60)).isPositive();
-        assertThat(put(endpoint, tls("sec1", "sec1", false).withServerName("localhost"), 60)).isPositive();
+        assertThat(put(endpoint, tls("sec1", "sec1", false).withServerName("localhost"), 60))
+                .isPositive();
         assertThatThrownBy(() -> put(endpoint, tls("sec1", "sec1", false), 1))
                 .hasStackTraceContaining("No subject alternative names matching IP address 127.0.0.1");
     }
@@ -127,6 +139,7 @@ final class ClientTlsTest {
     @Test
     void namesTheFileAtFault() {
         assertThatThrownBy(() -> tls("sec1", "pkcs8", false)).hasMessageContaining("does not match public key");
-        assertThatThrownBy(() -> tls("absent", "sec1", false)).hasMessageEndingWith("absent.crt: no such file or directory");
+        assertThatThrownBy(() -> tls("absent", "sec1", false))
+                .hasMessageEndingWith("absent.crt: no such file or directory");
     }
 }

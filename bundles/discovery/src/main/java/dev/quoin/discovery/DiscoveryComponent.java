@@ -17,7 +17,8 @@ public final class DiscoveryComponent implements Discovery {
     private final AtomicBoolean usedDns = new AtomicBoolean();
 
     @Override
-    public CompletableFuture<String> join(DiscoverySettings settings, long memberId, String name, List<String> peerUrls) {
+    public CompletableFuture<String> join(
+            DiscoverySettings settings, long memberId, String name, List<String> peerUrls) {
         if (settings.usesDns()) {
             return members(settings, name, peerUrls);
         }

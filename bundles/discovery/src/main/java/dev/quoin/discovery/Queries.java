@@ -39,6 +39,8 @@ final class Queries implements AutoCloseable {
 
     @Override
     public void close() {
-        running.values().forEach(query -> query.completeExceptionally(new DiscoveryException("discovery: the bundle was stopped")));
+        running.values()
+                .forEach(query ->
+                        query.completeExceptionally(new DiscoveryException("discovery: the bundle was stopped")));
     }
 }

@@ -62,7 +62,10 @@ final class Rendezvous {
 
     private static void checkPlace(Registry.Listing listing, int size, String id) throws DiscoveryException {
         List<Registry.Entry> entries = listing.entries();
-        if (!id.isEmpty() && entries.size() >= size && entries.subList(0, size).stream().noneMatch(entry -> entry.id().equals(id))) {
+        if (!id.isEmpty()
+                && entries.size() >= size
+                && entries.subList(0, size).stream()
+                        .noneMatch(entry -> entry.id().equals(id))) {
             throw new DiscoveryException("discovery: cluster is full");
         }
     }
@@ -77,7 +80,10 @@ final class Rendezvous {
                     LOG.atInfo()
                             .addKeyValue("member", entry.id())
                             .addKeyValue("urls", entry.urls())
-                            .log(entry.id().equals(id) ? "found self from discovery server" : "found peer from discovery server");
+                            .log(
+                                    entry.id().equals(id)
+                                            ? "found self from discovery server"
+                                            : "found peer from discovery server");
                 }
             }
             if (found.size() == size) {

@@ -62,19 +62,24 @@ final class SrvDiscovery {
             MemberUrl self = own.get(address);
             if (address.isUnresolved()) {
                 errors.add("lookup " + record.host() + ": no such host");
-                LOG.atWarn().addKeyValue("target", record.address()).log("ignoring an SRV record whose target does not resolve");
+                LOG.atWarn()
+                        .addKeyValue("target", record.address())
+                        .log("ignoring an SRV record whose target does not resolve");
             } else if (self != null && self.secure() != record.secure()) {
                 errors.add("bootstrap at " + record.url() + " from DNS has scheme mismatch with expected peer " + self);
             } else {
                 foundSelf |= self != null;
                 String number = Integer.toString(members.size());
-                members.add((self != null ? name : number.equals(name) ? "srv-" + number : number) + "=" + record.url());
+                members.add(
+                        (self != null ? name : number.equals(name) ? "srv-" + number : number) + "=" + record.url());
             }
         }
         if (members.isEmpty()) {
-            throw new DiscoveryException("error querying DNS SRV records for _etcd-server " + String.join("; ", errors));
+            throw new DiscoveryException(
+                    "error querying DNS SRV records for _etcd-server " + String.join("; ", errors));
         }
-        members.forEach(member -> LOG.atInfo().addKeyValue("node", member).log("got bootstrap from DNS for etcd-server"));
+        members.forEach(
+                member -> LOG.atInfo().addKeyValue("node", member).log("got bootstrap from DNS for etcd-server"));
         if (!foundSelf) {
             throw new DiscoveryException("cannot find local etcd member \"" + name + "\" in SRV records");
         }
@@ -97,17 +102,20 @@ final class SrvDiscovery {
     }
 
     /** The records of the {@code -ssl} service, then those of the plain one. */
-    private List<SrvRecord> lookUp(String service, String serviceName, String domain, List<String> errors) throws DiscoveryException {
+    private List<SrvRecord> lookUp(String service, String serviceName, String domain, List<String> errors)
+            throws DiscoveryException {
         List<SrvRecord> records = new ArrayList<>();
         for (boolean secure : List.of(true, false)) {
-            String name = "_" + service + (secure ? "-ssl" : "") + (serviceName.isEmpty() ? "" : "-" + serviceName) + "._tcp." + domain;
+            String name = "_" + service + (secure ? "-ssl" : "") + (serviceName.isEmpty() ? "" : "-" + serviceName)
+                    + "._tcp." + domain;
             try {
                 Lookup lookup = new Lookup(name, Type.SRV);
                 lookup.setResolver(resolver);
                 lookup.setCache(null);
                 var answers = lookup.run();
                 if (answers == null) {
-                    boolean absent = lookup.getResult() == Lookup.HOST_NOT_FOUND || lookup.getResult() == Lookup.TYPE_NOT_FOUND;
+                    boolean absent =
+                            lookup.getResult() == Lookup.HOST_NOT_FOUND || lookup.getResult() == Lookup.TYPE_NOT_FOUND;
                     errors.add("lookup " + name + ": " + (absent ? "no such host" : lookup.getErrorString()));
                     continue;
                 }
@@ -115,7 +123,11 @@ final class SrvDiscovery {
                         .map(SRVRecord.class::cast)
                         .filter(answer -> answer.getTarget().labels() > 1)
                         .map(answer -> new SrvRecord(
-                                secure, answer.getTarget().toString(true), answer.getPort(), answer.getPriority(), answer.getWeight()))
+                                secure,
+                                answer.getTarget().toString(true),
+                                answer.getPort(),
+                                answer.getPriority(),
+                                answer.getWeight()))
                         .sorted(Comparator.comparingInt(SrvRecord::priority).thenComparing(SrvRecord::address))
                         .forEach(records::add);
             } catch (TextParseException e) {

@@ -61,12 +61,14 @@ final class V2Registry implements Registry {
 
     static V2Registry open(String url, String proxy) throws DiscoveryException {
         URI directory = parse(url, "discovery: invalid URL \"" + url + "\"");
-        String base = directory.getScheme() + "://" + directory.getRawAuthority() + directory.getRawPath().replaceAll("/+$", "");
+        String base = directory.getScheme() + "://" + directory.getRawAuthority()
+                + directory.getRawPath().replaceAll("/+$", "");
         if (proxy.isEmpty()) {
             return new V2Registry(base, Proxy.NO_PROXY);
         }
         URI via = parse(proxy.contains("://") ? proxy : "http://" + proxy, "invalid proxy address \"" + proxy + "\"");
-        InetSocketAddress address = InetSocketAddress.createUnresolved(via.getHost(), via.getPort() < 0 ? 80 : via.getPort());
+        InetSocketAddress address =
+                InetSocketAddress.createUnresolved(via.getHost(), via.getPort() < 0 ? 80 : via.getPort());
         if (!via.getScheme().equals("http") || via.getUserInfo() != null) {
             throw new DiscoveryException("--discovery-proxy must be a plain http:// proxy without credentials");
         }
@@ -101,7 +103,8 @@ final class V2Registry implements Registry {
         JsonArray nodes = answer.node().get("nodes") instanceof JsonArray array ? array : new JsonArray();
         List<Entry> entries = nodes.asList().stream()
                 .map(JsonElement::getAsJsonObject)
-                .sorted(Comparator.comparingLong(node -> node.get("createdIndex").getAsLong()))
+                .sorted(Comparator.comparingLong(
+                        node -> node.get("createdIndex").getAsLong()))
                 .map(node -> new Entry(text(node, "key").replaceAll(".*/", ""), text(node, "value")))
                 .filter(entry -> !entry.id().equals("_config"))
                 .toList();
@@ -147,7 +150,8 @@ final class V2Registry implements Registry {
                     connection.setFixedLengthStreamingMode(form.length());
                     connection.getOutputStream().write(form.getBytes(UTF_8));
                 }
-                String location = connection.getResponseCode() / 100 == 3 ? connection.getHeaderField("Location") : null;
+                String location =
+                        connection.getResponseCode() / 100 == 3 ? connection.getHeaderField("Location") : null;
                 if (location == null) {
                     return read(connection);
                 }

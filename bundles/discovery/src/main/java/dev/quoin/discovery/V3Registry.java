@@ -74,7 +74,11 @@ final class V3Registry implements Registry {
         Path cert = file(settings, "discovery-cert");
         Path key = file(settings, "discovery-key");
         boolean skipVerify = settings.get("discovery-insecure-skip-tls-verify").equals("true");
-        if (ca != null || cert != null || key != null || skipVerify || settings.get("discovery-insecure-transport").equals("false")) {
+        if (ca != null
+                || cert != null
+                || key != null
+                || skipVerify
+                || settings.get("discovery-insecure-transport").equals("false")) {
             builder.tls(ClientTls.fromFiles(ca, cert, key, skipVerify));
         }
     }
@@ -84,7 +88,8 @@ final class V3Registry implements Registry {
     }
 
     private static Duration duration(DiscoverySettings settings, String flag, long defaultMillis) {
-        return Duration.ofMillis(settings.get(flag).isEmpty() ? defaultMillis : Math.max(0, Long.parseLong(settings.get(flag))));
+        return Duration.ofMillis(
+                settings.get(flag).isEmpty() ? defaultMillis : Math.max(0, Long.parseLong(settings.get(flag))));
     }
 
     @Override
@@ -115,7 +120,9 @@ final class V3Registry implements Registry {
     @Override
     public void awaitChange(Listing since) throws InterruptedException {
         Semaphore changed = new Semaphore(0);
-        WatchCreateRequest request = Keys.watchOfPrefix(members).setStartRevision(since.position() + 1).build();
+        WatchCreateRequest request = Keys.watchOfPrefix(members)
+                .setStartRevision(since.position() + 1)
+                .build();
         Watch watch = client.watch(request, response -> changed.release(response.getEventsCount()));
         try {
             boolean unused = changed.tryAcquire(WATCH_SECONDS_MAX, TimeUnit.SECONDS);
@@ -132,9 +139,11 @@ final class V3Registry implements Registry {
             Status status = Status.fromThrowable(e);
             if (status.getCode() == Status.Code.INVALID_ARGUMENT || status.getCode() == Status.Code.PERMISSION_DENIED) {
                 throw new DiscoveryException(
-                        "discovery: " + status.getDescription() + "; check --discovery-user and --discovery-password", e);
+                        "discovery: " + status.getDescription() + "; check --discovery-user and --discovery-password",
+                        e);
             }
-            throw new IOException(status.getDescription() + (status.getCause() == null ? "" : ": " + status.getCause()), e);
+            throw new IOException(
+                    status.getDescription() + (status.getCause() == null ? "" : ": " + status.getCause()), e);
         }
     }
 

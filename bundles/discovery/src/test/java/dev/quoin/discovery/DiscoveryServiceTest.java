@@ -41,7 +41,10 @@ final class DiscoveryServiceTest {
     static void start(@TempDir Path directory) throws IOException {
         EtcdProcess.assumeInstalled();
         etcd = EtcdProcess.start(directory, "--enable-v2", "--heartbeat-interval=10", "--election-timeout=100");
-        client = Client.builder().endpoints(etcd.url()).failoverTimeout(Duration.ofSeconds(60)).build();
+        client = Client.builder()
+                .endpoints(etcd.url())
+                .failoverTimeout(Duration.ofSeconds(60))
+                .build();
     }
 
     @AfterAll
@@ -64,8 +67,10 @@ final class DiscoveryServiceTest {
 
     private DiscoverySettings cluster(int version, String size) throws IOException {
         if (version == 2) {
-            HttpURLConnection put = (HttpURLConnection)
-                    URI.create(etcd.url() + "/v2/keys/" + token + "/_config/size?value=" + size).toURL().openConnection();
+            HttpURLConnection put =
+                    (HttpURLConnection) URI.create(etcd.url() + "/v2/keys/" + token + "/_config/size?value=" + size)
+                            .toURL()
+                            .openConnection();
             put.setRequestMethod("PUT");
             assertThat(put.getResponseCode()).isEqualTo(201);
         } else {
@@ -79,7 +84,10 @@ final class DiscoveryServiceTest {
     }
 
     private static void assertFails(CompletableFuture<String> result, String message) {
-        assertThatThrownBy(result::join).cause().isInstanceOf(DiscoveryException.class).hasMessageStartingWith(message);
+        assertThatThrownBy(result::join)
+                .cause()
+                .isInstanceOf(DiscoveryException.class)
+                .hasMessageStartingWith(message);
     }
 
     @ParameterizedTest
@@ -112,7 +120,9 @@ final class DiscoveryServiceTest {
 
     @Test
     void refusesAUrlThatIsNoDiscoveryService() {
-        assertFails(join(new DiscoverySettings(Map.of("discovery", etcd.url() + "/other")), 1, "a"), "discovery: bad discovery endpoint");
+        assertFails(
+                join(new DiscoverySettings(Map.of("discovery", etcd.url() + "/other")), 1, "a"),
+                "discovery: bad discovery endpoint");
         assertFails(join(new DiscoverySettings(Map.of("discovery", "token")), 1, "a"), "discovery: invalid URL");
     }
 
@@ -121,7 +131,10 @@ final class DiscoveryServiceTest {
     void goesThroughTheDiscoveryProxy() throws IOException {
         cluster(2, "1");
         DiscoverySettings settings = new DiscoverySettings(Map.of(
-                "discovery", "http://127.0.0.1:" + Ports.free() + "/v2/keys/" + token, "discovery-proxy", "127.0.0.1:" + etcd.clientPort()));
+                "discovery",
+                "http://127.0.0.1:" + Ports.free() + "/v2/keys/" + token,
+                "discovery-proxy",
+                "127.0.0.1:" + etcd.clientPort()));
         assertThat(join(settings, 1, "a").join()).isEqualTo("a=http://127.0.0.1:1");
     }
 
@@ -157,7 +170,8 @@ final class DiscoveryServiceTest {
             @Override
             public void close() {}
         }) {
-            assertThat(new Rendezvous(registry).join("1", "a", List.of("http://127.0.0.1:1"))).isEqualTo("a=http://127.0.0.1:1");
+            assertThat(new Rendezvous(registry).join("1", "a", List.of("http://127.0.0.1:1")))
+                    .isEqualTo("a=http://127.0.0.1:1");
         }
     }
 }

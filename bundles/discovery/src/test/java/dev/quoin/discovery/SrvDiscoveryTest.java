@@ -52,7 +52,8 @@ final class SrvDiscoveryTest {
         assertThatThrownBy(() -> discovery.members("other.test.", "", "m", List.of("http://127.0.0.1:1")))
                 .hasMessageStartingWith("error querying DNS SRV records for _etcd-server")
                 .hasMessageContaining("no such host");
-        assertThatThrownBy(() -> discovery.clientEndpoints("example.test.", "")).hasMessageStartingWith("dns lookup errors: ");
+        assertThatThrownBy(() -> discovery.clientEndpoints("example.test.", ""))
+                .hasMessageStartingWith("dns lookup errors: ");
     }
 
     @Test
@@ -60,6 +61,8 @@ final class SrvDiscoveryTest {
         dns.add("_etcd-client._tcp.example.test", 20, 5, 2379, "b.example.test");
         dns.add("_etcd-client-ssl._tcp.example.test", 10, 60_000, 443, "a.example.test");
         assertThat(discovery.clientEndpoints("example.test.", ""))
-                .containsExactly(new SrvRecord(true, "a.example.test", 443, 10, 60_000), new SrvRecord(false, "b.example.test", 2379, 20, 5));
+                .containsExactly(
+                        new SrvRecord(true, "a.example.test", 443, 10, 60_000),
+                        new SrvRecord(false, "b.example.test", 2379, 20, 5));
     }
 }

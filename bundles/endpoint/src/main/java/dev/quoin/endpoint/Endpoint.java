@@ -70,8 +70,9 @@ final class Endpoint implements AutoCloseable {
     private void openAll(TlsSites tls) throws EndpointException {
         long heap = Runtime.getRuntime().maxMemory();
         int bodyBytesMax = 2 * settings.limits().messageBytesMax();
-        int clientsMax =
-                settings.clientConnectionsMax() > 0 ? settings.clientConnectionsMax() : ConnectionLimit.forClients(heap);
+        int clientsMax = settings.clientConnectionsMax() > 0
+                ? settings.clientConnectionsMax()
+                : ConnectionLimit.forClients(heap);
         Kind client = kind("client", settings.access(), clientsMax, TransferLimits.clients(bodyBytesMax, heap));
         Kind metrics =
                 kind("metrics", null, ConnectionLimit.INTERNAL_MAX, TransferLimits.clients(bodyBytesMax, heap / 8));

@@ -28,7 +28,8 @@ final class TlsSites {
 
     private TlsSites(EndpointSettings settings, TlsFiles clientFiles, TlsFiles peerFiles) throws TlsFilesException {
         boolean split = !settings.clientHttp().isEmpty();
-        // etcd compares a certificate with the source address on the peer and metrics listeners, not on those for clients.
+        // etcd compares a certificate with the source address on the peer and metrics listeners, not on those for
+        // clients.
         TlsFiles anyOrigin = clientFiles.withAnyOrigin(true);
         client = open(anyOrigin, settings.client(), split ? List.of("h2") : HTTP);
         clientHttp = open(anyOrigin, settings.clientHttp(), HTTP);

@@ -79,7 +79,8 @@ final class EndpointTlsTest {
         authority.issue("client", "root", "127.0.0.1");
         try (Running endpoint = open()) {
             assertThat(check(endpoint, "client")).isEqualTo(ServingStatus.SERVING);
-            assertThatThrownBy(() -> get(endpoint, "", HttpClient.Version.HTTP_1_1)).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> get(endpoint, "", HttpClient.Version.HTTP_1_1))
+                    .isInstanceOf(IOException.class);
             assertThat(URI.create("http://" + address + "/name").toURL().openStream())
                     .hasContent("name=");
         }

@@ -57,7 +57,10 @@ final class Http2Test {
     void connect() throws Exception {
         endpoint = new Running(Map.of("host-whitelist", "allowed", "cors", "http://page"));
         endpoint.services.add(new HealthService());
-        route("/echo", (request, responder) -> responder.respond(200, Map.of("X-Host", request.header("host")), request.body()));
+        route(
+                "/echo",
+                (request, responder) ->
+                        responder.respond(200, Map.of("X-Host", request.header("host")), request.body()));
         route("/poll", (request, responder) -> polls.add(responder));
         connection = new Bootstrap()
                 .group(loops)
@@ -168,7 +171,11 @@ final class Http2Test {
     }
 
     private static Http2Headers head(String method, String path) {
-        return new DefaultHttp2Headers().method(method).path(path).scheme("http").authority("allowed:1");
+        return new DefaultHttp2Headers()
+                .method(method)
+                .path(path)
+                .scheme("http")
+                .authority("allowed:1");
     }
 
     private static final class Counting implements StreamingHttpHandler {
@@ -212,7 +219,10 @@ final class Http2Test {
         private final Channel stream;
 
         Call(Http2Headers request, boolean last) throws Exception {
-            stream = new Http2StreamChannelBootstrap(connection).handler(this).open().get();
+            stream = new Http2StreamChannelBootstrap(connection)
+                    .handler(this)
+                    .open()
+                    .get();
             stream.writeAndFlush(new DefaultHttp2HeadersFrame(request, last));
         }
 

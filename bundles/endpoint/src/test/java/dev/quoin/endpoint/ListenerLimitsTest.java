@@ -63,8 +63,14 @@ final class ListenerLimitsTest {
         services.add(new HealthService());
         try (EventLoops loops = EventLoops.start()) {
             ConnectionLimit connections = new ConnectionLimit("client", 10, new Gate());
-            Server server = new GrpcListener(loops.loops(), services, CallLimits.defaults(), metering, connections, limits)
-                    .server(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), NioServerSocketChannel::new, Map.of(), null, null)
+            Server server = new GrpcListener(
+                            loops.loops(), services, CallLimits.defaults(), metering, connections, limits)
+                    .server(
+                            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                            NioServerSocketChannel::new,
+                            Map.of(),
+                            null,
+                            null)
                     .start();
             ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", server.getPort())
                     .usePlaintext()

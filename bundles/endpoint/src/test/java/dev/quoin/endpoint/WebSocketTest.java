@@ -87,7 +87,8 @@ final class WebSocketTest {
     void aHandshakeWithoutAKeyIsAnswered400() throws Exception {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), endpoint.grpcPort())) {
             socket.getOutputStream()
-                    .write("GET /echo HTTP/1.1\r\nUpgrade: websocket\r\nConnection: upgrade, close\r\n\r\n".getBytes(UTF_8));
+                    .write("GET /echo HTTP/1.1\r\nUpgrade: websocket\r\nConnection: upgrade, close\r\n\r\n"
+                            .getBytes(UTF_8));
             assertThat(socket.getInputStream().readAllBytes()).asString(UTF_8).startsWith("HTTP/1.1 400 ");
         }
         assertThat(closed.await(60, SECONDS)).isTrue();

@@ -28,7 +28,8 @@ public final class Etcdctl {
             switch (api) {
                 case "3" -> V3Commands.run(arguments, terminal);
                 case "2" -> V2Commands.run(arguments, terminal);
-                default -> throw Exit.plain(Exit.ERROR, "unsupported API version " + api + "; set ETCDCTL_API to 2 or 3");
+                default ->
+                    throw Exit.plain(Exit.ERROR, "unsupported API version " + api + "; set ETCDCTL_API to 2 or 3");
             }
             terminal.flush();
             return 0;

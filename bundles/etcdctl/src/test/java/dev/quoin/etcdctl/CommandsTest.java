@@ -52,7 +52,9 @@ class CommandsTest {
         Run first = run("lock mutex");
         eventually(() -> assertThat(first.out()).startsWith("mutex/"));
         Run second = run("lock mutex");
-        eventually(() -> assertThat(run("get mutex/ --prefix --count-only -w fields").result()).contains("\"Count\" : 2"));
+        eventually(() -> assertThat(
+                        run("get mutex/ --prefix --count-only -w fields").result())
+                .contains("\"Count\" : 2"));
         assertThat(second.out()).isEmpty();
         assertThat(first.interrupt()).isZero();
         eventually(() -> assertThat(second.out()).startsWith("mutex/"));
@@ -76,7 +78,8 @@ class CommandsTest {
     void anInteractiveWatchReportsEventsAndProgress() throws IOException {
         String revision = put("watched");
         PipedOutputStream typed = new PipedOutputStream();
-        Run watch = new Run(Map.of("ETCDCTL_ENDPOINTS", source.url()), new PipedInputStream(typed), List.of("watch", "-i"));
+        Run watch =
+                new Run(Map.of("ETCDCTL_ENDPOINTS", source.url()), new PipedInputStream(typed), List.of("watch", "-i"));
         Utf8.bytes("watch watched --rev " + revision + "\n").writeTo(typed);
         eventually(() -> assertThat(watch.out()).isEqualTo("PUT\nwatched\n1\n"));
         Utf8.bytes("progress\n").writeTo(typed);
@@ -87,7 +90,8 @@ class CommandsTest {
 
     @Test
     void aMirrorResumesWithDeletesAlsoAfterACompaction() {
-        String command = "make-mirror --prefix from/ --dest-prefix to/ --resume-key position --max-txn-ops 7 " + destination.url();
+        String command = "make-mirror --prefix from/ --dest-prefix to/ --resume-key position --max-txn-ops 7 "
+                + destination.url();
         IntStream.range(0, 60).forEach(i -> run("put from/" + i + " v").result());
         Run.of(destination.url(), "put unrelated kept").result();
         Run mirror = run(command);
@@ -118,14 +122,18 @@ class CommandsTest {
 
     private static void awaitMirrored() {
         String expected = run("get from/ --prefix").result().replace("from/", "to/");
-        eventually(() -> assertThat(Run.of(destination.url(), "get to/ --prefix").result()).isEqualTo(expected));
+        eventually(
+                () -> assertThat(Run.of(destination.url(), "get to/ --prefix").result())
+                        .isEqualTo(expected));
     }
 
     @Test
     void aSnapshotIsWholeOrAbsent(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("snapshot.db");
         assertThat(run("snapshot save " + file).result()).isEqualTo("Snapshot saved at " + file + "\n");
-        assertThat(dev.quoin.env.fixture.Etcdctl.run("", "snapshot", "restore", file.toString(), "--data-dir=" + directory.resolve("data")).status())
+        assertThat(dev.quoin.env.fixture.Etcdctl.run(
+                                "", "snapshot", "restore", file.toString(), "--data-dir=" + directory.resolve("data"))
+                        .status())
                 .isZero();
         byte[] saved = Files.readAllBytes(file);
         assertThat(unreachable("snapshot", "save", file.toString()).code()).isEqualTo(Exit.INTERRUPTED);
@@ -137,15 +145,20 @@ class CommandsTest {
     void checksWriteTheirLoadAndRemoveIt() {
         Run perf = run("check perf --duration 500ms --prefix load/");
         perf.code();
-        assertThat(perf.out()).containsPattern("Throughput .* writes/s\n.*Slowest request.*\n.*Stddev.*\n(PASS|FAIL)\n");
-        assertThat(Run.of(destination.url(), "check datascale --prefix load/ --auto-defrag").result())
+        assertThat(perf.out())
+                .containsPattern("Throughput .* writes/s\n.*Slowest request.*\n.*Stddev.*\n(PASS|FAIL)\n");
+        assertThat(Run.of(destination.url(), "check datascale --prefix load/ --auto-defrag")
+                        .result())
                 .contains("Defragmented", "PASS: Approximate system memory used");
-        assertThat(run("get load/ --prefix").result() + Run.of(destination.url(), "get load/ --prefix").result()).isEmpty();
+        assertThat(run("get load/ --prefix").result()
+                        + Run.of(destination.url(), "get load/ --prefix").result())
+                .isEmpty();
     }
 
     @Test
     void completesCommandsOptionsAndKeys() {
-        List.of("tree/a/1", "tree/a/2", "tree/b").forEach(key -> run("put " + key + " v").result());
+        List.of("tree/a/1", "tree/a/2", "tree/b")
+                .forEach(key -> run("put " + key + " v").result());
         assertThat(run("__complete le").result()).isEqualTo("lease\n");
         assertThat(run("__complete -w json lease k").result()).isEqualTo("keep-alive\n");
         assertThat(run("__complete get --pre").result()).isEqualTo("--prefix\n");
@@ -162,7 +175,11 @@ class CommandsTest {
         Run tls = new Run(
                 Map.of("QUOIN_TERMINAL", "1"),
                 InputStream.nullInputStream(),
-                List.of("get", "a", "--dial-timeout=3s", "--endpoints=" + source.url().replace("http:", "https:")));
+                List.of(
+                        "get",
+                        "a",
+                        "--dial-timeout=3s",
+                        "--endpoints=" + source.url().replace("http:", "https:")));
         assertThat(tls.code()).isOne();
         assertThat(tls.err()).contains("Hint: ").contains("TLS");
         Run script = unreachable("get", "a");
@@ -181,7 +198,8 @@ class CommandsTest {
     void findsEndpointsInSrvRecords() throws Exception {
         try (DatagramSocket dns = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             System.setProperty(Context.PROVIDER_URL, "dns://127.0.0.1:" + dns.getLocalPort());
-            Run run = new Run(Map.of(), InputStream.nullInputStream(), List.of("-d", "cluster.test", "endpoint", "health"));
+            Run run = new Run(
+                    Map.of(), InputStream.nullInputStream(), List.of("-d", "cluster.test", "endpoint", "health"));
             for (int question = 0; question < 2; question++) {
                 DatagramPacket query = new DatagramPacket(new byte[512], 512);
                 dns.receive(query);
@@ -190,7 +208,8 @@ class CommandsTest {
                 answer.putShort(2, (short) (secure ? 0x8183 : 0x8180)).putShort(6, (short) (secure ? 0 : 1));
                 if (!secure) {
                     answer.put(HexFormat.of().parseHex("c00c002100010000003c001100000000"));
-                    answer.putShort((short) source.clientPort()).put(Utf8.bytes("\tlocalhost\0").toByteArray());
+                    answer.putShort((short) source.clientPort())
+                            .put(Utf8.bytes("\tlocalhost\0").toByteArray());
                 }
                 dns.send(new DatagramPacket(answer.array(), answer.position(), query.getSocketAddress()));
             }
@@ -202,7 +221,13 @@ class CommandsTest {
 
     private static Run unreachable(String... arguments) {
         return new Run(
-                Map.of("ETCDCTL_ENDPOINTS", "127.0.0.1:" + Ports.free(), "ETCDCTL_COMMAND_TIMEOUT", "200ms", "ETCDCTL_DIAL_TIMEOUT", "200ms"),
+                Map.of(
+                        "ETCDCTL_ENDPOINTS",
+                        "127.0.0.1:" + Ports.free(),
+                        "ETCDCTL_COMMAND_TIMEOUT",
+                        "200ms",
+                        "ETCDCTL_DIAL_TIMEOUT",
+                        "200ms"),
                 InputStream.nullInputStream(),
                 List.of(arguments));
     }

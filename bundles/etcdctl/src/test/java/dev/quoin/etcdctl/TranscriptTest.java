@@ -29,7 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 class TranscriptTest {
     private static final Pattern LINE = Pattern.compile("(?:3\\.(\\d): )?(\\* )?(.*?)(?: < (\".*\"))?");
-    private static final Pattern ID = Pattern.compile("(lease|Member|with ID) +([0-9a-f]{12,16}) (granted with TTL\\(6000s\\)\n|added|to cluster)");
+    private static final Pattern ID = Pattern.compile(
+            "(lease|Member|with ID) +([0-9a-f]{12,16}) (granted with TTL\\(6000s\\)\n|added|to cluster)");
 
     @TempDir
     Path directory;
@@ -54,13 +55,20 @@ class TranscriptTest {
 
     private void compare(String api, String option, List<String> formats) throws Exception {
         List<String> expected = transcript(api, option, formats, (variables, input, arguments) -> {
-            ProcessBuilder builder = new ProcessBuilder(EtcdProcess.CLIENT.toString()).redirectError(ProcessBuilder.Redirect.DISCARD);
+            ProcessBuilder builder =
+                    new ProcessBuilder(EtcdProcess.CLIENT.toString()).redirectError(ProcessBuilder.Redirect.DISCARD);
             // By the shell, so that the bytes of arguments do not depend on this JVM's locale.
-            String script = "exec " + Stream.concat(builder.command().stream(), arguments.stream())
-                    .map(word -> "'" + word.replace("'", "'\\''") + "'")
-                    .collect(Collectors.joining(" "));
-            builder.command("sh", Files.write(directory.resolve("command"), Utf8.bytes(script).toByteArray()).toString());
-            builder.redirectInput(Files.write(directory.resolve("input"), Utf8.bytes(input).toByteArray()).toFile());
+            String script = "exec "
+                    + Stream.concat(builder.command().stream(), arguments.stream())
+                            .map(word -> "'" + word.replace("'", "'\\''") + "'")
+                            .collect(Collectors.joining(" "));
+            builder.command(
+                    "sh",
+                    Files.write(directory.resolve("command"), Utf8.bytes(script).toByteArray())
+                            .toString());
+            builder.redirectInput(
+                    Files.write(directory.resolve("input"), Utf8.bytes(input).toByteArray())
+                            .toFile());
             builder.environment().putAll(variables);
             Process process = builder.start();
             return Utf8.text(ByteString.readFrom(process.getInputStream())) + "exit " + process.waitFor();
@@ -78,26 +86,37 @@ class TranscriptTest {
     }
 
     private List<String> transcript(String api, String option, List<String> formats, Tool tool) throws Exception {
-        Map<String, String> variables = Map.of("ETCDCTL_API", api, "ETCDCTL_ENDPOINTS", url, "QUOIN_ETCDCTL_LEVEL", EtcdLevel.NAME);
-        List<String> options = new ArrayList<>(List.of("--listen-client-urls=" + url, "--advertise-client-urls=" + url, "--bcrypt-cost=4"));
+        Map<String, String> variables =
+                Map.of("ETCDCTL_API", api, "ETCDCTL_ENDPOINTS", url, "QUOIN_ETCDCTL_LEVEL", EtcdLevel.NAME);
+        List<String> options = new ArrayList<>(
+                List.of("--listen-client-urls=" + url, "--advertise-client-urls=" + url, "--bcrypt-cost=4"));
         if (api.equals("2")) {
             options.add("--enable-v2");
         }
         List<String> steps = new ArrayList<>();
         String id = "no id yet";
-        try (EtcdProcess etcd =
-                EtcdProcess.launch(EtcdProcess.SERVER, Files.createTempDirectory(directory, "data"), peerPort, Map.of(), options)) {
-            await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(() -> etcd.process().isAlive()
-                    && !new Http(null, Duration.ofSeconds(5), "").get(url + "/version").body().contains("not_decided"));
+        try (EtcdProcess etcd = EtcdProcess.launch(
+                EtcdProcess.SERVER, Files.createTempDirectory(directory, "data"), peerPort, Map.of(), options)) {
+            await().atMost(Duration.ofMinutes(1))
+                    .ignoreExceptions()
+                    .until(() -> etcd.process().isAlive()
+                            && !new Http(null, Duration.ofSeconds(5), "")
+                                    .get(url + "/version")
+                                    .body()
+                                    .contains("not_decided"));
             for (String text : Files.readAllLines(Path.of("src/test/resources/v" + api + ".txt"))) {
                 Matcher line = LINE.matcher(text);
-                if (text.startsWith("#") || !line.matches() || (line.group(1) != null && !EtcdLevel.from3(Integer.parseInt(line.group(1))))) {
+                if (text.startsWith("#")
+                        || !line.matches()
+                        || (line.group(1) != null && !EtcdLevel.from3(Integer.parseInt(line.group(1))))) {
                     continue;
                 }
                 for (String format : line.group(2) == null ? List.of("") : formats) {
-                    List<String> arguments = new ArrayList<>(format.isEmpty() ? List.of() : List.of(option + "=" + format));
+                    List<String> arguments =
+                            new ArrayList<>(format.isEmpty() ? List.of() : List.of(option + "=" + format));
                     arguments.addAll(GoText.words(line.group(3).replaceAll("LEASE|MEMBER", id)));
-                    String output = tool.run(variables, line.group(4) == null ? "" : GoText.unquote(line.group(4)), arguments);
+                    String output =
+                            tool.run(variables, line.group(4) == null ? "" : GoText.unquote(line.group(4)), arguments);
                     Matcher printed = ID.matcher(output);
                     id = printed.find() ? printed.group(2) : id;
                     steps.add(format + " " + text + "\n" + normalized(text, output, id));
@@ -109,7 +128,10 @@ class TranscriptTest {
 
     /** Without what differs from run to run: new ids, times, and sizes on disk. */
     private static String normalized(String command, String output, String id) {
-        String text = output.replaceAll(" +" + id + "|" + id, " ID").replaceAll("(?<!\\d)\\d{18,19}(?!\\d)", command.startsWith("lease") || command.contains("* lease") ? "ID" : "$0")
+        String text = output.replaceAll(" +" + id + "|" + id, " ID")
+                .replaceAll(
+                        "(?<!\\d)\\d{18,19}(?!\\d)",
+                        command.startsWith("lease") || command.contains("* lease") ? "ID" : "$0")
                 .replaceAll("\\b599\\d", "6000")
                 .replaceAll("[0-9.]+(µs|ms|s)\\b(?!\\))", "TIME");
         // Members are listed in the order of their ids.

@@ -30,11 +30,13 @@ class HeapEstimateTest {
         }
         try (KeyValueStore mvcc = TestStores.open(store, false)) {
             assertThat(mvcc.heapBytes()).isEqualTo(heap);
-            assertThat(mvcc.deletionHeapBytes(ByteString.EMPTY, ByteString.EMPTY)).isEqualTo(deletion);
+            assertThat(mvcc.deletionHeapBytes(ByteString.EMPTY, ByteString.EMPTY))
+                    .isEqualTo(deletion);
             TestStores.write(store, mvcc, txn -> txn.deleteRange(bytes("k"), bytes("l")));
             TestStores.compact(store, mvcc, mvcc.revision());
             assertThat(mvcc.heapBytes()).isZero();
-            assertThat(mvcc.deletionHeapBytes(ByteString.EMPTY, ByteString.EMPTY)).isZero();
+            assertThat(mvcc.deletionHeapBytes(ByteString.EMPTY, ByteString.EMPTY))
+                    .isZero();
         }
     }
 }

@@ -12,7 +12,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
     @AttributeDefinition(description = "The member's name")
     String name() default "default";
 
-    @AttributeDefinition(description = "The member's data directory, which holds the admin socket; empty for"
-            + " NAME.etcd")
+    @AttributeDefinition(
+            description = "The member's data directory, which holds the admin socket; empty for" + " NAME.etcd")
     String data$_$dir() default "";
 }

@@ -49,8 +49,8 @@ final class Pprof implements AutoCloseable {
     private final Semaphore running = new Semaphore(PROFILES_AT_ONCE_MAX);
 
     /** Bounded by {@link #running}. */
-    private final ExecutorService threads = new ThreadPoolExecutor(
-            0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
+    private final ExecutorService threads =
+            new ThreadPoolExecutor(0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
                 Thread thread = new Thread(task, "profiling");
                 thread.setDaemon(true);
                 return thread;
@@ -107,8 +107,13 @@ final class Pprof implements AutoCloseable {
         return switch (name) {
             case "" -> new Page(200, "text/html; charset=utf-8", INDEX.getBytes(UTF_8));
             case "threads", "goroutine", "threadcreate" ->
-                asText ? text(200, Snapshots.threadDump()) : binary(Snapshots.threads().pprof());
-            case "heap" -> asText ? text(200, Snapshots.classHistogram(collect)) : binary(Snapshots.heap(collect).pprof());
+                asText
+                        ? text(200, Snapshots.threadDump())
+                        : binary(Snapshots.threads().pprof());
+            case "heap" ->
+                asText
+                        ? text(200, Snapshots.classHistogram(collect))
+                        : binary(Snapshots.heap(collect).pprof());
             case "profile" -> of(new Recordings(duration, gone).cpu(), asText);
             case "allocs" -> of(new Recordings(duration, gone).allocations(), asText);
             case "mutex" -> of(new Recordings(duration, gone).monitorWaits(), asText);

@@ -26,7 +26,14 @@ final class Recordings {
     private static final String MONITOR = "jdk.JavaMonitorEnter";
     private static final String PARK = "jdk.ThreadPark";
     private static final List<String> TRACED = List.of(
-            CPU, ALLOCATION, MONITOR, PARK, "jdk.GarbageCollection", "jdk.GCPhasePause", "jdk.FileForce", "jdk.FileWrite");
+            CPU,
+            ALLOCATION,
+            MONITOR,
+            PARK,
+            "jdk.GarbageCollection",
+            "jdk.GCPhasePause",
+            "jdk.FileForce",
+            "jdk.FileWrite");
 
     private static final Duration SAMPLE_PERIOD = Duration.ofMillis(10);
 
@@ -73,8 +80,11 @@ final class Recordings {
     }
 
     private Profile waits(String event) throws IOException, InterruptedException {
-        return profile(event, "contentions", new Measure("delay", "nanoseconds"), wait -> wait.getDuration()
-                .toNanos());
+        return profile(
+                event,
+                "contentions",
+                new Measure("delay", "nanoseconds"),
+                wait -> wait.getDuration().toNanos());
     }
 
     private Profile profile(String name, String counted, Measure measured, ToLongFunction<RecordedEvent> amount)
@@ -122,7 +132,8 @@ final class Recordings {
     private static List<Frame> frames(RecordedStackTrace stack) {
         return stack.getFrames().stream()
                 .map(frame -> new Frame(
-                        frame.getMethod().getType().getName() + "." + frame.getMethod().getName(),
+                        frame.getMethod().getType().getName() + "."
+                                + frame.getMethod().getName(),
                         frame.getLineNumber()))
                 .toList();
     }

@@ -47,7 +47,8 @@ final class Snapshots {
                 new Profile(new Measure("inuse_objects", "count"), new Measure("inuse_space", "bytes"), Duration.ZERO);
         Matcher row = CLASS_ROW.matcher(classHistogram(collect));
         while (row.find()) {
-            profile.add(List.of(new Frame(row.group(3), 0)), Long.parseLong(row.group(1)), Long.parseLong(row.group(2)));
+            profile.add(
+                    List.of(new Frame(row.group(3), 0)), Long.parseLong(row.group(1)), Long.parseLong(row.group(2)));
         }
         return profile;
     }

@@ -41,7 +41,11 @@ final class BackgroundTasks implements AutoCloseable {
         this.autoCompaction = new AutoCompaction(
                 ticker,
                 retention -> new Compactor(
-                        retention, consensus.loop(), () -> state.keyValues().revision(), requests.proposals, parts.clock()));
+                        retention,
+                        consensus.loop(),
+                        () -> state.keyValues().revision(),
+                        requests.proposals,
+                        parts.clock()));
     }
 
     /**

@@ -1,6 +1,5 @@
 package dev.quoin.server;
 
-import dev.quoin.server.config.SnapshotSettings;
 import dev.quoin.api.raft.Raft;
 import dev.quoin.api.raft.RaftConfig;
 import dev.quoin.api.raft.RaftStart;
@@ -8,6 +7,7 @@ import dev.quoin.api.raft.Rafts;
 import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.config.LevelSettings;
 import dev.quoin.server.config.MemberParts;
+import dev.quoin.server.config.SnapshotSettings;
 import dev.quoin.server.loop.ApplyLoop;
 import dev.quoin.server.loop.DiskStall;
 import dev.quoin.server.loop.LogWriter;

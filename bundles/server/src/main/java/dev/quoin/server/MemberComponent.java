@@ -35,7 +35,12 @@ public final class MemberComponent implements ServingMember {
     public MemberComponent(@Reference AssembledParts parts, BundleContext context, MemberConfig config) {
         warningUnaryMillis = config.warning$_$unary$_$request$_$duration();
         this.context = context;
-        supervisor = new MemberSupervisor(this, MemberOptions.of(config), parts.all(), new FrameworkNotifier(context), StartConditions.of(context));
+        supervisor = new MemberSupervisor(
+                this,
+                MemberOptions.of(config),
+                parts.all(),
+                new FrameworkNotifier(context),
+                StartConditions.of(context));
         supervisor.start();
     }
 

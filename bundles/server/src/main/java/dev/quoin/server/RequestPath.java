@@ -129,7 +129,8 @@ final class RequestPath {
                 ids,
                 clock,
                 timeoutMillis,
-                new RequestSizes(options.limits().maxRequestBytes(), () -> state.store().valueBytesMax()),
+                new RequestSizes(
+                        options.limits().maxRequestBytes(), () -> state.store().valueBytesMax()),
                 entries,
                 timeouts,
                 meters);

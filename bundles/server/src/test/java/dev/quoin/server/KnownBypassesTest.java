@@ -81,13 +81,17 @@ class KnownBypassesTest {
         manage(AuthUserAddRequest.class, "name: 'u' password: 'p'", AuthUserAddResponse.getDefaultInstance());
         manage(AuthRoleAddRequest.class, "name: 'r'", AuthRoleAddResponse.getDefaultInstance());
         for (String permission : List.of("permType: READWRITE key: 'mine'", "permType: WRITE key: 'drop'")) {
-            manage(AuthRoleGrantPermissionRequest.class, "name: 'r' perm {" + permission + "}", AuthRoleGrantPermissionResponse.getDefaultInstance());
+            manage(
+                    AuthRoleGrantPermissionRequest.class,
+                    "name: 'r' perm {" + permission + "}",
+                    AuthRoleGrantPermissionResponse.getDefaultInstance());
         }
         for (String grant : List.of("user: 'root' role: 'root'", "user: 'u' role: 'r'")) {
             manage(AuthUserGrantRoleRequest.class, grant, AuthUserGrantRoleResponse.getDefaultInstance());
         }
         manage(AuthEnableRequest.class, "", AuthEnableResponse.getDefaultInstance());
-        assertThat(call(member.leases::grant, Caller.LOCAL, LeaseGrantRequest.class, "ID: 1 TTL: 600")).isEqualTo(OK);
+        assertThat(call(member.leases::grant, Caller.LOCAL, LeaseGrantRequest.class, "ID: 1 TTL: 600"))
+                .isEqualTo(OK);
         assertThat(put(Caller.LOCAL, "key: 'secret' value: 's' lease: 1")).isEqualTo(OK);
         FutureReply<AuthenticateResponse> login = new FutureReply<>();
         member.auth.authenticate(TextFormat.parse("name: 'u' password: 'p'", AuthenticateRequest.class), login);
@@ -119,15 +123,21 @@ class KnownBypassesTest {
     void previousValues() throws Exception {
         assertThat(put(user, "key: 'drop'")).isEqualTo(OK);
         assertThat(put(user, "key: 'drop' prev_kv: true")).isEqualTo(DENIED);
-        assertThat(call(member.keyValues::deleteRange, user, DeleteRangeRequest.class, "key: 'drop' prev_kv: true")).isEqualTo(DENIED);
-        assertThat(txn(user, "success { request_put { key: 'drop' prev_kv: true } }")).isEqualTo(DENIED);
-        assertThat(txn(user, "success { request_delete_range { key: 'drop' prev_kv: true } }")).isEqualTo(DENIED);
+        assertThat(call(member.keyValues::deleteRange, user, DeleteRangeRequest.class, "key: 'drop' prev_kv: true"))
+                .isEqualTo(DENIED);
+        assertThat(txn(user, "success { request_put { key: 'drop' prev_kv: true } }"))
+                .isEqualTo(DENIED);
+        assertThat(txn(user, "success { request_delete_range { key: 'drop' prev_kv: true } }"))
+                .isEqualTo(DENIED);
     }
 
     /** etcd refuses this on the member that was asked, and applies it on the others. */
     @Test
     void aForbiddenRangeBesideAPermittedPut() throws Exception {
-        assertThat(txn(user, "success { request_range { key: 'secret' } } success { request_put { key: 'mine' value: 'x' } }"))
+        assertThat(
+                        txn(
+                                user,
+                                "success { request_range { key: 'secret' } } success { request_put { key: 'mine' value: 'x' } }"))
                 .isEqualTo(DENIED);
         assertThat(wired.get("mine")).isNotEqualTo("x");
     }
@@ -135,47 +145,68 @@ class KnownBypassesTest {
     @Test
     void theKeysOfALease() throws Exception {
         assertThat(put(user, "key: 'mine' lease: 1")).isEqualTo(DENIED);
-        assertThat(txn(user, "success { request_put { key: 'mine' lease: 1 } }")).isEqualTo(DENIED);
-        assertThat(call(member.leases::revoke, user, LeaseRevokeRequest.class, "ID: 1")).isEqualTo(DENIED);
-        assertThat(call(member.leases::keepAlive, user, LeaseKeepAliveRequest.class, "ID: 1")).isEqualTo(DENIED);
-        assertThat(call(member.leases::timeToLive, user, LeaseTimeToLiveRequest.class, "ID: 1")).isEqualTo(OK);
-        assertThat(call(member.leases::timeToLive, user, LeaseTimeToLiveRequest.class, "ID: 1 keys: true")).isEqualTo(DENIED);
-        assertThat(call(member.leases::leases, user, LeaseLeasesRequest.class, "")).isEqualTo(DENIED);
-        assertThat(call(member.leases::grant, Caller.ANONYMOUS, LeaseGrantRequest.class, "TTL: 9")).isEqualTo(NOBODY);
+        assertThat(txn(user, "success { request_put { key: 'mine' lease: 1 } }"))
+                .isEqualTo(DENIED);
+        assertThat(call(member.leases::revoke, user, LeaseRevokeRequest.class, "ID: 1"))
+                .isEqualTo(DENIED);
+        assertThat(call(member.leases::keepAlive, user, LeaseKeepAliveRequest.class, "ID: 1"))
+                .isEqualTo(DENIED);
+        assertThat(call(member.leases::timeToLive, user, LeaseTimeToLiveRequest.class, "ID: 1"))
+                .isEqualTo(OK);
+        assertThat(call(member.leases::timeToLive, user, LeaseTimeToLiveRequest.class, "ID: 1 keys: true"))
+                .isEqualTo(DENIED);
+        assertThat(call(member.leases::leases, user, LeaseLeasesRequest.class, ""))
+                .isEqualTo(DENIED);
+        assertThat(call(member.leases::grant, Caller.ANONYMOUS, LeaseGrantRequest.class, "TTL: 9"))
+                .isEqualTo(NOBODY);
     }
 
     @Test
     void openEndedWatches() throws Exception {
-        assertThat(call(member.watches::authorize, user, WatchCreateRequest.class, "key: 'mine'")).isEqualTo(OK);
+        assertThat(call(member.watches::authorize, user, WatchCreateRequest.class, "key: 'mine'"))
+                .isEqualTo(OK);
         for (String watch : List.of("key: 'mine' range_end: '\\000'", "range_end: '\\000'", "range_end: 'z'", "")) {
-            assertThat(call(member.watches::authorize, user, WatchCreateRequest.class, watch)).isEqualTo(DENIED);
-            assertThat(member.watches.mayWatch(user, TextFormat.parse(watch, WatchCreateRequest.class))).isFalse();
+            assertThat(call(member.watches::authorize, user, WatchCreateRequest.class, watch))
+                    .isEqualTo(DENIED);
+            assertThat(member.watches.mayWatch(user, TextFormat.parse(watch, WatchCreateRequest.class)))
+                    .isFalse();
         }
     }
 
     @Test
     void maintenanceCalls() throws Exception {
-        assertThat(call(member.keyValues::compact, user, CompactionRequest.class, "revision: 1")).isEqualTo(DENIED);
-        assertThat(call(member.maintenances::alarm, user, AlarmRequest.class, "action: ACTIVATE alarm: NOSPACE")).isEqualTo(DENIED);
-        assertThat(call(member.maintenances::moveLeader, user, MoveLeaderRequest.class, "")).isEqualTo(DENIED);
-        assertThat(call(member.maintenances::alarm, Caller.ANONYMOUS, AlarmRequest.class, "")).isEqualTo(NOBODY);
-        assertThat(call(member.maintenances::status, Caller.ANONYMOUS, StatusRequest.class, "")).isEqualTo(NOBODY);
-        assertThat(call(member.clusters::list, Caller.ANONYMOUS, MemberListRequest.class, "")).isEqualTo(NOBODY);
+        assertThat(call(member.keyValues::compact, user, CompactionRequest.class, "revision: 1"))
+                .isEqualTo(DENIED);
+        assertThat(call(member.maintenances::alarm, user, AlarmRequest.class, "action: ACTIVATE alarm: NOSPACE"))
+                .isEqualTo(DENIED);
+        assertThat(call(member.maintenances::moveLeader, user, MoveLeaderRequest.class, ""))
+                .isEqualTo(DENIED);
+        assertThat(call(member.maintenances::alarm, Caller.ANONYMOUS, AlarmRequest.class, ""))
+                .isEqualTo(NOBODY);
+        assertThat(call(member.maintenances::status, Caller.ANONYMOUS, StatusRequest.class, ""))
+                .isEqualTo(NOBODY);
+        assertThat(call(member.clusters::list, Caller.ANONYMOUS, MemberListRequest.class, ""))
+                .isEqualTo(NOBODY);
     }
 
     @Test
     void deletionsUnderTheSpaceAlarm() throws Exception {
         String alarm = " alarm: NOSPACE memberID: 1";
-        assertThat(call(member.maintenances::alarm, Caller.LOCAL, AlarmRequest.class, "action: ACTIVATE" + alarm)).isEqualTo(OK);
+        assertThat(call(member.maintenances::alarm, Caller.LOCAL, AlarmRequest.class, "action: ACTIVATE" + alarm))
+                .isEqualTo(OK);
         String outcome = call(member.leases::revoke, user, LeaseRevokeRequest.class, "ID: 1");
-        assertThat(call(member.maintenances::alarm, Caller.LOCAL, AlarmRequest.class, "action: DEACTIVATE" + alarm)).isEqualTo(OK);
+        assertThat(call(member.maintenances::alarm, Caller.LOCAL, AlarmRequest.class, "action: DEACTIVATE" + alarm))
+                .isEqualTo(OK);
         assertThat(outcome).isEqualTo(DENIED);
     }
 
     @Test
     void namesThatProveNothing() throws Exception {
-        assertThat(put(new Caller("", "root"), "key: 'secret'")).as("without --client-cert-auth").isEqualTo(NOBODY);
-        assertThat(put(new Caller(Caller.LOCAL.token(), Caller.LOCAL.commonName()), "key: 'secret'")).isEqualTo(NOBODY);
+        assertThat(put(new Caller("", "root"), "key: 'secret'"))
+                .as("without --client-cert-auth")
+                .isEqualTo(NOBODY);
+        assertThat(put(new Caller(Caller.LOCAL.token(), Caller.LOCAL.commonName()), "key: 'secret'"))
+                .isEqualTo(NOBODY);
     }
 
     /** As when a member proposed it before it knew that authentication is enabled. */
@@ -183,7 +214,8 @@ class KnownBypassesTest {
     void aNestedReadThatReachedTheLogUnchecked() throws Exception {
         FutureReply<TxnResponse> reply = new FutureReply<>();
         String entry = "txn { success { request_txn { success { request_range { key: 'secret' } } } } }";
-        member.proposals.propose(TextFormat.parse(entry, InternalRaftRequest.class).toBuilder(), TxnResponse.class, reply);
+        member.proposals.propose(
+                TextFormat.parse(entry, InternalRaftRequest.class).toBuilder(), TxnResponse.class, reply);
         assertThat(outcome(reply)).isEqualTo(NOBODY);
     }
 
@@ -200,7 +232,8 @@ class KnownBypassesTest {
         return call(member.keyValues::txn, caller, TxnRequest.class, text);
     }
 
-    private <Q extends Message, R extends Message> void manage(Class<Q> type, String text, R response) throws Exception {
+    private <Q extends Message, R extends Message> void manage(Class<Q> type, String text, R response)
+            throws Exception {
         Method<Q, R> method = (caller, request, reply) -> member.auth.manage(caller, request, response, reply);
         assertThat(call(method, Caller.LOCAL, type, text)).isEqualTo(OK);
     }
@@ -213,6 +246,7 @@ class KnownBypassesTest {
     }
 
     private static String outcome(FutureReply<?> reply) throws Exception {
-        return reply.handle((response, failure) -> failure == null ? OK : failure.getMessage()).get(60, TimeUnit.SECONDS);
+        return reply.handle((response, failure) -> failure == null ? OK : failure.getMessage())
+                .get(60, TimeUnit.SECONDS);
     }
 }

@@ -85,7 +85,11 @@ final class WiredMember implements AutoCloseable {
     }
 
     private WiredMember(
-            CrashableDisk kept, WiredPeers network, ActiveBackend backend, Map<String, Object> settings, AuthStores auth)
+            CrashableDisk kept,
+            WiredPeers network,
+            ActiveBackend backend,
+            Map<String, Object> settings,
+            AuthStores auth)
             throws IOException, BootException {
         StallingDisk disk = new StallingDisk(kept);
         this.name = (String) settings.get("name");
@@ -100,7 +104,8 @@ final class WiredMember implements AutoCloseable {
         return parts(disk, network, backend, meters, null);
     }
 
-    private static MemberParts parts(Disk disk, WiredPeers network, ActiveBackend backend, Meters meters, AuthStores auth) {
+    private static MemberParts parts(
+            Disk disk, WiredPeers network, ActiveBackend backend, Meters meters, AuthStores auth) {
         Clock clock = new SystemClock();
         return new MemberParts(
                 new RaftCores(),

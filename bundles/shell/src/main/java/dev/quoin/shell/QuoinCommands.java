@@ -87,7 +87,8 @@ public final class QuoinCommands {
     }
 
     @Descriptor("migrates the data to another storage engine while serving: switch NAME")
-    public void backend(@Descriptor("switch") String action, @Descriptor("engine name, as listed by quoin:backends") String engine)
+    public void backend(
+            @Descriptor("switch") String action, @Descriptor("engine name, as listed by quoin:backends") String engine)
             throws OperationException {
         if (!action.equals("switch")) {
             throw new OperationException("unknown action " + action + " for " + engine + "; use switch", "");
@@ -102,10 +103,7 @@ public final class QuoinCommands {
 
     @Descriptor("cancels the running operation")
     public void cancel() {
-        say(
-                operations.latest().map(Operation::cancel).orElse(false)
-                        ? "canceling"
-                        : "nothing to cancel");
+        say(operations.latest().map(Operation::cancel).orElse(false) ? "canceling" : "nothing to cancel");
     }
 
     @Descriptor("saves a snapshot in etcd's format: snapshot FILE")

@@ -67,7 +67,8 @@ class WatchAndSizeTest {
         }
         for (V2Store each : List.of(tree, trees.recover(tree.save()))) {
             assertThatThrownBy(() -> each.watch("/1/k", false, false, 5, watcher))
-                    .isInstanceOfSatisfying(V2Exception.class, e -> assertThat(e.details()).endsWith("[6/5]"));
+                    .isInstanceOfSatisfying(
+                            V2Exception.class, e -> assertThat(e.details()).endsWith("[6/5]"));
         }
     }
 

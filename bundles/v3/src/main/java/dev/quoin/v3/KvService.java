@@ -43,36 +43,46 @@ public final class KvService implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return new Service(KVGrpc.SERVICE_NAME, slot)
-                .unary(KVGrpc.getRangeMethod(), RangeRequest.getDefaultInstance(), (member, caller, request, reply) -> {
-                    KeyValueChecks.check(request, member.level());
-                    member.keyValues().range(caller, request, reply);
-                })
-                .stream(
-                        KVGrpc.getRangeStreamMethod(),
-                        RangeRequest.getDefaultInstance(),
-                        (member, caller, request, reply) -> {
-                            KeyValueChecks.checkStream(request, member.level());
-                            member.keyValues().rangeStream(caller, request, reply);
-                        })
-                .unary(KVGrpc.getPutMethod(), PutRequest.getDefaultInstance(), (member, caller, request, reply) -> {
-                    KeyValueChecks.check(request);
-                    member.keyValues().put(caller, request, reply);
-                })
-                .unary(
-                        KVGrpc.getDeleteRangeMethod(),
-                        DeleteRangeRequest.getDefaultInstance(),
-                        (member, caller, request, reply) -> {
-                            KeyValueChecks.check(request);
-                            member.keyValues().deleteRange(caller, request, reply);
-                        })
-                .unary(KVGrpc.getTxnMethod(), TxnRequest.getDefaultInstance(), (member, caller, request, reply) -> {
-                    KeyValueChecks.check(request, txnOpsMax, member.level());
-                    member.keyValues().txn(caller, request, reply);
-                })
-                .unary(
-                        KVGrpc.getCompactMethod(),
-                        CompactionRequest.getDefaultInstance(),
-                        (member, caller, request, reply) -> member.keyValues().compact(caller, request, reply))
-                .build();
+                        .unary(
+                                KVGrpc.getRangeMethod(),
+                                RangeRequest.getDefaultInstance(),
+                                (member, caller, request, reply) -> {
+                                    KeyValueChecks.check(request, member.level());
+                                    member.keyValues().range(caller, request, reply);
+                                })
+                        .stream(
+                                KVGrpc.getRangeStreamMethod(),
+                                RangeRequest.getDefaultInstance(),
+                                (member, caller, request, reply) -> {
+                                    KeyValueChecks.checkStream(request, member.level());
+                                    member.keyValues().rangeStream(caller, request, reply);
+                                })
+                        .unary(
+                                KVGrpc.getPutMethod(),
+                                PutRequest.getDefaultInstance(),
+                                (member, caller, request, reply) -> {
+                                    KeyValueChecks.check(request);
+                                    member.keyValues().put(caller, request, reply);
+                                })
+                        .unary(
+                                KVGrpc.getDeleteRangeMethod(),
+                                DeleteRangeRequest.getDefaultInstance(),
+                                (member, caller, request, reply) -> {
+                                    KeyValueChecks.check(request);
+                                    member.keyValues().deleteRange(caller, request, reply);
+                                })
+                        .unary(
+                                KVGrpc.getTxnMethod(),
+                                TxnRequest.getDefaultInstance(),
+                                (member, caller, request, reply) -> {
+                                    KeyValueChecks.check(request, txnOpsMax, member.level());
+                                    member.keyValues().txn(caller, request, reply);
+                                })
+                        .unary(
+                                KVGrpc.getCompactMethod(),
+                                CompactionRequest.getDefaultInstance(),
+                                (member, caller, request, reply) ->
+                                        member.keyValues().compact(caller, request, reply))
+                        .build();
     }
 }

@@ -144,8 +144,7 @@ final class DamagedLog {
             DiskFile file = disk.open(name.in(directory));
             segments.add(new OpenSegment(name, file));
             if (!file.tryLock()) {
-                throw new WalException(
-                        name.in(directory) + ": in use by another process; stop that process first");
+                throw new WalException(name.in(directory) + ": in use by another process; stop that process first");
             }
         }
     }

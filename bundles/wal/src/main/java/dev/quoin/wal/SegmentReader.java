@@ -106,10 +106,7 @@ final class SegmentReader {
                 throw broken(
                         hasZeroSector(from, (int) bodyBytes),
                         String.format(
-                                Locale.ROOT,
-                                "checksum mismatch: computed %08x, stored %08x",
-                                crc.value(),
-                                storedCrc));
+                                Locale.ROOT, "checksum mismatch: computed %08x, stored %08x", crc.value(), storedCrc));
             }
         }
         offset += Frame.WORD_BYTES + bodyBytes;

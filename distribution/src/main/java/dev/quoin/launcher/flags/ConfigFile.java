@@ -167,12 +167,13 @@ final class ConfigFile {
     }
 
     private static Object number(Flag flag, Node node, @Nullable Object value) throws Refusal {
-        String type = switch (flag.kind()) {
-            case INT -> "int64";
-            case UINT32 -> "uint32";
-            case DURATION -> "time.Duration";
-            default -> "uint";
-        };
+        String type =
+                switch (flag.kind()) {
+                    case INT -> "int64";
+                    case UINT32 -> "uint32";
+                    case DURATION -> "time.Duration";
+                    default -> "uint";
+                };
         if (!(value instanceof BigDecimal number)) {
             throw mismatch(flag.key(), typeOf(node), type);
         }

@@ -12,19 +12,23 @@ public final class ProxyMode {
         boolean member = Files.isDirectory(data.resolve("member"));
         boolean proxy = Files.isDirectory(data.resolve("proxy"));
         if (member && proxy) {
-            throw new Refusal(Refusal.Form.FATAL, "invalid datadir; both member and proxy directories exist in " + data);
+            throw new Refusal(
+                    Refusal.Form.FATAL, "invalid datadir; both member and proxy directories exist in " + data);
         }
         if (proxy && !hasProxy(settings)) {
             throw new Refusal(
                     Refusal.Form.FATAL,
-                    data + " belongs to a v2 proxy, which etcd 3.6 removed; use --compatibility-level=3.5 or another --data-dir");
+                    data
+                            + " belongs to a v2 proxy, which etcd 3.6 removed; use --compatibility-level=3.5 or another --data-dir");
         }
         return proxy || (!member && !settings.text("proxy").equals("off"));
     }
 
     /** Whether a member that finds its discovered cluster full becomes a proxy. */
     public static boolean fallsBack(Settings settings) {
-        return hasProxy(settings) && !settings.text("discovery").isEmpty() && settings.text("discovery-fallback").equals("proxy");
+        return hasProxy(settings)
+                && !settings.text("discovery").isEmpty()
+                && settings.text("discovery-fallback").equals("proxy");
     }
 
     /** A proxy advertises no client URLs, so they are not required where one may result. */

@@ -30,8 +30,7 @@ final class RotationFlags {
         long files = outputs.stream().filter(name -> !NOT_FILES.contains(name)).count();
         if (files > 1 || (files == 0 && outputs.size() == 1)) {
             throw new Refusal(
-                    Form.VERIFY,
-                    "--log-outputs requires a single file path when --log-rotate-config-json is defined");
+                    Form.VERIFY, "--log-outputs requires a single file path when --log-rotate-config-json is defined");
         }
         Map<String, Object> config = parse(settings.text("log-rotation-config-json"));
         long megabytes = number(config, "maxsize");

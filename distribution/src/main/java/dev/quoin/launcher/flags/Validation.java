@@ -46,7 +46,9 @@ final class Validation {
 
     private void logging() throws Refusal {
         String logger = settings.text("logger");
-        if (logger.equals("capnslog") && settings.isLevelChosen() && !settings.level().hasCapnslog()) {
+        if (logger.equals("capnslog")
+                && settings.isLevelChosen()
+                && !settings.level().hasCapnslog()) {
             throw refusal("--logger=capnslog is removed in v3.5");
         }
         if (!logger.equals("zap") && !logger.equals("capnslog")) {
@@ -91,7 +93,8 @@ final class Validation {
                     + (v3Discovery ? "discovery-endpoints" : "discovery")
                     + "\" or \"discovery-srv\"");
         }
-        if (settings.text("discovery-token").isEmpty() != settings.list("discovery-endpoints").isEmpty()) {
+        if (settings.text("discovery-token").isEmpty()
+                != settings.list("discovery-endpoints").isEmpty()) {
             throw refusal("both --discovery-token and --discovery-endpoints must be set");
         }
     }

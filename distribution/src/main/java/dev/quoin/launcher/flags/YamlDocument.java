@@ -103,7 +103,8 @@ final class YamlDocument {
             return;
         }
         ScannerException tab = indentingTabs.get(indentingTabs.size() - 1);
-        String before = text.substring(0, text.offsetByCodePoints(0, tab.getProblemMark().getIndex()));
+        String before = text.substring(
+                0, text.offsetByCodePoints(0, tab.getProblemMark().getIndex()));
         try {
             // What precedes the tab is complete YAML unless a bracket is still open.
             for (Event event : new Yaml().parse(new StringReader(before))) {

@@ -58,14 +58,17 @@ public final class CacheDirectory implements AutoCloseable {
                 cache.close();
             } catch (IOException e) {
                 failures.add(parent + ": "
-                        + (e instanceof FileSystemException f && f.getReason() != null ? f.getReason() : "permission denied"));
+                        + (e instanceof FileSystemException f && f.getReason() != null
+                                ? f.getReason()
+                                : "permission denied"));
             }
         }
         if (executable) {
             return createInFirst(parents, false);
         }
         throw new Refusal(
-                Refusal.Form.FATAL, "cannot create a temporary directory " + failures + "; set TMPDIR to a writable one");
+                Refusal.Form.FATAL,
+                "cannot create a temporary directory " + failures + "; set TMPDIR to a writable one");
     }
 
     private boolean allowsExecution() throws IOException {

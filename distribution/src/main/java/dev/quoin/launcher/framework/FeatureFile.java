@@ -37,7 +37,8 @@ public final class FeatureFile {
         try (InputStream in = Files.newInputStream(file)) {
             XMLStreamReader xml = factory.createXMLStreamReader(in);
             while (xml.hasNext()) {
-                if (xml.next() == XMLStreamConstants.START_ELEMENT && xml.getLocalName().equals("feature")) {
+                if (xml.next() == XMLStreamConstants.START_ELEMENT
+                        && xml.getLocalName().equals("feature")) {
                     features.put(Objects.requireNonNullElse(xml.getAttributeValue(null, "name"), ""), feature(xml));
                 }
             }

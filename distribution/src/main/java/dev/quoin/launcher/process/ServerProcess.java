@@ -59,23 +59,29 @@ public final class ServerProcess {
     /** The data directory comes last: under a read-only root file system it may be all that can be written. */
     private static List<Path> temporaryDirectories(Map<String, String> facts) {
         return Stream.of(
-                        Optional.ofNullable(System.getenv("TMPDIR")).map(Path::of).filter(Path::isAbsolute),
+                        Optional.ofNullable(System.getenv("TMPDIR"))
+                                .map(Path::of)
+                                .filter(Path::isAbsolute),
                         Optional.of(Path.of(System.getProperty("java.io.tmpdir"))),
-                        Optional.ofNullable(facts.get(FrameworkFacts.UPDATES)).map(Path::of).map(Path::getParent))
+                        Optional.ofNullable(facts.get(FrameworkFacts.UPDATES))
+                                .map(Path::of)
+                                .map(Path::getParent))
                 .flatMap(Optional::stream)
                 .toList();
     }
 
     /** Tells the service manager as soon as the member serves, on a thread of its own. */
     public void whenServing(Optional<ServiceManager> manager) {
-        manager.ifPresent(present -> framework.whenServing(() -> new Thread(() -> tell(present), "quoin-notify").start()));
+        manager.ifPresent(present ->
+                framework.whenServing(() -> new Thread(() -> tell(present), "quoin-notify").start()));
     }
 
     private void tell(ServiceManager manager) {
         try {
             manager.tellReady(cache.libraries());
         } catch (IOException e) {
-            log.write(LogLevel.WARN, "cannot notify the service manager that the member is ready", "error", e.toString());
+            log.write(
+                    LogLevel.WARN, "cannot notify the service manager that the member is ready", "error", e.toString());
         }
     }
 

@@ -71,7 +71,8 @@ final class CommandFlags {
         try {
             flag.kind().parse(value, List.of());
         } catch (FlagValueException e) {
-            throw usage("invalid argument " + Quoted.text(value) + " for \"--" + flag.name() + "\" flag: " + e.getMessage());
+            throw usage("invalid argument " + Quoted.text(value) + " for \"--" + flag.name() + "\" flag: "
+                    + e.getMessage());
         }
         given.merge(flag.name(), value, (first, next) -> flag.kind() == Kind.NAMES ? first + "," + next : next);
     }
@@ -111,7 +112,11 @@ final class CommandFlags {
     String help() {
         StringBuilder out = new StringBuilder();
         for (Definition flag : definitions.values()) {
-            out.append("  --").append(flag.name()).append(" '").append(flag.initial()).append("'\n    ");
+            out.append("  --")
+                    .append(flag.name())
+                    .append(" '")
+                    .append(flag.initial())
+                    .append("'\n    ");
             out.append(flag.help()).append('\n');
         }
         return out.toString();

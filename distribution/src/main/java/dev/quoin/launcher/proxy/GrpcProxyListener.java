@@ -24,7 +24,9 @@ final class GrpcProxyListener {
         endpoint.put("auto-tls", selfSigned);
         endpoint.put(
                 "listen-client-urls",
-                (certificate || selfSigned ? "https://" : "http://") + (address.startsWith(":") ? "0.0.0.0" : "") + address);
+                (certificate || selfSigned ? "https://" : "http://")
+                        + (address.startsWith(":") ? "0.0.0.0" : "")
+                        + address);
         endpoint.put("listen-peer-urls", "");
         endpoint.put("listen-metrics-urls", flags.text("metrics-addr"));
         endpoint.put("cipher-suites", flags.value("listen-cipher-suites"));
@@ -35,10 +37,12 @@ final class GrpcProxyListener {
     private static void checkTls(CommandFlags flags) throws Refusal {
         String cert = flags.text("cert-file");
         String key = flags.text("key-file");
-        if (cert.isEmpty() != key.isEmpty() || (cert.isEmpty() && !flags.text("trusted-ca-file").isEmpty())) {
+        if (cert.isEmpty() != key.isEmpty()
+                || (cert.isEmpty() && !flags.text("trusted-ca-file").isEmpty())) {
             throw refusal("KeyFile and CertFile must both be present[key: " + key + ", cert: " + cert + "]");
         }
-        if (flags.value("auto-tls").equals(true) && flags.value("self-signed-cert-validity").equals(0L)) {
+        if (flags.value("auto-tls").equals(true)
+                && flags.value("self-signed-cert-validity").equals(0L)) {
             throw refusal("selfSignedCertValidity is invalid,it should be greater than 0");
         }
         for (String flag : List.of("tls-min-version", "tls-max-version")) {

@@ -49,7 +49,9 @@ public final class ProxyCommand {
                 return Optional.empty();
             }
             if (!arguments.contains("start")) {
-                throw new Refusal(Refusal.Form.USAGE, "unknown command " + Quoted.text(arguments.get(1)) + " for \"etcd " + command + "\"");
+                throw new Refusal(
+                        Refusal.Form.USAGE,
+                        "unknown command " + Quoted.text(arguments.get(1)) + " for \"etcd " + command + "\"");
             }
             return Optional.of(command.equals(GATEWAY) ? gateway(flags) : grpcProxy(flags));
         } catch (Refusal refusal) {
@@ -69,9 +71,13 @@ public final class ProxyCommand {
     }
 
     private Start grpcProxy(CommandFlags flags) throws Refusal {
-        String level = flags.isGiven(LEVEL) ? flags.text(LEVEL) : variables.getOrDefault("ETCD_COMPATIBILITY_LEVEL", flags.text(LEVEL));
+        String level = flags.isGiven(LEVEL)
+                ? flags.text(LEVEL)
+                : variables.getOrDefault("ETCD_COMPATIBILITY_LEVEL", flags.text(LEVEL));
         if (!level.matches("3\\.[3-7]")) {
-            throw new Refusal(Refusal.Form.USAGE, "invalid argument " + Quoted.text(level) + " for \"--" + LEVEL + "\" flag: use 3.3 to 3.7");
+            throw new Refusal(
+                    Refusal.Form.USAGE,
+                    "invalid argument " + Quoted.text(level) + " for \"--" + LEVEL + "\" flag: use 3.3 to 3.7");
         }
         Map<String, Object> proxy = flags.configuration("proxy");
         proxy.put(LEVEL, level);

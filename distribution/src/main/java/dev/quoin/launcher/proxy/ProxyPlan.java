@@ -45,7 +45,8 @@ public record ProxyPlan(List<String> features, Map<String, Map<String, Object>> 
     static ProxyPlan of(Map<String, Map<String, Object>> configurations, boolean discovers) {
         Map<String, Map<String, Object>> all = new TreeMap<>(configurations);
         if (all.containsKey(ENDPOINT)) {
-            // The ports open after the proxy's services exist, and close before they go: clients do not retry UNIMPLEMENTED.
+            // The ports open after the proxy's services exist, and close before they go: clients do not retry
+            // UNIMPLEMENTED.
             all.put("dev.quoin.endpoint.Readiness", Map.of("Proxy.cardinality.minimum", 1));
         }
         List<String> features = new ArrayList<>(discovers ? List.of("proxy", "discovery") : List.of("proxy"));
@@ -64,7 +65,8 @@ public record ProxyPlan(List<String> features, Map<String, Map<String, Object>> 
             List<BundleEntry> bundles = FeatureList.of(home).expand(features);
             for (BundleEntry bundle : bundles) {
                 if (!Files.exists(FeatureList.jar(home, bundle.url()))) {
-                    throw new Refusal(Refusal.Form.FATAL, "this distribution was built without the features " + features);
+                    throw new Refusal(
+                            Refusal.Form.FATAL, "this distribution was built without the features " + features);
                 }
             }
             ServerProcess process = ServerProcess.create(home, log, Map.of());

@@ -162,8 +162,8 @@ public final class BundleRefresh
         try {
             turn(target, running, former, served);
         } catch (BundleException | IOException | RuntimeException e) {
-            serving.giveUp("cannot replace " + target + ": " + cause.getMessage()
-                    + "; the rollback failed too: " + e.getMessage());
+            serving.giveUp("cannot replace " + target + ": " + cause.getMessage() + "; the rollback failed too: "
+                    + e.getMessage());
         }
     }
 

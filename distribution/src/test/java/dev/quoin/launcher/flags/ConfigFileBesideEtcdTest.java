@@ -30,9 +30,30 @@ class ConfigFileBesideEtcdTest {
 
     static Stream<byte[]> files() {
         Stream<String> numbers = Stream.of(
-                        "60000", "+60000", "6e4", "6.0E+04", "60000.0", "60000.5", "60_000", "0xEA60", "0165140", "0o165140",
-                        "0b1110101001100000", "080000", "'60000'", "-60000", "1000:00", "2031-03-09", "60000ms", "yes", "60,000",
-                        "!!int '60000'", "[60000]", "{{timeout}}", "60000 # ms", "\n  60000")
+                        "60000",
+                        "+60000",
+                        "6e4",
+                        "6.0E+04",
+                        "60000.0",
+                        "60000.5",
+                        "60_000",
+                        "0xEA60",
+                        "0165140",
+                        "0o165140",
+                        "0b1110101001100000",
+                        "080000",
+                        "'60000'",
+                        "-60000",
+                        "1000:00",
+                        "2031-03-09",
+                        "60000ms",
+                        "yes",
+                        "60,000",
+                        "!!int '60000'",
+                        "[60000]",
+                        "{{timeout}}",
+                        "60000 # ms",
+                        "\n  60000")
                 .map(number -> KEY + ": " + number + "\n");
         Stream<String> forms = Stream.of(
                 "Election-Timeout: 60000",
@@ -75,7 +96,8 @@ class ConfigFileBesideEtcdTest {
     void readsWhatEtcdReads(byte[] content) throws Exception {
         String file = Files.write(directory.resolve("etcd.yaml"), content).toString();
         // Ours first: a file that is accepted would start a server.
-        String ours = outcome(String.join("\n", Launched.with(directory, "--config-file", file).log()));
+        String ours = outcome(String.join(
+                "\n", Launched.with(directory, "--config-file", file).log()));
         Process etcd = new ProcessBuilder("timeout", "20", "etcd", "--config-file", file)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)

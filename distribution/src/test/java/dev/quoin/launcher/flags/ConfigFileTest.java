@@ -134,7 +134,8 @@ class ConfigFileTest {
 
     @Test
     void warnsOfKeysThatAreNoSettings() throws IOException {
-        assertThat(read("cert-file: c.pem\npeer-transport-security: {cert: c.pem}").log())
+        assertThat(read("cert-file: c.pem\npeer-transport-security: {cert: c.pem}")
+                        .log())
                 .anyMatch(line -> line.contains("unknown key") && line.contains("\"cert-file\""))
                 .anyMatch(line -> line.contains("unknown key") && line.contains("peer-transport-security.cert"));
     }

@@ -22,7 +22,8 @@ class FlagTableTest {
     @Test
     void sendsEveryFlagAtWorkSomewhereUnlessTheLauncherUsesIt() {
         for (Flag flag : table.all()) {
-            boolean launchers = flag.group().equals("Logging") || flag.group().equals("General") || flag.last() == Level.V3_3;
+            boolean launchers =
+                    flag.group().equals("Logging") || flag.group().equals("General") || flag.last() == Level.V3_3;
             boolean proxy = flag.name().startsWith("proxy") || flag.name().equals("discovery-fallback");
             if (flag.status() == Flag.Status.WORK && !launchers && !proxy) {
                 assertThat(flag.places()).describedAs(flag.name()).isNotEmpty();

@@ -53,7 +53,8 @@ class SizeMemoryTest {
 
     @Test
     void letsTheEnvironmentDecideAndRefusesWhatIsNoSize() throws Exception {
-        assertThat(sizes(Map.of("QUOIN_HEAP", "3G", "QUOIN_DIRECT", "134217728"))).isEqualTo("3072 128");
+        assertThat(sizes(Map.of("QUOIN_HEAP", "3G", "QUOIN_DIRECT", "134217728")))
+                .isEqualTo("3072 128");
         assertThat(sizes(Map.of("QUOIN_HEAP", "1.5g"))).startsWith("etcd: QUOIN_HEAP is \"1.5g\": give a size");
     }
 
@@ -64,7 +65,11 @@ class SizeMemoryTest {
 
     private String sizes(Map<String, String> environment) throws IOException {
         ProcessBuilder shell = new ProcessBuilder(
-                        "sh", "-c", ". \"$0\"; size_memory \"$1\"; echo $heap $direct", SCRIPT.toString(), root.toString())
+                        "sh",
+                        "-c",
+                        ". \"$0\"; size_memory \"$1\"; echo $heap $direct",
+                        SCRIPT.toString(),
+                        root.toString())
                 .redirectErrorStream(true);
         shell.environment().keySet().removeIf(name -> name.startsWith("QUOIN_"));
         shell.environment().putAll(environment);

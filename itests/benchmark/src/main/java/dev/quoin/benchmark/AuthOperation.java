@@ -27,8 +27,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param storm the password with which other clients log in meanwhile, as fast as they are answered; null for no such clients
  */
-record AuthOperation(String name, int connections, int clients, long requests, Load.RequestSource source, @Nullable String storm)
-        implements Operation {
+record AuthOperation(
+        String name,
+        int connections,
+        int clients,
+        long requests,
+        Load.RequestSource source,
+        @Nullable String storm) implements Operation {
     static final String PASSWORD = "benchmark";
 
     private static final int STORM_CLIENTS = 32;
@@ -36,10 +41,12 @@ record AuthOperation(String name, int connections, int clients, long requests, L
     @Override
     public Figures run(ServerProcess server) throws IOException, InterruptedException {
         try (Connections admin = new Connections(server, 1)) {
-            AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(admin.channels().get(0));
+            AuthGrpc.AuthBlockingStub auth =
+                    AuthGrpc.newBlockingStub(admin.channels().get(0));
             addUsers(auth);
             auth.authEnable(AuthEnableRequest.getDefaultInstance());
-            Figures figures = measure(server, token(auth, "user"), admin.channels().get(0));
+            Figures figures =
+                    measure(server, token(auth, "user"), admin.channels().get(0));
             auth.withInterceptors(token(auth, "root")).authDisable(AuthDisableRequest.getDefaultInstance());
             return figures;
         }
@@ -64,13 +71,16 @@ record AuthOperation(String name, int connections, int clients, long requests, L
         }
     }
 
-    private static void logIn(ManagedChannel channel, AuthenticateRequest request, AtomicBoolean finished, CountDownLatch ended) {
+    private static void logIn(
+            ManagedChannel channel, AuthenticateRequest request, AtomicBoolean finished, CountDownLatch ended) {
         if (finished.get()) {
             ended.countDown();
         } else {
             AuthGrpc.newFutureStub(channel)
                     .authenticate(request)
-                    .addListener(() -> logIn(channel, request, finished, ended), java.util.concurrent.ForkJoinPool.commonPool());
+                    .addListener(
+                            () -> logIn(channel, request, finished, ended),
+                            java.util.concurrent.ForkJoinPool.commonPool());
         }
     }
 
@@ -80,23 +90,37 @@ record AuthOperation(String name, int connections, int clients, long requests, L
         }
         ByteString all = ByteString.copyFrom(new byte[1]);
         for (String name : List.of("root", "user")) {
-            auth.userAdd(AuthUserAddRequest.newBuilder().setName(name).setPassword(PASSWORD).build());
+            auth.userAdd(AuthUserAddRequest.newBuilder()
+                    .setName(name)
+                    .setPassword(PASSWORD)
+                    .build());
             auth.roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build());
             auth.roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
                     .setName(name)
-                    .setPerm(Permission.newBuilder().setPermType(Permission.Type.READWRITE).setKey(all).setRangeEnd(all))
+                    .setPerm(Permission.newBuilder()
+                            .setPermType(Permission.Type.READWRITE)
+                            .setKey(all)
+                            .setRangeEnd(all))
                     .build());
-            auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(name).build());
+            auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
+                    .setUser(name)
+                    .setRole(name)
+                    .build());
         }
     }
 
     private static ClientInterceptor token(AuthGrpc.AuthBlockingStub auth, String user) {
         Metadata headers = new Metadata();
-        headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), auth.authenticate(login(user, PASSWORD)).getToken());
+        headers.put(
+                Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER),
+                auth.authenticate(login(user, PASSWORD)).getToken());
         return MetadataUtils.newAttachHeadersInterceptor(headers);
     }
 
     private static AuthenticateRequest login(String user, String password) {
-        return AuthenticateRequest.newBuilder().setName(user).setPassword(password).build();
+        return AuthenticateRequest.newBuilder()
+                .setName(user)
+                .setPassword(password)
+                .build();
     }
 }

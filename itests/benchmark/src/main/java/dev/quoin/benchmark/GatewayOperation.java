@@ -51,9 +51,10 @@ record GatewayOperation(String name, boolean puts, int clients, long requests, l
     }
 
     private byte[] request(long number) {
-        byte[] key = ByteBuffer.allocate(Long.BYTES).putLong(number * 7919 % keys).array();
-        String body = "{\"key\":\"" + Base64.getEncoder().encodeToString(key)
-                + (puts ? "\",\"value\":\"" + VALUE : "") + "\"}";
+        byte[] key =
+                ByteBuffer.allocate(Long.BYTES).putLong(number * 7919 % keys).array();
+        String body = "{\"key\":\"" + Base64.getEncoder().encodeToString(key) + (puts ? "\",\"value\":\"" + VALUE : "")
+                + "\"}";
         return ("POST /v3/kv/" + (puts ? "put" : "range") + " HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: "
                         + body.length() + "\r\n\r\n" + body)
                 .getBytes(US_ASCII);
@@ -93,7 +94,8 @@ record GatewayOperation(String name, boolean puts, int clients, long requests, l
         @Override
         protected void channelRead0(ChannelHandlerContext context, FullHttpResponse response) throws IOException {
             if (response.status().code() != 200) {
-                throw new IOException(response.status() + " " + response.content().toString(US_ASCII));
+                throw new IOException(
+                        response.status() + " " + response.content().toString(US_ASCII));
             }
             round.latencies.recordValue(System.nanoTime() - sentAt);
             if (round.latencies.getTotalCount() == round.operation.requests()) {

@@ -167,6 +167,8 @@ public final class Main {
                 + options.serverCpus + ", driver on " + System.getenv().getOrDefault("DRIVER_CPUS", "1")
                 + "; 8-byte keys, 256-byte values, 100,000 keys; connections/clients behind each name. JDK "
                 + Runtime.version() + ". Made by `itests/benchmark/run`."
-                + (options.cluster ? " A joining etcd member takes 7 s more where its first attempt to publish its name is lost in the snapshot." : "");
+                + (options.cluster
+                        ? " A joining etcd member takes 7 s more where its first attempt to publish its name is lost in the snapshot."
+                        : "");
     }
 }

@@ -37,16 +37,21 @@ final class ProxyRows {
                     unary("gateway: serializable range", requests.ranges(true)));
             compare(
                     port -> List.of(
-                            "grpc-proxy", "start", "--listen-addr=127.0.0.1:" + port, "--endpoints=" + MEMBER,
+                            "grpc-proxy",
+                            "start",
+                            "--listen-addr=127.0.0.1:" + port,
+                            "--endpoints=" + MEMBER,
                             "--advertise-client-url="),
                     "started gRPC proxy",
                     unary("grpc-proxy: put", requests.puts()),
                     unary("grpc-proxy: linearizable range", requests.ranges(false)),
                     unary("grpc-proxy: cached range", requests.ranges(true)),
-                    new FanOut("grpc-proxy: watch 1 → 10,000", 100, (int) options.unscaled(10_000, 100), (int) scaled(150)));
+                    new FanOut("grpc-proxy: watch 1 → 10,000", 100, (int) options.unscaled(10_000, 100), (int)
+                            scaled(150)));
             compare(
                     port -> List.of(
-                            "--proxy=on", "--listen-client-urls=http://127.0.0.1:" + port,
+                            "--proxy=on",
+                            "--listen-client-urls=http://127.0.0.1:" + port,
                             "--initial-cluster=m=" + ServerProcess.peerUrl(member.port())),
                     "endpoints found",
                     new HttpGets("v2 proxy: get 32/32", "/v2/keys/", 32, scaled(100_000)));
@@ -63,12 +68,15 @@ final class ProxyRows {
 
     private void compare(IntFunction<List<String>> arguments, String readyLine, Operation... all)
             throws IOException, InterruptedException {
-        List<Operation> operations = Stream.of(all).filter(operation -> operation.name().contains(options.only)).toList();
+        List<Operation> operations = Stream.of(all)
+                .filter(operation -> operation.name().contains(options.only))
+                .toList();
         if (operations.isEmpty()) {
             return;
         }
         try (ServerProcess a = ServerProcess.proxy(etcd, options.serverCpus, PROXY_PORT, arguments, readyLine);
-                ServerProcess b = ServerProcess.proxy(quoin, options.serverCpus, PROXY_PORT + 1, arguments, readyLine)) {
+                ServerProcess b =
+                        ServerProcess.proxy(quoin, options.serverCpus, PROXY_PORT + 1, arguments, readyLine)) {
             for (Operation operation : operations) {
                 for (int warmUp = 0; warmUp < options.unscaled(2, 0); warmUp++) {
                     operation.run(a);

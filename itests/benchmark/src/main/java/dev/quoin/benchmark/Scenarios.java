@@ -27,7 +27,8 @@ final class Scenarios {
         rows.add(unary("txn", many, scaled(80_000, scale), requests.txns(), false));
         long ranges = scaled(150_000, scale);
         rows.add(new AuthOperation("auth: put 100/1000", 100, 1000, scaled(100_000, scale), requests.puts(), null));
-        rows.add(new AuthOperation("auth: linearizable range 100/1000", 100, 1000, ranges, requests.ranges(false), null));
+        rows.add(new AuthOperation(
+                "auth: linearizable range 100/1000", 100, 1000, ranges, requests.ranges(false), null));
         rows.add(new AuthOperation("auth: mixed 10/100", 10, 100, scaled(20_000, scale), requests.mixed(), null));
         for (String password : List.of(AuthOperation.PASSWORD, "wrong")) {
             String name = "auth: mixed 10/100, storm of " + (password.equals("wrong") ? "failing " : "") + "logins";

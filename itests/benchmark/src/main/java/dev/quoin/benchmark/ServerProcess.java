@@ -74,7 +74,8 @@ final class ServerProcess implements AutoCloseable {
             throws IOException {
         Path directory = Files.createTempDirectory("benchmark-" + subject.name() + "-");
         List<String> command = new ArrayList<>(List.of("taskset", "-c", cpus));
-        subject.command().forEach(word -> command.add(Path.of(word).toAbsolutePath().toString()));
+        subject.command()
+                .forEach(word -> command.add(Path.of(word).toAbsolutePath().toString()));
         command.addAll(arguments.apply(port));
         Path log = directory.resolve("log");
         Process process = new ProcessBuilder(command)

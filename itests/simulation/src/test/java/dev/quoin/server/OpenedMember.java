@@ -101,7 +101,8 @@ public final class OpenedMember {
                 around.peers(),
                 around.lanes(),
                 around.random(),
-                new BucketAuthStores(around.clock(), () -> new Random(around.clock().nanos())));
+                new BucketAuthStores(
+                        around.clock(), () -> new Random(around.clock().nanos())));
         MemberEvents.Observer observer = new MemberEvents.Observer() {
             @Override
             public void ready() {

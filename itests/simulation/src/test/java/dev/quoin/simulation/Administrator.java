@@ -50,7 +50,9 @@ final class Administrator {
     }
 
     void start() {
-        change("auth_user_add { name: 'root' options { no_password: true } }", AuthUserAddResponse.getDefaultInstance());
+        change(
+                "auth_user_add { name: 'root' options { no_password: true } }",
+                AuthUserAddResponse.getDefaultInstance());
         change("auth_user_grant_role { user: 'root' role: 'root' }", AuthUserGrantRoleResponse.getDefaultInstance());
         change("auth_user_add { name: 'user' password: 'p' }", AuthUserAddResponse.getDefaultInstance());
         change("auth_enable {}", AuthEnableResponse.getDefaultInstance());
@@ -69,7 +71,9 @@ final class Administrator {
         change(
                 "auth_role_grant_permission { name: '%1$s' perm { key: '%1$s' } }".formatted(name),
                 AuthRoleGrantPermissionResponse.getDefaultInstance());
-        change("auth_user_grant_role { user: 'user' role: '" + name + "' }", AuthUserGrantRoleResponse.getDefaultInstance());
+        change(
+                "auth_user_grant_role { user: 'user' role: '" + name + "' }",
+                AuthUserGrantRoleResponse.getDefaultInstance());
         probe(() -> user, name, "");
         change("auth_role_delete { role: '" + name + "' }", AuthRoleDeleteResponse.getDefaultInstance());
         probe(() -> user, name, EtcdError.PERMISSION_DENIED.text());
@@ -78,34 +82,51 @@ final class Administrator {
     private void change(String entry, Message response) {
         Message request;
         try {
-            request = (Message) TextFormat.parse(entry, InternalRaftRequest.class).getAllFields().values().iterator().next();
+            request = (Message) TextFormat.parse(entry, InternalRaftRequest.class)
+                    .getAllFields()
+                    .values()
+                    .iterator()
+                    .next();
         } catch (TextFormat.ParseException e) {
             throw new IllegalArgumentException(entry, e);
         }
         // Each of these errors says that an earlier attempt has had its effect.
-        Set<String> done = Set.of("", EtcdError.USER_EXISTS.text(), EtcdError.ROLE_EXISTS.text(), EtcdError.ROLE_NOT_FOUND.text());
-        steps.add(new Step((member, reply) -> member.auth().manage(Caller.LOCAL, request, response, narrow(reply)), done, answer -> {}));
+        Set<String> done =
+                Set.of("", EtcdError.USER_EXISTS.text(), EtcdError.ROLE_EXISTS.text(), EtcdError.ROLE_NOT_FOUND.text());
+        steps.add(new Step(
+                (member, reply) -> member.auth().manage(Caller.LOCAL, request, response, narrow(reply)),
+                done,
+                answer -> {}));
     }
 
     private void probe(Supplier<Caller> caller, String key, String expected) {
-        RangeRequest range = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
+        RangeRequest range =
+                RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
         Set<String> decisions = Set.of("", EtcdError.USER_EMPTY.text(), EtcdError.PERMISSION_DENIED.text());
         if (expected.isEmpty()) {
             steps.add(login());
         }
         for (int i = 0; i < PROBES; i++) {
-            steps.add(new Step((member, reply) -> member.keyValues().range(caller.get(), range, narrow(reply)), decisions, answer -> {
-                if (!answer.equals(expected)) {
-                    throw Violation.AUTHORIZATION.found("reading " + key + " gave [" + answer + "], not [" + expected + "]\n" + world);
-                }
-                refusals += expected.equals(EtcdError.PERMISSION_DENIED.text()) ? 1 : 0;
-            }));
+            steps.add(new Step(
+                    (member, reply) -> member.keyValues().range(caller.get(), range, narrow(reply)),
+                    decisions,
+                    answer -> {
+                        if (!answer.equals(expected)) {
+                            throw Violation.AUTHORIZATION.found(
+                                    "reading " + key + " gave [" + answer + "], not [" + expected + "]\n" + world);
+                        }
+                        refusals += expected.equals(EtcdError.PERMISSION_DENIED.text()) ? 1 : 0;
+                    }));
         }
     }
 
     private Step login() {
-        AuthenticateRequest request = AuthenticateRequest.newBuilder().setName("user").setPassword("p").build();
-        return new Step((member, reply) -> member.auth().authenticate(request, narrow(reply)), Set.of(""), answer -> {});
+        AuthenticateRequest request = AuthenticateRequest.newBuilder()
+                .setName("user")
+                .setPassword("p")
+                .build();
+        return new Step(
+                (member, reply) -> member.auth().authenticate(request, narrow(reply)), Set.of(""), answer -> {});
     }
 
     private void next() {

@@ -18,7 +18,8 @@ class AuthSimulationTest {
             try {
                 world.run();
             } catch (Exception | AssertionError e) {
-                throw new AssertionError("replay with -Dtest=AuthSimulationTest -Dseed=" + seed + ": " + e.getMessage(), e);
+                throw new AssertionError(
+                        "replay with -Dtest=AuthSimulationTest -Dseed=" + seed + ": " + e.getMessage(), e);
             }
             refusals += administrator.refusals();
         }

@@ -19,9 +19,16 @@ import java.util.stream.Collectors;
 /** What must hold in the end: one state everywhere, nothing acknowledged lost, and one order that explains what was seen. */
 final class FinalChecks {
 
-    private static final List<Bucket> REPLICATED =
-            List.of(Bucket.KEY, Bucket.LEASE, Bucket.MEMBERS, Bucket.MEMBERS_REMOVED, Bucket.CLUSTER, Bucket.ALARM,
-                    Bucket.AUTH, Bucket.AUTH_USERS, Bucket.AUTH_ROLES);
+    private static final List<Bucket> REPLICATED = List.of(
+            Bucket.KEY,
+            Bucket.LEASE,
+            Bucket.MEMBERS,
+            Bucket.MEMBERS_REMOVED,
+            Bucket.CLUSTER,
+            Bucket.ALARM,
+            Bucket.AUTH,
+            Bucket.AUTH_USERS,
+            Bucket.AUTH_ROLES);
 
     private static final String TOMBSTONE = ", 116]=";
 

@@ -89,7 +89,8 @@ final class V2Workload {
                 }
                 highestIndex = Math.max(highestIndex, event.index());
                 if (event.action().equals("create")) {
-                    acknowledged.put(event.node().key(), String.valueOf(event.node().value()));
+                    acknowledged.put(
+                            event.node().key(), String.valueOf(event.node().value()));
                 }
             }
 
@@ -123,7 +124,8 @@ final class V2Workload {
                 V2Store tree = Objects.requireNonNull(machine.member()).tree();
                 List<V2Node> nodes = new ArrayList<>();
                 tree.get("/1", true, true).node().nodes().forEach(directory -> nodes.addAll(directory.nodes()));
-                trees.add(tree.index() + " " + nodes.stream().map(V2Workload::describe).toList());
+                trees.add(tree.index() + " "
+                        + nodes.stream().map(V2Workload::describe).toList());
                 checkQueue(machine, nodes);
                 if (!new String(tree.statistics(), StandardCharsets.UTF_8).contains("\"expireCount\":0,")) {
                     world.tally().count(Fault.V2_KEY_EXPIRED);

@@ -9,7 +9,8 @@ package dev.quoin.api.auth;
  * @param clientCertAuth {@code --client-cert-auth}: whether a client certificate's common name counts as a user name
  * @param auditLog {@code --auth-audit-log}: a file, or the empty string for no audit log
  */
-public record AuthOptions(String token, long tokenTtlSeconds, long bcryptCost, boolean clientCertAuth, String auditLog) {
+public record AuthOptions(
+        String token, long tokenTtlSeconds, long bcryptCost, boolean clientCertAuth, String auditLog) {
     /** etcd's defaults. */
     public static final AuthOptions DEFAULTS = new AuthOptions("simple", 300, 10, false, "");
 }

@@ -45,7 +45,11 @@ final class MvStoreBackend implements Backend {
     private volatile boolean closed;
 
     private MvStoreBackend(
-            Path directory, DirectoryLock lock, ChunkFile file, MVStore store, Map<Bucket, MVMap<byte[], byte[]>> maps) {
+            Path directory,
+            DirectoryLock lock,
+            ChunkFile file,
+            MVStore store,
+            Map<Bucket, MVMap<byte[], byte[]>> maps) {
         this.directory = directory;
         this.lock = lock;
         this.file = file;

@@ -124,7 +124,8 @@ class PowerLossTest {
                 assertThat(round == -1 || round == of).isTrue();
                 byte[] filling = new byte[pairs.value().length];
                 Arrays.fill(filling, (byte) of);
-                assertThat(pairs.value()).isEqualTo(ByteBuffer.wrap(filling).putLong(of).array());
+                assertThat(pairs.value())
+                        .isEqualTo(ByteBuffer.wrap(filling).putLong(of).array());
                 round = of;
                 seen++;
             }

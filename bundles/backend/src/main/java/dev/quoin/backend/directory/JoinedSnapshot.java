@@ -68,7 +68,9 @@ record JoinedSnapshot(BackendSnapshot state) implements BackendSnapshot {
                     return false;
                 }
                 int bytes = stored.valueBytes();
-                valueBytes = SplitValue.isStub(bytes) ? SplitValue.of(bucket, stored.key()).length(state) : bytes;
+                valueBytes = SplitValue.isStub(bytes)
+                        ? SplitValue.of(bucket, stored.key()).length(state)
+                        : bytes;
                 return true;
             }
 

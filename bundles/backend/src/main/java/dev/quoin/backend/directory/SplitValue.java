@@ -53,10 +53,13 @@ record SplitValue(ByteBuffer name) {
     /** All split values in an engine's state, with their numbers of pieces. */
     static Map<SplitValue, Integer> all(BackendSnapshot state) throws BackendException {
         Map<SplitValue, Integer> all = new HashMap<>();
-        try (BackendSnapshot.Cursor headers = state.scan(Bucket.LOCAL, firstReservedKey(), new byte[] {RESERVED, PIECE})) {
+        try (BackendSnapshot.Cursor headers =
+                state.scan(Bucket.LOCAL, firstReservedKey(), new byte[] {RESERVED, PIECE})) {
             while (headers.next()) {
                 byte[] name = Arrays.copyOfRange(headers.key(), PREFIX_BYTES, headers.key().length);
-                all.put(new SplitValue(ByteBuffer.wrap(name)), header(headers.value()).getInt(Integer.BYTES));
+                all.put(
+                        new SplitValue(ByteBuffer.wrap(name)),
+                        header(headers.value()).getInt(Integer.BYTES));
             }
         }
         return all;
@@ -70,7 +73,8 @@ record SplitValue(ByteBuffer name) {
             out.put(Bucket.LOCAL, pieceKey(pieces), Arrays.copyOfRange(value, at, end));
             at = end;
         }
-        ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).putInt(value.length).putInt(pieces);
+        ByteBuffer header =
+                ByteBuffer.allocate(HEADER_BYTES).putInt(value.length).putInt(pieces);
         out.put(Bucket.LOCAL, key(HEADER, 0).array(), header.array());
         return pieces;
     }

@@ -80,11 +80,7 @@ public final class Migration implements StoreMove {
     /**
      * @param configured the configured engine that the new marker is to name; null leaves it as it is
      */
-    public Migration(
-            Parts parts,
-            BackendFactory target,
-            @Nullable String configured,
-            Consumer<MoveProgress> listener) {
+    public Migration(Parts parts, BackendFactory target, @Nullable String configured, Consumer<MoveProgress> listener) {
         this.parts = parts;
         this.from = parts.writer().factory().name();
         this.target = target;
@@ -229,8 +225,8 @@ public final class Migration implements StoreMove {
         if (!target.durable() && parts.writer().factory().durable()) {
             report.step(Step.CHECKPOINT);
             if (parts.checkpoint() == null) {
-                throw new BackendException(target.name() + " is not durable and the member cannot write a"
-                        + " checkpoint yet");
+                throw new BackendException(
+                        target.name() + " is not durable and the member cannot write a" + " checkpoint yet");
             }
             parts.checkpoint().complete((bytes, bytesTotal) -> {
                 report.saved(bytes, bytesTotal);

@@ -33,6 +33,8 @@ final class PendingCompaction {
 
     private static long revision(StateStore store, byte[] key) throws BackendException {
         byte[] value = store.get(Bucket.META, key);
-        return value == null || value.length < Long.BYTES ? 0 : ByteBuffer.wrap(value).getLong();
+        return value == null || value.length < Long.BYTES
+                ? 0
+                : ByteBuffer.wrap(value).getLong();
     }
 }

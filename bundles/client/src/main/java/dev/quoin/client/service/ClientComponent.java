@@ -35,7 +35,10 @@ public final class ClientComponent {
         this.context = context;
     }
 
-    @Reference(target = "(quoin.role=member)", cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    @Reference(
+            target = "(quoin.role=member)",
+            cardinality = ReferenceCardinality.MULTIPLE,
+            policy = ReferencePolicy.DYNAMIC)
     void bindChannel(Channel channel) {
         ServiceFactory<Client> clients = new ServiceFactory<>() {
             @Override
@@ -49,7 +52,9 @@ public final class ClientComponent {
             }
         };
         registrations.put(
-                channel, context.registerService(Client.class, clients, FrameworkUtil.asDictionary(Map.of("quoin.role", "member"))));
+                channel,
+                context.registerService(
+                        Client.class, clients, FrameworkUtil.asDictionary(Map.of("quoin.role", "member"))));
     }
 
     void unbindChannel(Channel channel) {

@@ -33,7 +33,8 @@ public final class Metering extends ServerStreamTracer.Factory {
     @Override
     public ServerStreamTracer newServerStreamTracer(String fullMethodName, Metadata headers) {
         CallMeters current = meters;
-        ServerStreamTracer counter = current == null ? UNCOUNTED : current.newServerStreamTracer(fullMethodName, headers);
+        ServerStreamTracer counter =
+                current == null ? UNCOUNTED : current.newServerStreamTracer(fullMethodName, headers);
         ServerStreamTracer.Factory spans = tracing;
         return spans == null ? counter : new TracerPair(counter, spans.newServerStreamTracer(fullMethodName, headers));
     }

@@ -32,7 +32,8 @@ final class UnknownMethod {
 
     /** For one that may be back, which clients try again. */
     static ServerMethodDefinition<?, ?> away(String fullName, String reason) {
-        return refusing(fullName, Status.UNAVAILABLE.withDescription(fullName + " is temporarily unavailable: " + reason));
+        return refusing(
+                fullName, Status.UNAVAILABLE.withDescription(fullName + " is temporarily unavailable: " + reason));
     }
 
     private static ServerMethodDefinition<?, ?> refusing(String fullName, Status status) {

@@ -52,7 +52,8 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
     private static final int UPLOAD_LINGER_MILLIS = 500;
 
     @SuppressWarnings("ArrayRecordComponent") // handed through, never compared
-    private record Part(byte[] bytes, boolean last, @Nullable Throwable failure) {}
+    private record Part(
+            byte[] bytes, boolean last, @Nullable Throwable failure) {}
 
     private final HttpSite site;
     private final Channel channel;

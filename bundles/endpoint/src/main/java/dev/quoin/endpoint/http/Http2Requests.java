@@ -152,7 +152,8 @@ final class Http2Requests extends Http2FrameListenerDecorator {
             ours.request.part(NO_BYTES, true);
         } else if (wanted && HttpUtil.is100ContinueExpected(head)) {
             handler.encoder()
-                    .writeHeaders(ctx, stream.id(), new DefaultHttp2Headers().status("100"), 0, false, ctx.newPromise());
+                    .writeHeaders(
+                            ctx, stream.id(), new DefaultHttp2Headers().status("100"), 0, false, ctx.newPromise());
         }
     }
 

@@ -226,7 +226,9 @@ final class ResponseQueue {
 
     private void stalled() {
         if (!closed) {
-            LOG.debug("disconnecting {}, which does not read its response", transport.channel().remoteAddress());
+            LOG.debug(
+                    "disconnecting {}, which does not read its response",
+                    transport.channel().remoteAddress());
             transport.abort();
         }
     }

@@ -53,7 +53,8 @@ final class Router {
         }
         try {
             String name = ClientCertificates.commonName(transport.session());
-            parsed = RequestParser.head(head, site.listener(), transport.channel().remoteAddress(), name);
+            parsed = RequestParser.head(
+                    head, site.listener(), transport.channel().remoteAddress(), name);
             return true;
         } catch (IllegalArgumentException e) {
             exchange.fail(400, "400 Bad Request\n");

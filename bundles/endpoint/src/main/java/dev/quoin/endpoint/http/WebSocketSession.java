@@ -86,8 +86,8 @@ final class WebSocketSession implements WebSocket {
             return "a WebSocket handshake needs Sec-WebSocket-Version: 13 and a Sec-WebSocket-Key";
         }
         try {
-            byte[] hash =
-                    MessageDigest.getInstance("SHA-1").digest((key + ACCEPT_SUFFIX).getBytes(StandardCharsets.US_ASCII));
+            byte[] hash = MessageDigest.getInstance("SHA-1")
+                    .digest((key + ACCEPT_SUFFIX).getBytes(StandardCharsets.US_ASCII));
             response.set("Upgrade", "websocket")
                     .set("Connection", "Upgrade")
                     .set("Sec-WebSocket-Accept", Base64.getEncoder().encodeToString(hash));

@@ -15,7 +15,8 @@ final class CertificateNames {
     static final int URI = 0x86;
     static final int IP = 0x87;
 
-    private static final byte[] COMMON_NAME = DerValue.of(Der.identifier("2.5.4.3")).content();
+    private static final byte[] COMMON_NAME =
+            DerValue.of(Der.identifier("2.5.4.3")).content();
 
     private CertificateNames() {}
 

@@ -131,13 +131,15 @@ final class ChainVerifier {
 
     private static void checkSignature(X509Certificate child, X509Certificate issuer) throws GeneralSecurityException {
         boolean[] usages = issuer.getKeyUsage();
-        if ((issuer.getVersion() == 3 && issuer.getBasicConstraints() < 0) || (usages != null && !usages[KEY_CERT_SIGN])) {
+        if ((issuer.getVersion() == 3 && issuer.getBasicConstraints() < 0)
+                || (usages != null && !usages[KEY_CERT_SIGN])) {
             throw new CertificateException(
                     "x509: invalid signature: parent certificate cannot sign this kind of certificate");
         }
         String algorithm = child.getSigAlgName().toUpperCase(Locale.ROOT);
         if (!algorithm.matches("SHA(256|384|512)WITH(RSA|ECDSA)|ED25519") && !isStrongPss(child)) {
-            throw new CertificateException("x509: cannot verify signature: insecure algorithm " + child.getSigAlgName());
+            throw new CertificateException(
+                    "x509: cannot verify signature: insecure algorithm " + child.getSigAlgName());
         }
         child.verify(issuer.getPublicKey());
     }
@@ -162,9 +164,11 @@ final class ChainVerifier {
         Instant to = certificate.getNotAfter().toInstant();
         if (now.isBefore(from) || now.isAfter(to)) {
             throw new CertificateException("x509: certificate has expired or is not yet valid: current time "
-                    + now.truncatedTo(ChronoUnit.SECONDS) + (now.isBefore(from) ? " is before " + from : " is after " + to));
+                    + now.truncatedTo(ChronoUnit.SECONDS)
+                    + (now.isBefore(from) ? " is before " + from : " is after " + to));
         }
-        if (certificate.getPublicKey() instanceof RSAPublicKey key && key.getModulus().bitLength() < RSA_BITS_MIN) {
+        if (certificate.getPublicKey() instanceof RSAPublicKey key
+                && key.getModulus().bitLength() < RSA_BITS_MIN) {
             throw new CertificateException("crypto/rsa: " + key.getModulus().bitLength() + "-bit keys are insecure");
         }
         List<String> usages = certificate.getExtendedKeyUsage();

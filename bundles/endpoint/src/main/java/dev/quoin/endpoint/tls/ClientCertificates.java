@@ -81,7 +81,8 @@ public final class ClientCertificates {
     }
 
     private static Set<BigInteger> serials(Path file) throws TlsFilesException {
-        Set<? extends X509CRLEntry> entries = PemFile.read(file).revocationList().getRevokedCertificates();
+        Set<? extends X509CRLEntry> entries =
+                PemFile.read(file).revocationList().getRevokedCertificates();
         return entries == null
                 ? Set.of()
                 : entries.stream().map(X509CRLEntry::getSerialNumber).collect(Collectors.toUnmodifiableSet());

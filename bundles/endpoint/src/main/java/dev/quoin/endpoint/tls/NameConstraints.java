@@ -63,7 +63,8 @@ record NameConstraints(List<DerValue> permitted, List<DerValue> excluded) {
             case CertificateNames.URI -> {
                 String host = URI.create(text).getHost();
                 yield (host == null || CertificateNames.address(host) != null)
-                        ? exclusion : inDomain(host, base.text());
+                        ? exclusion
+                        : inDomain(host, base.text());
             }
             default -> inDomain(text, base.text()) || (exclusion && wildcardCovers(text, base.text()));
         };
@@ -77,7 +78,9 @@ record NameConstraints(List<DerValue> permitted, List<DerValue> excluded) {
     private static boolean inDomain(String name, String domain) {
         String lower = name.toLowerCase(Locale.ROOT);
         String suffix = domain.toLowerCase(Locale.ROOT);
-        return suffix.isEmpty() || lower.equals(suffix) || lower.endsWith(suffix.startsWith(".") ? suffix : "." + suffix);
+        return suffix.isEmpty()
+                || lower.equals(suffix)
+                || lower.endsWith(suffix.startsWith(".") ? suffix : "." + suffix);
     }
 
     /** {@code network} is an address and then a mask. */

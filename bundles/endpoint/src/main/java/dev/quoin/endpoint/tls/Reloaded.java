@@ -65,7 +65,8 @@ final class Reloaded<T> {
         for (Path file : files) {
             try {
                 BasicFileAttributes seen = Files.readAttributes(file, BasicFileAttributes.class);
-                now.add(seen.lastModifiedTime() + " " + seen.size() + " " + seen.fileKey() + " " + Files.isReadable(file));
+                now.add(seen.lastModifiedTime() + " " + seen.size() + " " + seen.fileKey() + " "
+                        + Files.isReadable(file));
             } catch (IOException e) {
                 now.add("");
             }

@@ -93,7 +93,9 @@ final class TlsContexts {
             throw new TlsFilesException("no PEM certificate in " + file);
         }
         if (authorities.isEmpty()) {
-            LOG.atWarn().addKeyValue("path", file).log("the CA file holds no PEM certificate; no certificate is trusted");
+            LOG.atWarn()
+                    .addKeyValue("path", file)
+                    .log("the CA file holds no PEM certificate; no certificate is trusted");
         }
         return authorities;
     }

@@ -33,7 +33,8 @@ public final class Arguments {
         ParseResult result;
         try {
             result = parser("etcdctl", known)
-                    .parseArgs(words.subList(0, dashes < 0 ? words.size() : dashes).toArray(new String[0]));
+                    .parseArgs(
+                            words.subList(0, dashes < 0 ? words.size() : dashes).toArray(new String[0]));
         } catch (ParameterException e) {
             throw e.getCause() instanceof Exit exit ? exit : Exit.error(Exit.ERROR, e.getMessage() + "; see --help");
         }
@@ -99,12 +100,15 @@ public final class Arguments {
     /** The last value given, or the default. */
     public String text(String name) {
         List<String> values = given.get(name);
-        return values == null ? Objects.requireNonNull(options.get(name), name).fallback() : values.get(values.size() - 1);
+        return values == null
+                ? Objects.requireNonNull(options.get(name), name).fallback()
+                : values.get(values.size() - 1);
     }
 
     /** The values of all repetitions, split at commas. */
     public List<String> list(String name) {
-        return Stream.of(String.join(",", given.getOrDefault(name, List.of(text(name)))).split(",", -1))
+        return Stream.of(String.join(",", given.getOrDefault(name, List.of(text(name))))
+                        .split(",", -1))
                 .map(String::strip)
                 .filter(element -> !element.isEmpty())
                 .toList();
@@ -145,6 +149,7 @@ public final class Arguments {
     }
 
     private Exit invalid(String name, String why) {
-        return Exit.error(Exit.ERROR, "invalid argument " + GoText.quote(text(name)) + " for \"--" + name + "\" flag: " + why);
+        return Exit.error(
+                Exit.ERROR, "invalid argument " + GoText.quote(text(name)) + " for \"--" + name + "\" flag: " + why);
     }
 }

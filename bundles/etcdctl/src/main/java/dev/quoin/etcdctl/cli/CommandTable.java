@@ -28,7 +28,9 @@ public record CommandTable<C>(List<Option> globals, List<Command<C>> commands) {
                 help = true;
                 continue;
             }
-            List<String> candidates = children(name).stream().filter(child -> child.startsWith(word)).toList();
+            List<String> candidates = children(name).stream()
+                    .filter(child -> child.startsWith(word))
+                    .toList();
             if (!candidates.contains(word) && (candidates.size() != 1 || word.isEmpty())) {
                 throw unknown.apply((name + " " + word).strip());
             }

@@ -62,7 +62,9 @@ public final class Completion {
         Command<C> command = table.find(name);
         List<String> all = List.of();
         if (typed.startsWith("-")) {
-            all = table.options(command).stream().map(option -> option.names().get(0)).toList();
+            all = table.options(command).stream()
+                    .map(option -> option.names().get(0))
+                    .toList();
         } else if (command == null) {
             all = table.children(name);
         } else if (command.synopsis().matches("\\[?KEY.*")) {

@@ -64,7 +64,8 @@ public final class Endpoints {
         }
     }
 
-    public static ClientTls tls(@Nullable Path ca, @Nullable Path cert, @Nullable Path key, boolean skipVerify, int code) {
+    public static ClientTls tls(
+            @Nullable Path ca, @Nullable Path cert, @Nullable Path key, boolean skipVerify, int code) {
         try {
             return ClientTls.fromFiles(ca, cert, key, skipVerify);
         } catch (NoSuchFileException e) {

@@ -12,7 +12,8 @@ public final class Etcdutl {
     /** A command that passes its options and arguments on. */
     public static void run(Terminal terminal, List<String> command, Arguments arguments, List<Option> options) {
         List<String> line = new ArrayList<>();
-        line.add(Path.of(System.getProperty("quoin.home", "."), "bin", "etcdutl").toString());
+        line.add(
+                Path.of(System.getProperty("quoin.home", "."), "bin", "etcdutl").toString());
         line.addAll(command);
         line.addAll(arguments.repeat(options));
         line.add("--");

@@ -17,8 +17,8 @@ public final class GoText {
 
     private static final String CONTROLS = "\007\b\f\n\r\t\013\\\"";
     private static final String LETTERS = "abfnrtv\\\"";
-    private static final Pattern ESCAPE =
-            Pattern.compile("\\\\(?:x(\\p{XDigit}{2})|([0-3][0-7]{2})|u(\\p{XDigit}{4})|U(00(?:0\\p{XDigit}|10)\\p{XDigit}{4})|(.))");
+    private static final Pattern ESCAPE = Pattern.compile(
+            "\\\\(?:x(\\p{XDigit}{2})|([0-3][0-7]{2})|u(\\p{XDigit}{4})|U(00(?:0\\p{XDigit}|10)\\p{XDigit}{4})|(.))");
     private static final Pattern WORD = Pattern.compile(QUOTED + "|'[^']*'|[^'\"\\s]\\S*");
     private static final Pattern DURATION_PART = Pattern.compile("(\\d+\\.?\\d*|\\.\\d+)(ns|us|µs|ms|s|m|h)");
 
@@ -91,18 +91,20 @@ public final class GoText {
         Matcher part = DURATION_PART.matcher(text);
         int end = 0;
         while (part.region(end, text.length()).lookingAt()) {
-            long unit = switch (part.group(2)) {
-                case "h" -> 3_600_000_000_000L;
-                case "m" -> 60_000_000_000L;
-                case "s" -> 1_000_000_000L;
-                case "ms" -> 1_000_000L;
-                case "ns" -> 1L;
-                default -> 1_000L;
-            };
+            long unit =
+                    switch (part.group(2)) {
+                        case "h" -> 3_600_000_000_000L;
+                        case "m" -> 60_000_000_000L;
+                        case "s" -> 1_000_000_000L;
+                        case "ms" -> 1_000_000L;
+                        case "ns" -> 1L;
+                        default -> 1_000L;
+                    };
             nanos = nanos.add(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(unit)));
             end = part.end();
         }
-        if (!text.equals("0") && (end == 0 || end < text.length() || nanos.toBigInteger().bitLength() > 63)) {
+        if (!text.equals("0")
+                && (end == 0 || end < text.length() || nanos.toBigInteger().bitLength() > 63)) {
             throw new IllegalArgumentException("not a duration such as 5s or 1m30s");
         }
         return Duration.ofNanos(nanos.longValue());
@@ -114,7 +116,9 @@ public final class GoText {
         int scale = nanos < 1_000 ? 0 : nanos < 1_000_000 ? 3 : nanos < 1_000_000_000 ? 6 : 9;
         return (minutes >= 60 ? minutes / 60 + "h" : "")
                 + (minutes > 0 ? minutes % 60 + "m" : "")
-                + BigDecimal.valueOf(nanos % 60_000_000_000L, scale).stripTrailingZeros().toPlainString()
+                + BigDecimal.valueOf(nanos % 60_000_000_000L, scale)
+                        .stripTrailingZeros()
+                        .toPlainString()
                 + List.of("ns", "µs", "ms", "s").get(scale / 3);
     }
 

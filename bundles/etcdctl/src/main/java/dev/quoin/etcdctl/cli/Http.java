@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 public record Http(@Nullable ClientTls tls, Duration timeout, String credentials) {
 
     /** A response; {@code index} is the header {@code X-Etcd-Index}. */
-    public record Response(int status, String body, long index, @Nullable String location) {}
+    public record Response(
+            int status, String body, long index, @Nullable String location) {}
 
     public Response get(String url) throws IOException {
         return send("GET", url, "", "");
@@ -49,7 +50,10 @@ public record Http(@Nullable ClientTls tls, Duration timeout, String credentials
         connection.setRequestMethod(method);
         if (!credentials.isEmpty()) {
             connection.setRequestProperty(
-                    "Authorization", "Basic " + Base64.getEncoder().encodeToString(Utf8.bytes(credentials).toByteArray()));
+                    "Authorization",
+                    "Basic "
+                            + Base64.getEncoder()
+                                    .encodeToString(Utf8.bytes(credentials).toByteArray()));
         }
         if (!contentType.isEmpty()) {
             connection.setRequestProperty("Content-Type", contentType);

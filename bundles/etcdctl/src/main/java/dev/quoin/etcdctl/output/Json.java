@@ -21,7 +21,9 @@ public final class Json {
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
             if (field.isRepeated() && message.getRepeatedFieldCount(field) > 0) {
                 List<?> elements = (List<?>) message.getField(field);
-                json.put(field.getName(), elements.stream().map(one -> value(field, one, level)).toList());
+                json.put(
+                        field.getName(),
+                        elements.stream().map(one -> value(field, one, level)).toList());
             } else if (!field.isRepeated() && message.hasField(field)) {
                 Object value = value(field, message.getField(field), level);
                 if (message instanceof ResponseOp) {

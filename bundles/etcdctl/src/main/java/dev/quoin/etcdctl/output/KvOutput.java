@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 public record KvOutput(Printer printer, Terminal terminal) {
 
     public void print(Message response, boolean valueOnly) {
-        printer.result(response).simple(() -> simple(response, valueOnly)).fields(() -> fields(response)).print();
+        printer.result(response)
+                .simple(() -> simple(response, valueOnly))
+                .fields(() -> fields(response))
+                .print();
     }
 
     private void simple(Message response, boolean valueOnly) {
@@ -63,7 +66,9 @@ public record KvOutput(Printer printer, Terminal terminal) {
     }
 
     private static Message content(ResponseOp op) {
-        return op.hasResponsePut() ? op.getResponsePut() : op.hasResponseRange() ? op.getResponseRange() : op.getResponseDeleteRange();
+        return op.hasResponsePut()
+                ? op.getResponsePut()
+                : op.hasResponseRange() ? op.getResponseRange() : op.getResponseDeleteRange();
     }
 
     public void watch(WatchResponse response) {
@@ -73,7 +78,12 @@ public record KvOutput(Printer printer, Terminal terminal) {
                 .json(() -> {
                     Map<String, @Nullable Object> json = Json.object(
                             "Header", Json.of(response.getHeader(), level),
-                            "Events", events.isEmpty() && level >= 7 ? null : events.stream().map(event -> Json.of(event, level)).toList(),
+                            "Events",
+                                    events.isEmpty() && level >= 7
+                                            ? null
+                                            : events.stream()
+                                                    .map(event -> Json.of(event, level))
+                                                    .toList(),
                             "CompactRevision", response.getCompactRevision(),
                             "Canceled", response.getCanceled(),
                             "Created", false);

@@ -28,7 +28,9 @@ public record StatusOutput(Printer printer, int level) {
         cells.put("db size", GoText.size(status.getDbSize()));
         if (level >= 6) {
             cells.put("in use", GoText.size(status.getDbSizeInUse()));
-            cells.put("percentage not in use", (100 - status.getDbSizeInUse() * 100 / Math.max(1, status.getDbSize())) + "%");
+            cells.put(
+                    "percentage not in use",
+                    (100 - status.getDbSizeInUse() * 100 / Math.max(1, status.getDbSize())) + "%");
             cells.put("quota", GoText.size(status.getDbSizeQuota()));
         }
         cells.put("is leader", status.getLeader() == status.getHeader().getMemberId());
@@ -71,7 +73,8 @@ public record StatusOutput(Printer printer, int level) {
         }
         printer.field("Endpoint", GoText.quote(endpoint));
         if (level >= 6) {
-            printer.quotedField("DowngradeTargetVersion", status.getDowngradeInfo().getTargetVersionBytes());
+            printer.quotedField(
+                    "DowngradeTargetVersion", status.getDowngradeInfo().getTargetVersionBytes());
             printer.field("DowngradeEnabled", status.getDowngradeInfo().getEnabled());
         }
     }

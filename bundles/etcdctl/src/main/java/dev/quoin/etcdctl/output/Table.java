@@ -38,7 +38,10 @@ final class Table {
         for (int i = 0; i < widths.length; i++) {
             int gap = widths[i] - cells.get(i).length();
             int left = centred ? gap / 2 : gap;
-            line.append(" ".repeat(left + 1)).append(cells.get(i)).append(" ".repeat(gap - left + 1)).append(bar);
+            line.append(" ".repeat(left + 1))
+                    .append(cells.get(i))
+                    .append(" ".repeat(gap - left + 1))
+                    .append(bar);
         }
         return line.toString();
     }

@@ -37,18 +37,39 @@ final class AccessCommands {
                 }),
                 new Command<>("user list", "", "List the users.", client -> list(client, "user")),
                 new Command<>("user remove", "NAME", "Delete a user.", client -> remove(client, "User")),
-                new Command<>("user grant", "NAME", "Give a user roles.", client -> changeRoles(client, "grant"), roles),
-                new Command<>("user revoke", "NAME", "Take roles from a user.", client -> changeRoles(client, "revoke"), roles),
+                new Command<>(
+                        "user grant", "NAME", "Give a user roles.", client -> changeRoles(client, "grant"), roles),
+                new Command<>(
+                        "user revoke",
+                        "NAME",
+                        "Take roles from a user.",
+                        client -> changeRoles(client, "revoke"),
+                        roles),
                 new Command<>("user passwd", "NAME", "Change a user's password.", client -> {
-                    put(client, "user", client.arguments.get(0), "password", client.terminal.password("New password: "));
+                    put(
+                            client,
+                            "user",
+                            client.arguments.get(0),
+                            "password",
+                            client.terminal.password("New password: "));
                     client.terminal.println("Password updated");
                 }),
                 new Command<>("role add", "NAME", "Create a role.", AccessCommands::addRole),
                 new Command<>("role get", "NAME", "Print a role's permissions.", AccessCommands::printRole),
                 new Command<>("role list", "", "List the roles.", client -> list(client, "role")),
                 new Command<>("role remove", "NAME", "Delete a role.", client -> remove(client, "Role")),
-                new Command<>("role grant", "NAME", "Give a role access to a path.", client -> changePaths(client, "grant"), permission),
-                new Command<>("role revoke", "NAME", "Take access from a role.", client -> changePaths(client, "revoke"), permission),
+                new Command<>(
+                        "role grant",
+                        "NAME",
+                        "Give a role access to a path.",
+                        client -> changePaths(client, "grant"),
+                        permission),
+                new Command<>(
+                        "role revoke",
+                        "NAME",
+                        "Take access from a role.",
+                        client -> changePaths(client, "revoke"),
+                        permission),
                 new Command<>("auth enable", "", "Turn access control on.", client -> {
                     client.call("PUT", "/auth/enable", null);
                     client.terminal.println("Authentication Enabled");
@@ -66,7 +87,8 @@ final class AccessCommands {
     /** A list holds names, or objects that have them. */
     private static List<String> names(JsonObject json, String kind) {
         return V2Client.elements(json, kind + "s").stream()
-                .map(element -> element instanceof JsonObject named ? V2Client.string(named, kind) : element.getAsString())
+                .map(element ->
+                        element instanceof JsonObject named ? V2Client.string(named, kind) : element.getAsString())
                 .toList();
     }
 
@@ -116,7 +138,8 @@ final class AccessCommands {
         Map<String, List<String>> paths = Map.of(
                 "read", arguments.on("write") ? List.of() : List.of(path),
                 "write", arguments.on("read") ? List.of() : List.of(path));
-        boolean unchanged = put(client, "role", name, action, Map.of("kv", paths)).equals(before);
+        boolean unchanged =
+                put(client, "role", name, action, Map.of("kv", paths)).equals(before);
         String note = unchanged ? "Role unchanged; already " + (action.equals("grant") ? "granted" : "revoked") : "";
         client.terminal.println(note + "Role " + name + " updated");
     }

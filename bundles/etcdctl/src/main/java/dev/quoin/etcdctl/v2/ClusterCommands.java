@@ -27,11 +27,18 @@ final class ClusterCommands {
                 new Command<>("member remove", "ID", "Remove a member.", ClusterCommands::remove),
                 new Command<>("member update", "ID PEER_URLS", "Change a member's peer URLs.", client -> {
                     String id = client.arguments.get(0);
-                    client.call("PUT", "/members/" + V2Client.escape(id), Map.of("peerURLs", List.of(client.arguments.get(1).split(",", -1))));
+                    client.call(
+                            "PUT",
+                            "/members/" + V2Client.escape(id),
+                            Map.of("peerURLs", List.of(client.arguments.get(1).split(",", -1))));
                     client.terminal.println("Updated member with ID " + id + " in cluster");
                 }),
                 new Command<>(
-                        "cluster-health", "[...]", "Check each member.", ClusterCommands::health, Option.flag("forever,f", "Check every 10 seconds.")));
+                        "cluster-health",
+                        "[...]",
+                        "Check each member.",
+                        ClusterCommands::health,
+                        Option.flag("forever,f", "Check every 10 seconds.")));
     }
 
     private static List<JsonObject> members(V2Client client) {
@@ -48,18 +55,21 @@ final class ClusterCommands {
             client.terminal.println(
                     name.isEmpty()
                             ? id + "[unstarted]: " + peers
-                            : id + ": name=" + name + " " + peers + " clientURLs=" + String.join(",", V2Client.strings(member, "clientURLs"))
-                                    + " isLeader=" + id.equals(leader));
+                            : id + ": name=" + name + " " + peers + " clientURLs="
+                                    + String.join(",", V2Client.strings(member, "clientURLs")) + " isLeader="
+                                    + id.equals(leader));
         }
     }
 
     private static void add(V2Client client) {
         String name = client.arguments.get(0);
-        String id = V2Client.string(client.call("POST", "/members", Map.of("peerURLs", List.of(client.arguments.get(1)))), "id");
+        String id = V2Client.string(
+                client.call("POST", "/members", Map.of("peerURLs", List.of(client.arguments.get(1)))), "id");
         client.terminal.println("Added member named " + name + " with ID " + id + " to cluster");
         String cluster = members(client).stream()
                 .flatMap(member -> V2Client.strings(member, "peerURLs").stream()
-                        .map(url -> (V2Client.string(member, "id").equals(id) ? name : V2Client.string(member, "name")) + "=" + url))
+                        .map(url -> (V2Client.string(member, "id").equals(id) ? name : V2Client.string(member, "name"))
+                                + "=" + url))
                 .collect(Collectors.joining(","));
         client.terminal.println("\nETCD_NAME=" + GoText.quote(name));
         client.terminal.println("ETCD_INITIAL_CLUSTER=" + GoText.quote(cluster));
@@ -68,7 +78,8 @@ final class ClusterCommands {
 
     private static void remove(V2Client client) {
         String id = client.arguments.get(0);
-        if (members(client).stream().noneMatch(member -> V2Client.string(member, "id").equals(id))) {
+        if (members(client).stream()
+                .noneMatch(member -> V2Client.string(member, "id").equals(id))) {
             throw Exit.plain(Exit.ERROR, "Couldn't find a member in the cluster with an ID of " + id + ".")
                     .withHint("give the id that etcdctl member list prints, not the name");
         }
@@ -87,8 +98,11 @@ final class ClusterCommands {
         }
         client.terminal.untilInterrupted(() -> {
             while (true) {
-                long healthy = members.stream().filter(member -> isHealthy(client.terminal, http, member)).count();
-                client.terminal.println("cluster is " + (healthy == members.size() ? "healthy" : healthy == 0 ? "unavailable" : "degraded"));
+                long healthy = members.stream()
+                        .filter(member -> isHealthy(client.terminal, http, member))
+                        .count();
+                client.terminal.println("cluster is "
+                        + (healthy == members.size() ? "healthy" : healthy == 0 ? "unavailable" : "degraded"));
                 if (!client.arguments.on("forever")) {
                     throw Exit.plain(healthy == members.size() ? 0 : NOT_HEALTHY, "");
                 }
@@ -104,7 +118,8 @@ final class ClusterCommands {
         List<String> urls = V2Client.strings(member, "clientURLs");
         for (String url : urls) {
             try {
-                boolean healthy = V2Client.string(V2Client.parse(http.get(url + "/health")), "health").equals("true");
+                boolean healthy = V2Client.string(V2Client.parse(http.get(url + "/health")), "health")
+                        .equals("true");
                 String state = healthy ? "healthy" : "unhealthy";
                 terminal.println(who + " is " + state + ": got " + state + " result from " + url);
                 return healthy;

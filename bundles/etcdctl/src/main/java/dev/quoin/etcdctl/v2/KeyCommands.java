@@ -37,12 +37,28 @@ final class KeyCommands {
                         "mk",
                         "KEY [VALUE...]",
                         "Create a key.",
-                        client -> write(client, client.arguments.on("in-order") ? "POST" : "PUT", client.arguments.on("in-order") ? "" : "prevExist=false"),
+                        client -> write(
+                                client,
+                                client.arguments.on("in-order") ? "POST" : "PUT",
+                                client.arguments.on("in-order") ? "" : "prevExist=false"),
                         ttl,
                         Option.flag("in-order", "Create a numbered key in the directory KEY.")),
-                new Command<>("update", "KEY [VALUE...]", "Change an existing key.", client -> write(client, "PUT", "prevExist=true"), ttl),
+                new Command<>(
+                        "update",
+                        "KEY [VALUE...]",
+                        "Change an existing key.",
+                        client -> write(client, "PUT", "prevExist=true"),
+                        ttl),
                 new Command<>("get", "KEY [...]", "Read a key.", KeyCommands::get, sort, quorum),
-                new Command<>("ls", "[KEY...]", "List a directory.", KeyCommands::list, sort, recursive, quorum, Option.flag("p", "End directories with a slash.")),
+                new Command<>(
+                        "ls",
+                        "[KEY...]",
+                        "List a directory.",
+                        KeyCommands::list,
+                        sort,
+                        recursive,
+                        quorum,
+                        Option.flag("p", "End directories with a slash.")),
                 new Command<>(
                         "rm",
                         "KEY [...]",
@@ -52,12 +68,44 @@ final class KeyCommands {
                         Option.flag("dir", "Also if it is an empty directory."),
                         Option.value("with-value", "", "Only if this is its value."),
                         Option.value("with-index", "0", "Only if this is its index.")),
-                new Command<>("rmdir", "KEY [...]", "Delete an empty directory or a key.", client -> delete(client, "dir=true")),
-                new Command<>("mkdir", "KEY [...]", "Create a directory.", client -> directory(client, "&prevExist=false"), ttl),
-                new Command<>("setdir", "KEY [...]", "Create a directory, replacing a key.", client -> directory(client, ""), ttl),
-                new Command<>("updatedir", "KEY [...]", "Change a directory's TTL.", client -> directory(client, "&prevExist=true"), ttl),
-                new Command<>("watch", "KEY [...]", "Wait for a change.", KeyCommands::watch, afterIndex, recursive, Option.flag("forever,f", "Go on until interrupted.")),
-                new Command<>("exec-watch", "KEY PROGRAM [...]", "Run a program for each change.", KeyCommands::execWatch, afterIndex, recursive));
+                new Command<>(
+                        "rmdir",
+                        "KEY [...]",
+                        "Delete an empty directory or a key.",
+                        client -> delete(client, "dir=true")),
+                new Command<>(
+                        "mkdir",
+                        "KEY [...]",
+                        "Create a directory.",
+                        client -> directory(client, "&prevExist=false"),
+                        ttl),
+                new Command<>(
+                        "setdir",
+                        "KEY [...]",
+                        "Create a directory, replacing a key.",
+                        client -> directory(client, ""),
+                        ttl),
+                new Command<>(
+                        "updatedir",
+                        "KEY [...]",
+                        "Change a directory's TTL.",
+                        client -> directory(client, "&prevExist=true"),
+                        ttl),
+                new Command<>(
+                        "watch",
+                        "KEY [...]",
+                        "Wait for a change.",
+                        KeyCommands::watch,
+                        afterIndex,
+                        recursive,
+                        Option.flag("forever,f", "Go on until interrupted.")),
+                new Command<>(
+                        "exec-watch",
+                        "KEY PROGRAM [...]",
+                        "Run a program for each change.",
+                        KeyCommands::execWatch,
+                        afterIndex,
+                        recursive));
     }
 
     private static void write(V2Client client, String method, String query) {
@@ -65,7 +113,8 @@ final class KeyCommands {
         if (value.isEmpty() && client.arguments.count() == 1) {
             throw Exit.error(Exit.ERROR, " value required");
         }
-        request(client, method, client.arguments.get(0), query, "value=" + V2Client.escape(value) + ttl(client)).print(client);
+        request(client, method, client.arguments.get(0), query, "value=" + V2Client.escape(value) + ttl(client))
+                .print(client);
     }
 
     private static void directory(V2Client client, String condition) {
@@ -91,7 +140,8 @@ final class KeyCommands {
     }
 
     private static void list(V2Client client) {
-        KeyResponse response = read(client, client.arguments.count() == 0 ? "/" : client.arguments.get(0), switches(client, "recursive"));
+        KeyResponse response = read(
+                client, client.arguments.count() == 0 ? "/" : client.arguments.get(0), switches(client, "recursive"));
         if (!isSimple(client)) {
             response.print(client);
         } else if (response.isDirectory()) {
@@ -103,13 +153,15 @@ final class KeyCommands {
 
     private static void printChildren(V2Client client, JsonObject directory) {
         for (JsonObject node : V2Client.objects(directory, "nodes")) {
-            client.terminal.println(V2Client.string(node, "key") + (node.has("dir") && client.arguments.on("p") ? "/" : ""));
+            client.terminal.println(
+                    V2Client.string(node, "key") + (node.has("dir") && client.arguments.on("p") ? "/" : ""));
             printChildren(client, node);
         }
     }
 
     private static KeyResponse read(V2Client client, String key, String query) {
-        return request(client, "GET", key, query + switches(client, "quorum") + "sorted=" + client.arguments.on("sort"), null);
+        return request(
+                client, "GET", key, query + switches(client, "quorum") + "sorted=" + client.arguments.on("sort"), null);
     }
 
     private static void watch(V2Client client) {
@@ -145,7 +197,8 @@ final class KeyCommands {
             long after = client.arguments.number("after-index");
             boolean more = true;
             while (more) {
-                String query = "?wait=true&" + switches(client, "recursive") + (after == 0 ? "" : "waitIndex=" + (after + 1));
+                String query =
+                        "?wait=true&" + switches(client, "recursive") + (after == 0 ? "" : "waitIndex=" + (after + 1));
                 Http.Response answer = client.keys("GET", path(key) + query, null, true);
                 if (answer.body().isEmpty() && answer.status() == 200) {
                     after = after == 0 ? answer.index() : after;
@@ -158,7 +211,8 @@ final class KeyCommands {
         });
     }
 
-    private static KeyResponse request(V2Client client, String method, String key, String query, @Nullable String form) {
+    private static KeyResponse request(
+            V2Client client, String method, String key, String query, @Nullable String form) {
         return KeyResponse.of(client.keys(method, path(key) + "?" + query, form, false));
     }
 
@@ -174,11 +228,15 @@ final class KeyCommands {
     private static String conditions(V2Client client, String prefix) {
         String value = client.arguments.text(prefix + "-value");
         long index = client.arguments.number(prefix + "-index");
-        return (value.isEmpty() ? "" : "prevValue=" + V2Client.escape(value) + "&") + (index == 0 ? "" : "prevIndex=" + index);
+        return (value.isEmpty() ? "" : "prevValue=" + V2Client.escape(value) + "&")
+                + (index == 0 ? "" : "prevIndex=" + index);
     }
 
     private static String switches(V2Client client, String... names) {
-        return Stream.of(names).filter(client.arguments::on).map(name -> name + "=true&").collect(Collectors.joining());
+        return Stream.of(names)
+                .filter(client.arguments::on)
+                .map(name -> name + "=true&")
+                .collect(Collectors.joining());
     }
 
     private static boolean isSimple(V2Client client) {

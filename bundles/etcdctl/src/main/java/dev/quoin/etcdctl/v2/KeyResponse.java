@@ -21,7 +21,10 @@ record KeyResponse(String action, JsonObject node, @Nullable JsonObject previous
                             + V2Client.string(json, "cause") + ") [" + number(json, "index") + "]");
         }
         return new KeyResponse(
-                V2Client.string(json, "action"), json.getAsJsonObject("node"), json.getAsJsonObject("prevNode"), response.index());
+                V2Client.string(json, "action"),
+                json.getAsJsonObject("node"),
+                json.getAsJsonObject("prevNode"),
+                response.index());
     }
 
     boolean isDirectory() {
@@ -51,8 +54,9 @@ record KeyResponse(String action, JsonObject node, @Nullable JsonObject previous
                     terminal.println("\n" + text("value"));
                 }
             }
-            case "json" -> terminal.println(GoText.json(
-                    Json.object("action", action, "node", json(node), "prevNode", previous == null ? null : json(previous))));
+            case "json" ->
+                terminal.println(GoText.json(Json.object(
+                        "action", action, "node", json(node), "prevNode", previous == null ? null : json(previous))));
             default -> terminal.warn("Unsupported output format: " + client.arguments.text("output"));
         }
         terminal.flush();
@@ -65,7 +69,13 @@ record KeyResponse(String action, JsonObject node, @Nullable JsonObject previous
             json.put("dir", true);
         }
         json.put("value", V2Client.string(node, "value"));
-        json.put("nodes", node.has("nodes") ? V2Client.objects(node, "nodes").stream().map(KeyResponse::json).toList() : null);
+        json.put(
+                "nodes",
+                node.has("nodes")
+                        ? V2Client.objects(node, "nodes").stream()
+                                .map(KeyResponse::json)
+                                .toList()
+                        : null);
         json.put("createdIndex", number(node, "createdIndex"));
         json.put("modifiedIndex", number(node, "modifiedIndex"));
         if (node.has("expiration")) {

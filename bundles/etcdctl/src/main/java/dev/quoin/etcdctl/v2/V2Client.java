@@ -33,7 +33,8 @@ final class V2Client {
     static final int SERVER_ERROR = 4;
 
     static final List<Option> OPTIONS = List.of(
-            Option.value("endpoints", "", "Client URLs, separated by commas; by default ports 2379 and 4001 of 127.0.0.1."),
+            Option.value(
+                    "endpoints", "", "Client URLs, separated by commas; by default ports 2379 and 4001 of 127.0.0.1."),
             Option.value("endpoint", "", "An older name of --endpoints."),
             Option.value("peers,C", "", "An older name of --endpoints."),
             Option.flag("no-sync", "Use the given endpoints, not the members' client URLs."),
@@ -68,7 +69,8 @@ final class V2Client {
         for (String name : names) {
             String value = arguments.has(name)
                     ? arguments.text(name)
-                    : terminal.variable("ETCDCTL_" + name.toUpperCase(Locale.ROOT).replace('-', '_'));
+                    : terminal.variable(
+                            "ETCDCTL_" + name.toUpperCase(Locale.ROOT).replace('-', '_'));
             if (!value.isEmpty()) {
                 return value;
             }
@@ -91,7 +93,10 @@ final class V2Client {
                         .map(url -> (url.contains("://") ? url : "http://" + url).replaceFirst("/$", ""))
                         .toList()
                 : Endpoints.discover(
-                        setting("discovery-srv"), setting("discovery-srv-name"), !setting("insecure-discovery").matches("|false"), terminal);
+                        setting("discovery-srv"),
+                        setting("discovery-srv-name"),
+                        !setting("insecure-discovery").matches("|false"),
+                        terminal);
         String user = setting("username");
         Http made = new Http(
                 setting("ca-file", "cert-file").isEmpty()
@@ -129,10 +134,17 @@ final class V2Client {
     /** A request to the members or auth API; any status but 2xx ends the command with the server's message. */
     JsonObject call(String method, String path, @Nullable Object body) {
         Http.Response response = send(
-                connect(true), method, "/v2" + path, body == null ? "" : "application/json", body == null ? "" : GoText.json(body), Exit.ERROR);
+                connect(true),
+                method,
+                "/v2" + path,
+                body == null ? "" : "application/json",
+                body == null ? "" : GoText.json(body),
+                Exit.ERROR);
         JsonObject json = parse(response);
         if (response.status() / 100 != 2) {
-            throw Exit.plain(Exit.ERROR, json.has("message") ? string(json, "message") : "unexpected status code " + response.status());
+            throw Exit.plain(
+                    Exit.ERROR,
+                    json.has("message") ? string(json, "message") : "unexpected status code " + response.status());
         }
         return json;
     }
@@ -149,12 +161,17 @@ final class V2Client {
             try {
                 Http.Response response = by.send(method, endpoint + path, contentType, body);
                 for (int i = 0; i < REDIRECTS_MAX && response.status() / 100 == 3 && response.location() != null; i++) {
-                    response = by.send(method, URI.create(endpoint).resolve(response.location()).toString(), contentType, body);
+                    response = by.send(
+                            method,
+                            URI.create(endpoint).resolve(response.location()).toString(),
+                            contentType,
+                            body);
                 }
                 if (response.status() < 500) {
                     return response;
                 }
-                errors.add("client: etcd member " + endpoint + " has no leader or failed with status " + response.status());
+                errors.add("client: etcd member " + endpoint + " has no leader or failed with status "
+                        + response.status());
             } catch (ConnectException e) {
                 errors.add("dial tcp " + endpoint.replaceFirst(".*://", "") + ": connect: connection refused");
                 continue;
@@ -169,14 +186,19 @@ final class V2Client {
         String details = IntStream.range(0, errors.size())
                 .mapToObj(i -> "\nerror #" + i + ": " + errors.get(i))
                 .collect(Collectors.joining());
-        throw Exit.error(code, UNAVAILABLE + details).withHint("check --endpoints, and the TLS options for an https port");
+        throw Exit.error(code, UNAVAILABLE + details)
+                .withHint("check --endpoints, and the TLS options for an https port");
     }
 
     static JsonObject parse(Http.Response response) {
         try {
-            return response.body().isBlank() ? new JsonObject() : JsonParser.parseString(response.body()).getAsJsonObject();
+            return response.body().isBlank()
+                    ? new JsonObject()
+                    : JsonParser.parseString(response.body()).getAsJsonObject();
         } catch (JsonParseException | IllegalStateException e) {
-            throw Exit.error(SERVER_ERROR, " client: response is invalid json. The endpoint is probably not valid etcd cluster endpoint")
+            throw Exit.error(
+                            SERVER_ERROR,
+                            " client: response is invalid json. The endpoint is probably not valid etcd cluster endpoint")
                     .withHint("the server needs --enable-v2; for the v3 API set ETCDCTL_API=3");
         }
     }

@@ -12,7 +12,8 @@ import java.util.List;
 
 /** The table of the v2 commands. */
 public final class V2Commands {
-    private static final List<String> V3_NAMES = List.of("put", "del", "txn", "lease", "endpoint", "snapshot", "defrag", "alarm", "version");
+    private static final List<String> V3_NAMES =
+            List.of("put", "del", "txn", "lease", "endpoint", "snapshot", "defrag", "alarm", "version");
 
     private V2Commands() {}
 
@@ -38,17 +39,23 @@ public final class V2Commands {
         }
         CommandTable<V2Client> table = new CommandTable<>(V2Client.OPTIONS, commands);
         if (line.indexOf(Completion.COMMAND) == 0) {
-            Completion.candidates(table, line.subList(1, line.size()), (typed, prefix) -> List.of()).forEach(terminal::println);
+            Completion.candidates(table, line.subList(1, line.size()), (typed, prefix) -> List.of())
+                    .forEach(terminal::println);
             return;
         }
-        CommandTable.Match<V2Client> match = table.match(withTwoDashes(line), terminal, name -> Exit.plain(3, "No help topic for '" + name + "'")
-                .withHint(V3_NAMES.contains(name) ? "that is a command of the v3 API; set ETCDCTL_API=3" : ""));
+        CommandTable.Match<V2Client> match = table.match(
+                withTwoDashes(line),
+                terminal,
+                name -> Exit.plain(3, "No help topic for '" + name + "'")
+                        .withHint(V3_NAMES.contains(name) ? "that is a command of the v3 API; set ETCDCTL_API=3" : ""));
         if (match == null) {
             return;
         }
         Command<V2Client> command = match.command();
         if (!command.takes(match.arguments().count())) {
-            throw Exit.error(Exit.ERROR, " wrong number of arguments; usage: etcdctl " + command.name() + " " + command.synopsis());
+            throw Exit.error(
+                    Exit.ERROR,
+                    " wrong number of arguments; usage: etcdctl " + command.name() + " " + command.synopsis());
         }
         command.action().accept(new V2Client(match.arguments(), terminal));
     }

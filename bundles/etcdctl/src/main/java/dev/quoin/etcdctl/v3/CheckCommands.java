@@ -51,15 +51,22 @@ final class CheckCommands {
     private CheckCommands(Session session) {
         this.session = session;
         this.prefix = Utf8.bytes(session.arguments.text("prefix"));
-        int index = List.of("s", "small", "m", "medium", "l", "large", "xl", "xLarge").indexOf(session.arguments.text("load"));
+        int index = List.of("s", "small", "m", "medium", "l", "large", "xl", "xLarge")
+                .indexOf(session.arguments.text("load"));
         if (index < 0) {
             throw Exit.error(Exit.BAD_FEATURE, "unknown load option " + session.arguments.text("load"));
         }
         this.load = index / 2;
-        if (session.call(KVGrpc.getRangeMethod(), Keys.rangeOfPrefix(prefix).setLimit(1).build()).getKvsCount() > 0) {
+        if (session.call(
+                                KVGrpc.getRangeMethod(),
+                                Keys.rangeOfPrefix(prefix).setLimit(1).build())
+                        .getKvsCount()
+                > 0) {
             String text = session.arguments.text("prefix");
             throw Exit.error(
-                    Exit.INVALID_INPUT, "prefix " + GoText.quote(text) + " has keys. Delete with 'etcdctl del --prefix " + text + "' first");
+                    Exit.INVALID_INPUT,
+                    "prefix " + GoText.quote(text) + " has keys. Delete with 'etcdctl del --prefix " + text
+                            + "' first");
         }
     }
 
@@ -98,9 +105,18 @@ final class CheckCommands {
         double throughput = written / seconds;
         double mean = sum / Math.max(1, written);
         double deviation = Math.sqrt(Math.max(0, sumOfSquares / Math.max(1, written) - mean * mean));
-        passed &= verdict(throughput > 0.9 * rate, "Throughput is ", "FAIL: Throughput too low: ", ((int) throughput + 1) + " writes/s");
-        passed &= verdict(slowest <= 0.5, "Slowest request took ", "Slowest request took too long: ", String.format(Locale.ROOT, "%fs", slowest));
-        passed &= verdict(deviation <= 0.1, "Stddev is ", "Stddev too high: ", String.format(Locale.ROOT, "%fs", deviation));
+        passed &= verdict(
+                throughput > 0.9 * rate,
+                "Throughput is ",
+                "FAIL: Throughput too low: ",
+                ((int) throughput + 1) + " writes/s");
+        passed &= verdict(
+                slowest <= 0.5,
+                "Slowest request took ",
+                "Slowest request took too long: ",
+                String.format(Locale.ROOT, "%fs", slowest));
+        passed &= verdict(
+                deviation <= 0.1, "Stddev is ", "Stddev too high: ", String.format(Locale.ROOT, "%fs", deviation));
         session.println(passed ? "PASS" : "FAIL");
         if (!passed) {
             throw Exit.plain(Exit.ERROR, "");
@@ -114,8 +130,8 @@ final class CheckCommands {
 
     private void dataScale() {
         double before = residentBytes("before");
-        session.println("Start data scale check for work load [" + KEYS.get(load) + " key-value pairs, 1024 bytes per key-value, "
-                + CLIENTS.get(load) + " concurrent clients].");
+        session.println("Start data scale check for work load [" + KEYS.get(load)
+                + " key-value pairs, 1024 bytes per key-value, " + CLIENTS.get(load) + " concurrent clients].");
         session.terminal.flush();
         double after;
         try {
@@ -127,7 +143,8 @@ final class CheckCommands {
         if (!reportErrors()) {
             throw Exit.plain(Exit.ERROR, "");
         }
-        session.println(String.format(Locale.ROOT, "PASS: Approximate system memory used : %.2f MB.", (after - before) / (1 << 20)));
+        session.println(String.format(
+                Locale.ROOT, "PASS: Approximate system memory used : %.2f MB.", (after - before) / (1 << 20)));
     }
 
     /** Writes random keys, one each {@code interval} nanoseconds at most, and returns the seconds that it took. */
@@ -139,7 +156,9 @@ final class CheckCommands {
         for (long i = 0; i < count && System.nanoTime() - begin < nanosMax && !interrupted.isDone(); i++) {
             LockSupport.parkNanos(begin + i * interval - System.nanoTime());
             clients.acquireUninterruptibly();
-            byte[] key = ByteBuffer.allocate(keyBytes).putLong(ThreadLocalRandom.current().nextLong()).array();
+            byte[] key = ByteBuffer.allocate(keyBytes)
+                    .putLong(ThreadLocalRandom.current().nextLong())
+                    .array();
             long start = System.nanoTime();
             Future<?> unused = session.client()
                     .put(put.setKey(prefix.concat(ByteString.copyFrom(key))).build())
@@ -176,19 +195,29 @@ final class CheckCommands {
         RangeRequest.Builder range = Keys.rangeOfPrefix(prefix);
         long revision = session.callPatiently(
                         KVGrpc.getDeleteRangeMethod(),
-                        DeleteRangeRequest.newBuilder().setKey(range.getKey()).setRangeEnd(range.getRangeEnd()).build())
+                        DeleteRangeRequest.newBuilder()
+                                .setKey(range.getKey())
+                                .setRangeEnd(range.getRangeEnd())
+                                .build())
                 .getHeader()
                 .getRevision();
         if (session.arguments.on("auto-compact")) {
             session.println("Compacting with revision " + revision);
             session.callPatiently(
-                    KVGrpc.getCompactMethod(), CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
+                    KVGrpc.getCompactMethod(),
+                    CompactionRequest.newBuilder()
+                            .setRevision(revision)
+                            .setPhysical(true)
+                            .build());
             session.println("Compacted with revision " + revision);
         }
         for (String endpoint : session.arguments.on("auto-defrag") ? session.endpoints() : List.<String>of()) {
             session.println("Defragmenting " + GoText.quote(endpoint));
             session.await(session.connect(List.of(endpoint), "")
-                    .call(MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance(), CallOptions.DEFAULT));
+                    .call(
+                            MaintenanceGrpc.getDefragmentMethod(),
+                            DefragmentRequest.getDefaultInstance(),
+                            CallOptions.DEFAULT));
             session.println("Defragmented " + GoText.quote(endpoint));
         }
     }
@@ -198,7 +227,9 @@ final class CheckCommands {
         ClientTls tls = session.tls("");
         String url = endpoint.contains("://") ? endpoint : (tls == null ? "http://" : "https://") + endpoint;
         try {
-            String page = new Http(tls, session.arguments.duration("command-timeout"), "").get(url + "/metrics").body();
+            String page = new Http(tls, session.arguments.duration("command-timeout"), "")
+                    .get(url + "/metrics")
+                    .body();
             Matcher line = Pattern.compile("(?m)^" + RESIDENT + " ([0-9.e+]+)$").matcher(page);
             if (line.find()) {
                 return Double.parseDouble(line.group(1));

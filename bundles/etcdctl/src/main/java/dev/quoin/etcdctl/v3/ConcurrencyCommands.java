@@ -43,14 +43,20 @@ final class ConcurrencyCommands {
     private static void lock(Session session) {
         long ttl = session.arguments.number("ttl");
         List<String> program = session.arguments.positional().subList(1, session.arguments.count());
-        own(session, ttl > 0 ? Duration.ofSeconds(ttl) : ELECTION_TTL, lease -> session.client().lock(session.arguments.get(0), lease), program);
+        own(
+                session,
+                ttl > 0 ? Duration.ofSeconds(ttl) : ELECTION_TTL,
+                lease -> session.client().lock(session.arguments.get(0), lease),
+                program);
     }
 
     private static void elect(Session session) {
         String name = session.arguments.get(0);
         boolean listens = session.arguments.on("listen");
         if (listens != (session.arguments.count() == 1)) {
-            throw Exit.error(Exit.BAD_ARGUMENTS, listens ? "proposal given but -l is set" : "no proposal argument but -l not set");
+            throw Exit.error(
+                    Exit.BAD_ARGUMENTS,
+                    listens ? "proposal given but -l is set" : "no proposal argument but -l not set");
         }
         if (!listens) {
             ByteString proposal = Utf8.bytes(session.arguments.get(1));
@@ -58,20 +64,28 @@ final class ConcurrencyCommands {
             return;
         }
         ResponseHeader header = session.call(
-                        KVGrpc.getRangeMethod(), Keys.rangeOfPrefix(Utf8.bytes(name + "/")).setCountOnly(true).build())
+                        KVGrpc.getRangeMethod(),
+                        Keys.rangeOfPrefix(Utf8.bytes(name + "/"))
+                                .setCountOnly(true)
+                                .build())
                 .getHeader();
         session.await(CompletableFuture.anyOf(
-                session.terminal.trapSignals(),
-                session.client().election(name).observe(leader -> {
+                session.terminal.trapSignals(), session.client().election(name).observe(leader -> {
                     long revision = Math.max(header.getRevision(), leader.getModRevision());
                     session.kvOutput.print(
-                            RangeResponse.newBuilder().setHeader(header.toBuilder().setRevision(revision)).addKvs(leader).build(),
+                            RangeResponse.newBuilder()
+                                    .setHeader(header.toBuilder().setRevision(revision))
+                                    .addKvs(leader)
+                                    .build(),
                             false);
                 })));
     }
 
     private static void own(
-            Session session, Duration ttl, Function<Lease, CompletableFuture<Ownership>> acquire, List<String> program) {
+            Session session,
+            Duration ttl,
+            Function<Lease, CompletableFuture<Ownership>> acquire,
+            List<String> program) {
         Lease lease = session.await(session.client().lease(ttl));
         CompletableFuture<Boolean> interrupted = session.terminal.trapSignals();
         try {
@@ -79,7 +93,9 @@ final class ConcurrencyCommands {
             if (!(session.await(CompletableFuture.anyOf(acquired, interrupted)) instanceof Ownership owner)) {
                 throw Exit.error(Exit.ERROR, "context canceled");
             }
-            RangeResponse held = session.call(KVGrpc.getRangeMethod(), RangeRequest.newBuilder().setKey(owner.key()).build());
+            RangeResponse held = session.call(
+                    KVGrpc.getRangeMethod(),
+                    RangeRequest.newBuilder().setKey(owner.key()).build());
             if (held.getKvsCount() == 0) {
                 throw Exit.error(Exit.ERROR, "lock lost on init");
             }
@@ -91,7 +107,8 @@ final class ConcurrencyCommands {
                 return;
             }
             String revision = Long.toString(held.getHeader().getRevision());
-            int code = session.terminal.execute(program, Map.of("ETCD_LOCK_KEY", Utf8.text(owner.key()), "ETCD_LOCK_REV", revision));
+            int code = session.terminal.execute(
+                    program, Map.of("ETCD_LOCK_KEY", Utf8.text(owner.key()), "ETCD_LOCK_REV", revision));
             if (code != 0) {
                 throw Exit.error(session.level >= 5 ? code : Exit.ERROR, "exit status " + code);
             }

@@ -39,8 +39,14 @@ final class EndpointCommands {
 
     static List<Command<Session>> all() {
         return List.of(
-                new Command<>("endpoint health", "[...]", "Check that the endpoints serve.", EndpointCommands::health, CLUSTER),
-                new Command<>("endpoint status", "[...]", "Print the endpoints' status.", EndpointCommands::status, CLUSTER),
+                new Command<>(
+                        "endpoint health",
+                        "[...]",
+                        "Check that the endpoints serve.",
+                        EndpointCommands::health,
+                        CLUSTER),
+                new Command<>(
+                        "endpoint status", "[...]", "Print the endpoints' status.", EndpointCommands::status, CLUSTER),
                 new Command<>(
                         "endpoint hashkv",
                         "[...]",
@@ -51,14 +57,17 @@ final class EndpointCommands {
     }
 
     private static void health(Session session) {
-        List<CompletableFuture<Health>> checks =
-                session.clusterEndpoints().stream().map(endpoint -> check(session, endpoint)).toList();
+        List<CompletableFuture<Health>> checks = session.clusterEndpoints().stream()
+                .map(endpoint -> check(session, endpoint))
+                .toList();
         List<Health> all = checks.stream().map(session::await).toList();
         Printer printer = session.printer;
         printer.result()
                 .table(
                         List.of("endpoint", "health", "took", "error"),
-                        all.stream().map(one -> List.of(one.endpoint, "" + one.error.isEmpty(), one.took, one.error)).toList())
+                        all.stream()
+                                .map(one -> List.of(one.endpoint, "" + one.error.isEmpty(), one.took, one.error))
+                                .toList())
                 .simple(() -> all.forEach(one -> {
                     if (one.error.isEmpty()) {
                         Consumer<String> out = session.level == 4 ? session.terminal::warn : session::println;
@@ -70,7 +79,15 @@ final class EndpointCommands {
                 .json(() -> all.stream()
                         .map(one -> one.error.isEmpty()
                                 ? Json.object("endpoint", one.endpoint, "health", true, "took", one.took)
-                                : Json.object("endpoint", one.endpoint, "health", false, "took", one.took, "error", one.error))
+                                : Json.object(
+                                        "endpoint",
+                                        one.endpoint,
+                                        "health",
+                                        false,
+                                        "took",
+                                        one.took,
+                                        "error",
+                                        one.error))
                         .toList())
                 .fields(() -> all.forEach(one -> {
                     printer.field("Endpoint", GoText.quote(one.endpoint));
@@ -88,18 +105,26 @@ final class EndpointCommands {
     private static CompletableFuture<Health> check(Session session, String endpoint) {
         Client client = session.connect(List.of(endpoint), "");
         long start = System.nanoTime();
-        return session.start(client, KVGrpc.getRangeMethod(), RangeRequest.newBuilder().setKey(Keys.of("health")).build())
+        return session.start(
+                        client,
+                        KVGrpc.getRangeMethod(),
+                        RangeRequest.newBuilder().setKey(Keys.of("health")).build())
                 .handle((response, failure) -> {
-                    String error = failure == null ? "" : session.failure(failure).reason();
+                    String error =
+                            failure == null ? "" : session.failure(failure).reason();
                     // A refusal went through the quorum too.
                     return new Health(
-                            endpoint, GoText.elapsed(System.nanoTime() - start), error.endsWith("permission denied") ? "" : error);
+                            endpoint,
+                            GoText.elapsed(System.nanoTime() - start),
+                            error.endsWith("permission denied") ? "" : error);
                 })
                 .thenCompose(read -> session.level < 5 || !read.error.isEmpty()
                         ? CompletableFuture.completedFuture(read)
                         : session.start(client, MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance())
                                 .handle((alarms, failure) -> new Health(
-                                        endpoint, read.took, failure == null ? describe(alarms) : "Unable to fetch the alarm list")));
+                                        endpoint,
+                                        read.took,
+                                        failure == null ? describe(alarms) : "Unable to fetch the alarm list")));
     }
 
     private static String describe(AlarmResponse alarms) {
@@ -112,12 +137,16 @@ final class EndpointCommands {
 
     private static void status(Session session) {
         List<String> endpoints = session.clusterEndpoints();
-        List<Answer<StatusResponse>> answers =
-                ask(session, endpoints, "status", MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+        List<Answer<StatusResponse>> answers = ask(
+                session, endpoints, "status", MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
         StatusOutput output = new StatusOutput(session.printer, session.level);
         session.printer
                 .result()
-                .table(output.header(), answers.stream().map(one -> output.row(one.endpoint, one.response)).toList())
+                .table(
+                        output.header(),
+                        answers.stream()
+                                .map(one -> output.row(one.endpoint, one.response))
+                                .toList())
                 .json(() -> json(session, answers, "Status"))
                 .fields(() -> answers.forEach(one -> {
                     output.fields(one.endpoint, one.response);
@@ -131,8 +160,11 @@ final class EndpointCommands {
 
     private static void hashKv(Session session) {
         List<String> endpoints = session.clusterEndpoints();
-        HashKVRequest request = HashKVRequest.newBuilder().setRevision(session.arguments.number("rev")).build();
-        List<Answer<HashKVResponse>> answers = ask(session, endpoints, "hash", MaintenanceGrpc.getHashKVMethod(), request);
+        HashKVRequest request = HashKVRequest.newBuilder()
+                .setRevision(session.arguments.number("rev"))
+                .build();
+        List<Answer<HashKVResponse>> answers =
+                ask(session, endpoints, "hash", MaintenanceGrpc.getHashKVMethod(), request);
         int columns = session.level >= 6 ? 3 : 2;
         Printer printer = session.printer;
         printer.result()
@@ -184,7 +216,9 @@ final class EndpointCommands {
                     throw e;
                 }
                 session.terminal.report(Exit.plain(
-                                Exit.ERROR, "Failed to get the " + what + " of endpoint " + endpoints.get(i) + " (" + e.reason() + ")")
+                                Exit.ERROR,
+                                "Failed to get the " + what + " of endpoint " + endpoints.get(i) + " (" + e.reason()
+                                        + ")")
                         .withHint(e.hint()));
             }
         }

@@ -12,7 +12,10 @@ record KeyRange(ByteString key, ByteString end) {
 
     /** From a key, an optional range end, and {@code --prefix} or {@code --from-key}. */
     static KeyRange of(Arguments arguments, List<String> words) {
-        return of(words, arguments.has("prefix") && arguments.on("prefix"), arguments.has("from-key") && arguments.on("from-key"));
+        return of(
+                words,
+                arguments.has("prefix") && arguments.on("prefix"),
+                arguments.has("from-key") && arguments.on("from-key"));
     }
 
     static KeyRange of(List<String> words, boolean prefix, boolean fromKey) {
@@ -24,7 +27,8 @@ record KeyRange(ByteString key, ByteString end) {
             return new KeyRange(key, words.size() > 1 ? Utf8.bytes(words.get(1)) : ByteString.EMPTY);
         }
         if (words.size() > 1) {
-            throw Exit.badArguments("too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
+            throw Exit.badArguments(
+                    "too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
         }
         return new KeyRange(key.isEmpty() ? Keys.UNBOUNDED : key, prefix ? Keys.prefixEnd(key) : Keys.UNBOUNDED);
     }

@@ -160,7 +160,8 @@ final class KvCommands {
 
     static boolean serializable(Arguments arguments) {
         if (!arguments.text("consistency").matches("[ls]")) {
-            throw Exit.error(Exit.BAD_FEATURE, "unknown consistency flag " + GoText.quote(arguments.text("consistency")));
+            throw Exit.error(
+                    Exit.BAD_FEATURE, "unknown consistency flag " + GoText.quote(arguments.text("consistency")));
         }
         return arguments.text("consistency").equals("s");
     }
@@ -205,7 +206,8 @@ final class KvCommands {
         try {
             return Long.parseLong(text, radix);
         } catch (NumberFormatException e) {
-            throw Exit.error(code, "bad " + what + " " + GoText.quote(text) + (radix == 16 ? ", expecting ID in Hex" : ""));
+            throw Exit.error(
+                    code, "bad " + what + " " + GoText.quote(text) + (radix == 16 ? ", expecting ID in Hex" : ""));
         }
     }
 }

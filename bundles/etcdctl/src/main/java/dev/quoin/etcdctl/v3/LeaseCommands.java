@@ -53,8 +53,12 @@ final class LeaseCommands {
 
     private static void grant(Session session) {
         long ttl = KvCommands.number(session.arguments.get(0), 10, Exit.BAD_ARGUMENTS, "TTL");
-        LeaseGrantResponse lease = failing(Exit.ERROR, "failed to grant lease (%s)", () -> session.call(
-                LeaseGrpc.getLeaseGrantMethod(), LeaseGrantRequest.newBuilder().setTTL(ttl).build()));
+        LeaseGrantResponse lease = failing(
+                Exit.ERROR,
+                "failed to grant lease (%s)",
+                () -> session.call(
+                        LeaseGrpc.getLeaseGrantMethod(),
+                        LeaseGrantRequest.newBuilder().setTTL(ttl).build()));
         result(session, lease.getHeader(), "ID", lease.getID(), "TTL", lease.getTTL(), "Error", lease.getError())
                 .simple("lease " + Printer.lease(lease.getID()) + " granted with TTL(" + lease.getTTL() + "s)")
                 .fields(() -> fields(session, lease.getHeader(), lease.getID(), lease.getTTL()))
@@ -63,8 +67,12 @@ final class LeaseCommands {
 
     private static void revoke(Session session) {
         long id = id(session);
-        LeaseRevokeResponse response = failing(Exit.ERROR, "failed to revoke lease (%s)", () -> session.call(
-                LeaseGrpc.getLeaseRevokeMethod(), LeaseRevokeRequest.newBuilder().setID(id).build()));
+        LeaseRevokeResponse response = failing(
+                Exit.ERROR,
+                "failed to revoke lease (%s)",
+                () -> session.call(
+                        LeaseGrpc.getLeaseRevokeMethod(),
+                        LeaseRevokeRequest.newBuilder().setID(id).build()));
         session.printer
                 .result(response)
                 .simple("lease " + Printer.lease(id) + " revoked")
@@ -74,17 +82,32 @@ final class LeaseCommands {
 
     private static void timeToLive(Session session) {
         boolean withKeys = session.arguments.on("keys");
-        LeaseTimeToLiveRequest request =
-                LeaseTimeToLiveRequest.newBuilder().setID(id(session)).setKeys(withKeys).build();
-        LeaseTimeToLiveResponse lease =
-                failing(Exit.BAD_CONNECTION, "%s", () -> session.callPatiently(LeaseGrpc.getLeaseTimeToLiveMethod(), request));
+        LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder()
+                .setID(id(session))
+                .setKeys(withKeys)
+                .build();
+        LeaseTimeToLiveResponse lease = failing(
+                Exit.BAD_CONNECTION, "%s", () -> session.callPatiently(LeaseGrpc.getLeaseTimeToLiveMethod(), request));
         List<ByteString> keys = lease.getKeysList();
         String state = lease.getGrantedTTL() == 0 && lease.getTTL() == -1
                 ? "already expired"
                 : "granted with TTL(" + lease.getGrantedTTL() + "s), remaining(" + lease.getTTL() + "s)"
-                        + (withKeys ? ", attached keys(" + GoText.list(keys.stream().map(Utf8::text).toList()) + ")" : "");
-        result(session, lease.getHeader(), "id", lease.getID(), "ttl", lease.getTTL(), "granted-ttl", lease.getGrantedTTL(),
-                        "keys", keys.isEmpty() ? null : keys.stream().map(Json::base64).toList())
+                        + (withKeys
+                                ? ", attached keys("
+                                        + GoText.list(
+                                                keys.stream().map(Utf8::text).toList()) + ")"
+                                : "");
+        result(
+                        session,
+                        lease.getHeader(),
+                        "id",
+                        lease.getID(),
+                        "ttl",
+                        lease.getTTL(),
+                        "granted-ttl",
+                        lease.getGrantedTTL(),
+                        "keys",
+                        keys.isEmpty() ? null : keys.stream().map(Json::base64).toList())
                 .simple("lease " + Printer.lease(lease.getID()) + " " + state)
                 .fields(() -> {
                     fields(session, lease.getHeader(), lease.getID(), lease.getTTL());
@@ -95,10 +118,17 @@ final class LeaseCommands {
     }
 
     private static void list(Session session) {
-        LeaseLeasesResponse response = failing(Exit.BAD_CONNECTION, "%s", () -> session.callPatiently(
-                LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance()));
-        List<Long> ids = response.getLeasesList().stream().map(LeaseStatus::getID).toList();
-        result(session, response.getHeader(), "leases", ids.stream().map(id -> Map.of("id", id)).toList())
+        LeaseLeasesResponse response = failing(
+                Exit.BAD_CONNECTION,
+                "%s",
+                () -> session.callPatiently(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance()));
+        List<Long> ids =
+                response.getLeasesList().stream().map(LeaseStatus::getID).toList();
+        result(
+                        session,
+                        response.getHeader(),
+                        "leases",
+                        ids.stream().map(id -> Map.of("id", id)).toList())
                 .simple(() -> {
                     session.println("found " + ids.size() + " leases");
                     ids.forEach(id -> session.println(Printer.lease(id)));
@@ -131,7 +161,9 @@ final class LeaseCommands {
                     boolean gone = Status.fromThrowable(failure).getCode() == Status.Code.NOT_FOUND;
                     throw Exit.error(
                             Exit.BAD_CONNECTION,
-                            gone ? "etcdserver: requested lease not found" : session.failure(failure).reason());
+                            gone
+                                    ? "etcdserver: requested lease not found"
+                                    : session.failure(failure).reason());
                 }
                 return true;
             })));
@@ -170,7 +202,9 @@ final class LeaseCommands {
         try {
             return call.get();
         } catch (Exit e) {
-            throw e.code() == Exit.ERROR ? Exit.error(code, template.replace("%s", e.reason())).withHint(e.hint()) : e;
+            throw e.code() == Exit.ERROR
+                    ? Exit.error(code, template.replace("%s", e.reason())).withHint(e.hint())
+                    : e;
         }
     }
 }

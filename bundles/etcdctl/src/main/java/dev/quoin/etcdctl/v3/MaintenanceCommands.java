@@ -26,7 +26,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /** {@code alarm}, {@code defrag}, {@code move-leader} and {@code downgrade}. */
 final class MaintenanceCommands {
-    private static final Option DATA_DIR = Option.value("data-dir", "", "Defragment this directory of a stopped member instead.");
+    private static final Option DATA_DIR =
+            Option.value("data-dir", "", "Defragment this directory of a stopped member instead.");
 
     private MaintenanceCommands() {}
 
@@ -42,9 +43,15 @@ final class MaintenanceCommands {
                         EndpointCommands.CLUSTER,
                         DATA_DIR),
                 new Command<>("move-leader", "ID", "Transfer leadership to a member.", MaintenanceCommands::moveLeader),
-                new Command<>("downgrade validate", "VERSION", "Check that the cluster can be downgraded.", session -> downgrade(session, "validate")),
-                new Command<>("downgrade enable", "VERSION", "Start a downgrade.", session -> downgrade(session, "enable")),
-                new Command<>("downgrade cancel", "[...]", "Cancel the downgrade.", session -> downgrade(session, "cancel")));
+                new Command<>(
+                        "downgrade validate",
+                        "VERSION",
+                        "Check that the cluster can be downgraded.",
+                        session -> downgrade(session, "validate")),
+                new Command<>(
+                        "downgrade enable", "VERSION", "Start a downgrade.", session -> downgrade(session, "enable")),
+                new Command<>(
+                        "downgrade cancel", "[...]", "Cancel the downgrade.", session -> downgrade(session, "cancel")));
     }
 
     private static AlarmResponse alarms(Session session) {
@@ -59,7 +66,8 @@ final class MaintenanceCommands {
                     .setMemberID(alarm.getMemberID())
                     .setAlarm(alarm.getAlarm())
                     .build();
-            cleared.addAllAlarms(session.call(MaintenanceGrpc.getAlarmMethod(), request).getAlarmsList());
+            cleared.addAllAlarms(
+                    session.call(MaintenanceGrpc.getAlarmMethod(), request).getAlarmsList());
         }
         print(session, cleared.build());
     }
@@ -68,8 +76,8 @@ final class MaintenanceCommands {
         Printer printer = session.printer;
         printer.result(response)
                 .simple(() -> response.getAlarmsList()
-                        .forEach(alarm -> session.println("memberID:" + Long.toUnsignedString(alarm.getMemberID()) + " alarm:"
-                                + alarm.getAlarm() + (session.level >= 7 ? "" : " "))))
+                        .forEach(alarm -> session.println("memberID:" + Long.toUnsignedString(alarm.getMemberID())
+                                + " alarm:" + alarm.getAlarm() + (session.level >= 7 ? "" : " "))))
                 .fields(() -> {
                     printer.headerFields(response.getHeader());
                     for (AlarmMember alarm : response.getAlarmsList()) {
@@ -97,7 +105,8 @@ final class MaintenanceCommands {
                     DefragmentRequest.getDefaultInstance());
             while (!call.isDone()) {
                 long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
-                session.terminal.progress("defragmenting " + endpoints.get(i) + ", " + seconds + " s", i, endpoints.size());
+                session.terminal.progress(
+                        "defragmenting " + endpoints.get(i) + ", " + seconds + " s", i, endpoints.size());
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
             }
             String took = session.level >= 6 ? ". took " + GoText.elapsed(System.nanoTime() - start) : "";
@@ -107,7 +116,9 @@ final class MaintenanceCommands {
                 session.terminal.flush();
             } catch (Exit e) {
                 session.terminal.report(Exit.plain(
-                                Exit.ERROR, "Failed to defragment " + member + (took.isEmpty() ? "" : took + ".") + " (" + e.reason() + ")")
+                                Exit.ERROR,
+                                "Failed to defragment " + member + (took.isEmpty() ? "" : took + ".") + " ("
+                                        + e.reason() + ")")
                         .withHint(e.hint()));
                 failed = true;
             }
@@ -121,10 +132,11 @@ final class MaintenanceCommands {
         long target = MemberCommands.id(session);
         for (String endpoint : session.endpoints()) {
             Client client = session.connect(List.of(endpoint), "");
-            StatusResponse status =
-                    session.await(session.start(client, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()));
+            StatusResponse status = session.await(
+                    session.start(client, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()));
             if (status.getLeader() == status.getHeader().getMemberId()) {
-                MoveLeaderRequest request = MoveLeaderRequest.newBuilder().setTargetID(target).build();
+                MoveLeaderRequest request =
+                        MoveLeaderRequest.newBuilder().setTargetID(target).build();
                 session.printer
                         .result(session.await(session.start(client, MaintenanceGrpc.getMoveLeaderMethod(), request)))
                         .simple("Leadership transferred from %x to %x".formatted(status.getLeader(), target))

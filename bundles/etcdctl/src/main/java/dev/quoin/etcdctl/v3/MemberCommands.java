@@ -34,7 +34,8 @@ final class MemberCommands {
     static List<Command<Session>> all() {
         Option peerUrls = Option.value("peer-urls", "", "The member's peer URLs, separated by commas.");
         return List.of(
-                new Command<>("member list", "[...]", "List the members.", MemberCommands::list, KvCommands.CONSISTENCY),
+                new Command<>(
+                        "member list", "[...]", "List the members.", MemberCommands::list, KvCommands.CONSISTENCY),
                 new Command<>(
                         "member add",
                         "NAME",
@@ -44,13 +45,15 @@ final class MemberCommands {
                         Option.flag("learner", "Add it as a learner, which does not vote.")),
                 new Command<>("member remove", "ID", "Remove a member.", session -> {
                     MemberRemoveResponse response = session.call(
-                            ClusterGrpc.getMemberRemoveMethod(), MemberRemoveRequest.newBuilder().setID(id(session)).build());
+                            ClusterGrpc.getMemberRemoveMethod(),
+                            MemberRemoveRequest.newBuilder().setID(id(session)).build());
                     changed(session, response, id(session), "removed from", response.getHeader());
                 }),
                 new Command<>("member update", "ID", "Change a member's peer URLs.", MemberCommands::update, peerUrls),
                 new Command<>("member promote", "ID", "Make a learner a voting member.", session -> {
                     MemberPromoteResponse response = session.call(
-                            ClusterGrpc.getMemberPromoteMethod(), MemberPromoteRequest.newBuilder().setID(id(session)).build());
+                            ClusterGrpc.getMemberPromoteMethod(),
+                            MemberPromoteRequest.newBuilder().setID(id(session)).build());
                     changed(session, response, id(session), "promoted in", response.getHeader());
                 }));
     }
@@ -58,7 +61,10 @@ final class MemberCommands {
     private static void update(Session session) {
         MemberUpdateResponse response = session.call(
                 ClusterGrpc.getMemberUpdateMethod(),
-                MemberUpdateRequest.newBuilder().setID(id(session)).addAllPeerURLs(peerUrls(session)).build());
+                MemberUpdateRequest.newBuilder()
+                        .setID(id(session))
+                        .addAllPeerURLs(peerUrls(session))
+                        .build());
         changed(session, response, id(session), "updated in", response.getHeader());
     }
 
@@ -110,7 +116,10 @@ final class MemberCommands {
                 .toList();
         Printer printer = session.printer;
         result(session, response, session.level >= 5)
-                .table(List.of("ID", "Status", "Name", "Peer Addrs", "Client Addrs", "Is Learner").subList(0, columns), rows)
+                .table(
+                        List.of("ID", "Status", "Name", "Peer Addrs", "Client Addrs", "Is Learner")
+                                .subList(0, columns),
+                        rows)
                 .fields(() -> {
                     printer.headerFields(response.getHeader());
                     for (Member member : response.getMembersList()) {
@@ -163,7 +172,8 @@ final class MemberCommands {
         try {
             return Long.parseUnsignedLong(session.arguments.get(0), 16);
         } catch (NumberFormatException e) {
-            throw Exit.badArguments("bad member ID arg " + GoText.quote(session.arguments.get(0)) + ", expecting ID in Hex");
+            throw Exit.badArguments(
+                    "bad member ID arg " + GoText.quote(session.arguments.get(0)) + ", expecting ID in Hex");
         }
     }
 }

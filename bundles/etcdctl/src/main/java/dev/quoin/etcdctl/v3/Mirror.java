@@ -53,12 +53,14 @@ final class Mirror {
     private Mirror(Session session) {
         Arguments arguments = session.arguments;
         if (arguments.on("no-dest-prefix") && !arguments.text("dest-prefix").isEmpty()) {
-            throw Exit.badArguments("`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one");
+            throw Exit.badArguments(
+                    "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one");
         }
         this.session = session;
         this.destination = session.connect(List.of(arguments.get(0)), "dest-");
         this.prefix = Utf8.bytes(arguments.text("prefix"));
-        boolean samePrefix = !arguments.on("no-dest-prefix") && arguments.text("dest-prefix").isEmpty();
+        boolean samePrefix =
+                !arguments.on("no-dest-prefix") && arguments.text("dest-prefix").isEmpty();
         this.destinationPrefix = samePrefix ? prefix : Utf8.bytes(arguments.text("dest-prefix"));
         this.resumeKey = Utf8.bytes(arguments.text("resume-key"));
         this.opsMax = Math.max(1, arguments.number("max-txn-ops"));
@@ -83,13 +85,16 @@ final class Mirror {
                 Option.value("dest-cert", "", "Client certificate file for the destination."),
                 Option.value("dest-key", "", "Client key file for the destination."),
                 Option.value("dest-cacert", "", "Certificate authorities of the destination."),
-                Option.flagOn("dest-insecure-transport", "Use plain text unless a TLS option or an https URL is given."),
+                Option.flagOn(
+                        "dest-insecure-transport", "Use plain text unless a TLS option or an https URL is given."),
                 Option.value("dest-user", "", "NAME or NAME:PASSWORD at the destination."),
                 Option.value("dest-password", "", "Password of --dest-user."));
     }
 
     private void run() {
-        long cluster = read(session.client(), Keys.rangeOfPrefix(prefix).setCountOnly(true)).getHeader().getClusterId();
+        long cluster = read(session.client(), Keys.rangeOfPrefix(prefix).setCountOnly(true))
+                .getHeader()
+                .getClusterId();
         String source = Long.toHexString(cluster) + ":";
         long revision = session.arguments.has("rev") ? session.arguments.number("rev") - 1 : position(source);
         CompletableFuture<Boolean> interrupted = session.terminal.trapSignals();
@@ -133,11 +138,14 @@ final class Mirror {
         long before = total.get();
         ByteString staleFrom = destinationPrefix;
         while (!interrupted.isDone()) {
-            List<ByteString> names = page.getKvsList().stream().map(KeyValue::getKey).toList();
+            List<ByteString> names =
+                    page.getKvsList().stream().map(KeyValue::getKey).toList();
             for (int i = 0; i < names.size(); i += VALUES_PER_PAGE) {
                 ByteString last = names.get(Math.min(names.size(), i + VALUES_PER_PAGE) - 1);
-                RangeRequest.Builder values =
-                        RangeRequest.newBuilder().setKey(names.get(i)).setRangeEnd(after(last)).setRevision(revision);
+                RangeRequest.Builder values = RangeRequest.newBuilder()
+                        .setKey(names.get(i))
+                        .setRangeEnd(after(last))
+                        .setRevision(revision);
                 read(session.client(), values).getKvsList().forEach(this::put);
                 session.terminal.progress("copying " + count + " keys", total.get() - before, count);
             }
@@ -179,7 +187,8 @@ final class Mirror {
 
     /** Returns when interrupted, or when the revision is compacted and a new copy can make up for it. */
     private void follow(String source, long revision, CompletableFuture<Boolean> interrupted) {
-        WatchCreateRequest request = Keys.watchOfPrefix(prefix).setStartRevision(revision + 1).build();
+        WatchCreateRequest request =
+                Keys.watchOfPrefix(prefix).setStartRevision(revision + 1).build();
         try (Watch watch = session.client().watch(request, response -> apply(source, response.getEventsList()))) {
             CompletableFuture.anyOf(watch.done(), interrupted).join();
         } catch (CompletionException e) {
@@ -208,14 +217,18 @@ final class Mirror {
     private void put(KeyValue kv) {
         ByteString key = mapped(kv.getKey());
         if (!key.equals(resumeKey) && !key.isEmpty()) {
-            add(RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(key).setValue(kv.getValue())).build());
+            add(RequestOp.newBuilder()
+                    .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(kv.getValue()))
+                    .build());
             total.incrementAndGet();
         }
     }
 
     private void delete(ByteString key) {
         if (!key.equals(resumeKey) && !key.isEmpty()) {
-            add(RequestOp.newBuilder().setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key)).build());
+            add(RequestOp.newBuilder()
+                    .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key))
+                    .build());
             total.incrementAndGet();
         }
     }

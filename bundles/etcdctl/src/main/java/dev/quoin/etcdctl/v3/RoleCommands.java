@@ -27,17 +27,33 @@ final class RoleCommands {
 
     static List<Command<Session>> all() {
         return List.of(
-                new Command<>("role add", "NAME", "Create a role.", session -> UserCommands.done(
-                        session,
-                        AuthGrpc.getRoleAddMethod(),
-                        AuthRoleAddRequest.newBuilder().setName(UserCommands.name(session)).build(),
-                        "Role " + UserCommands.name(session) + " created")),
-                new Command<>("role delete", "NAME", "Delete a role.", session -> UserCommands.done(
-                        session,
-                        AuthGrpc.getRoleDeleteMethod(),
-                        AuthRoleDeleteRequest.newBuilder().setRole(UserCommands.name(session)).build(),
-                        "Role " + UserCommands.name(session) + " deleted")),
-                new Command<>("role get", "NAME", "Print a role's permissions.", session -> get(session, UserCommands.name(session))),
+                new Command<>(
+                        "role add",
+                        "NAME",
+                        "Create a role.",
+                        session -> UserCommands.done(
+                                session,
+                                AuthGrpc.getRoleAddMethod(),
+                                AuthRoleAddRequest.newBuilder()
+                                        .setName(UserCommands.name(session))
+                                        .build(),
+                                "Role " + UserCommands.name(session) + " created")),
+                new Command<>(
+                        "role delete",
+                        "NAME",
+                        "Delete a role.",
+                        session -> UserCommands.done(
+                                session,
+                                AuthGrpc.getRoleDeleteMethod(),
+                                AuthRoleDeleteRequest.newBuilder()
+                                        .setRole(UserCommands.name(session))
+                                        .build(),
+                                "Role " + UserCommands.name(session) + " deleted")),
+                new Command<>(
+                        "role get",
+                        "NAME",
+                        "Print a role's permissions.",
+                        session -> get(session, UserCommands.name(session))),
                 new Command<>("role list", "", "List the roles.", RoleCommands::list),
                 new Command<>(
                         "role grant-permission",
@@ -56,7 +72,8 @@ final class RoleCommands {
     }
 
     private static void list(Session session) {
-        AuthRoleListResponse roles = session.callPatiently(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance());
+        AuthRoleListResponse roles =
+                session.callPatiently(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance());
         session.printer
                 .result(roles)
                 .simple(() -> roles.getRolesList().forEach(session::println))
@@ -70,8 +87,9 @@ final class RoleCommands {
     }
 
     static void get(Session session, String name) {
-        AuthRoleGetResponse role =
-                session.callPatiently(AuthGrpc.getRoleGetMethod(), AuthRoleGetRequest.newBuilder().setRole(name).build());
+        AuthRoleGetResponse role = session.callPatiently(
+                AuthGrpc.getRoleGetMethod(),
+                AuthRoleGetRequest.newBuilder().setRole(name).build());
         Printer printer = session.printer;
         printer.result(role)
                 .simple(() -> {
@@ -82,7 +100,8 @@ final class RoleCommands {
                             session.println("\t[, <open ended>");
                         }
                         role.getPermList().stream()
-                                .filter(one -> one.getPermType() == type || one.getPermType() == Permission.Type.READWRITE)
+                                .filter(one ->
+                                        one.getPermType() == type || one.getPermType() == Permission.Type.READWRITE)
                                 .forEach(one -> session.println("\t" + describe(one, session.level)));
                     }
                 })
@@ -102,7 +121,8 @@ final class RoleCommands {
         if (permission.getRangeEnd().isEmpty()) {
             return key;
         }
-        boolean prefix = Keys.prefixEnd(permission.getKey()).equals(permission.getRangeEnd()) && (level < 6 || !key.isEmpty());
+        boolean prefix =
+                Keys.prefixEnd(permission.getKey()).equals(permission.getRangeEnd()) && (level < 6 || !key.isEmpty());
         return interval(key, permission.getRangeEnd()) + (prefix ? " (prefix " + key + ")" : "");
     }
 
@@ -111,16 +131,21 @@ final class RoleCommands {
     }
 
     private static void grant(Session session) {
-        int type = List.of("read", "write", "readwrite").indexOf(session.arguments.get(1).toLowerCase(Locale.ROOT));
+        int type = List.of("read", "write", "readwrite")
+                .indexOf(session.arguments.get(1).toLowerCase(Locale.ROOT));
         if (type < 0) {
             throw Exit.badArguments("invalid permission type: " + session.arguments.get(1));
         }
         KeyRange range = range(session, 2);
         AuthRoleGrantPermissionRequest request = AuthRoleGrantPermissionRequest.newBuilder()
                 .setName(UserCommands.name(session))
-                .setPerm(Permission.newBuilder().setPermTypeValue(type).setKey(range.key()).setRangeEnd(range.end()))
+                .setPerm(Permission.newBuilder()
+                        .setPermTypeValue(type)
+                        .setKey(range.key())
+                        .setRangeEnd(range.end()))
                 .build();
-        UserCommands.done(session, AuthGrpc.getRoleGrantPermissionMethod(), request, "Role " + request.getName() + " updated");
+        UserCommands.done(
+                session, AuthGrpc.getRoleGrantPermissionMethod(), request, "Role " + request.getName() + " updated");
     }
 
     private static void revoke(Session session) {
@@ -140,7 +165,8 @@ final class RoleCommands {
     }
 
     private static KeyRange range(Session session, int from) {
-        KeyRange range = KeyRange.of(session.arguments, session.arguments.positional().subList(from, session.arguments.count()));
+        KeyRange range =
+                KeyRange.of(session.arguments, session.arguments.positional().subList(from, session.arguments.count()));
         return range.key().isEmpty() ? new KeyRange(Keys.UNBOUNDED, range.end()) : range;
     }
 }

@@ -183,7 +183,9 @@ final class Session implements AutoCloseable {
             arguments.set(prefix + "user", parts[0]);
             arguments.set(
                     prefix + "password",
-                    parts.length == 2 ? parts[1] : terminal.password(prefix.isEmpty() ? "Password: " : "Destination Password: "));
+                    parts.length == 2
+                            ? parts[1]
+                            : terminal.password(prefix.isEmpty() ? "Password: " : "Destination Password: "));
         }
     }
 
@@ -207,7 +209,8 @@ final class Session implements AutoCloseable {
     /** The time that this JVM needs to load gRPC's transport is granted on top, once. */
     CallOptions deadline() {
         long nanos = arguments.duration("command-timeout").toNanos();
-        return CallOptions.DEFAULT.withDeadlineAfter(Math.max(nanos, nanos + Failures.START_NANOS), TimeUnit.NANOSECONDS);
+        return CallOptions.DEFAULT.withDeadlineAfter(
+                Math.max(nanos, nanos + Failures.START_NANOS), TimeUnit.NANOSECONDS);
     }
 
     <R> R await(CompletableFuture<R> future) {

@@ -43,7 +43,8 @@ final class SnapshotCommands {
                 dataDir,
                 walDir,
                 Option.value("name", "default", "The member's name."),
-                Option.value("initial-cluster", "default=http://localhost:2380", "The members of the restored cluster."),
+                Option.value(
+                        "initial-cluster", "default=http://localhost:2380", "The members of the restored cluster."),
                 Option.value("initial-cluster-token", "etcd-cluster", "The restored cluster's token."),
                 Option.value("initial-advertise-peer-urls", "http://localhost:2380", "The member's peer URLs."),
                 Option.flag("skip-hash-check", "Accept a database file that was copied from a data directory."),
@@ -69,7 +70,8 @@ final class SnapshotCommands {
                         "snapshot restore",
                         "FILE",
                         "Create a data directory from a snapshot.",
-                        session -> Etcdutl.run(session.terminal, List.of("snapshot", "restore"), session.arguments, restore),
+                        session -> Etcdutl.run(
+                                session.terminal, List.of("snapshot", "restore"), session.arguments, restore),
                         restore),
                 new Command<>(
                         "migrate",
@@ -83,7 +85,9 @@ final class SnapshotCommands {
     private static void save(Session session) {
         if (session.endpoints().size() != 1) {
             throw Exit.error(
-                    Exit.INTERRUPTED, "snapshot must be requested to one selected node, not multiple " + GoText.list(session.endpoints()));
+                    Exit.INTERRUPTED,
+                    "snapshot must be requested to one selected node, not multiple "
+                            + GoText.list(session.endpoints()));
         }
         Path file = Path.of(session.arguments.get(0)).toAbsolutePath();
         Path part = Path.of(file + ".part");
@@ -114,7 +118,10 @@ final class SnapshotCommands {
     private static String download(Session session, Path part) throws IOException {
         CallOptions options = session.arguments.has("command-timeout") ? session.deadline() : CallOptions.DEFAULT;
         Iterator<SnapshotResponse> pieces = ClientCalls.blockingServerStreamingCall(
-                session.client().channel(), MaintenanceGrpc.getSnapshotMethod(), options, SnapshotRequest.getDefaultInstance());
+                session.client().channel(),
+                MaintenanceGrpc.getSnapshotMethod(),
+                options,
+                SnapshotRequest.getDefaultInstance());
         Thread main = Thread.currentThread();
         CompletableFuture<?> unused = session.terminal.trapSignals().thenRun(main::interrupt);
         Hasher digest = Hashing.sha256().newHasher();
@@ -132,10 +139,13 @@ final class SnapshotCommands {
                 int body = Math.max(0, unhashed.size() - DIGEST_BYTES);
                 digest.putBytes(unhashed.substring(0, body).toByteArray());
                 tail = unhashed.substring(body);
-                session.terminal.progress(GoText.size(out.position()), out.position(), out.position() + piece.getRemainingBytes());
+                session.terminal.progress(
+                        GoText.size(out.position()), out.position(), out.position() + piece.getRemainingBytes());
             }
-            if (out.position() % PAGE_BYTES != DIGEST_BYTES || !Arrays.equals(digest.hash().asBytes(), tail.toByteArray())) {
-                throw Exit.error(Exit.INTERRUPTED, "the snapshot's sha256 checksum is missing or wrong; nothing was saved");
+            if (out.position() % PAGE_BYTES != DIGEST_BYTES
+                    || !Arrays.equals(digest.hash().asBytes(), tail.toByteArray())) {
+                throw Exit.error(
+                        Exit.INTERRUPTED, "the snapshot's sha256 checksum is missing or wrong; nothing was saved");
             }
             out.force(true);
         }

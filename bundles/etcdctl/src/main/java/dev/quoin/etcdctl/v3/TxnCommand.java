@@ -56,7 +56,8 @@ final class TxnCommand {
     }
 
     private static Compare compare(String line) {
-        Matcher parts = Pattern.compile("(\\w+)\\(\\s*(" + GoText.QUOTED + ")\\)\\s+(=|>|<|!=)\\s+(" + GoText.QUOTED + ")")
+        Matcher parts = Pattern.compile(
+                        "(\\w+)\\(\\s*(" + GoText.QUOTED + ")\\)\\s+(=|>|<|!=)\\s+(" + GoText.QUOTED + ")")
                 .matcher(line);
         if (!parts.lookingAt()) {
             throw Exit.error(Exit.INVALID_INPUT, "malformed comparison: " + line)
@@ -67,13 +68,20 @@ final class TxnCommand {
                 .setKey(Utf8.bytes(GoText.unquote(parts.group(2))))
                 .setResultValue(List.of("=", ">", "<", "!=").indexOf(parts.group(3)));
         return (switch (parts.group(1)) {
-                    case "ver", "version" -> compare.setTarget(Compare.CompareTarget.VERSION).setVersion(number(value, 10));
-                    case "c", "create" -> compare.setTarget(Compare.CompareTarget.CREATE).setCreateRevision(number(value, 10));
-                    case "m", "mod" -> compare.setTarget(Compare.CompareTarget.MOD).setModRevision(number(value, 10));
-                    case "val", "value" -> compare.setTarget(Compare.CompareTarget.VALUE).setValue(Utf8.bytes(value));
-                    case "lease" -> compare.setTarget(Compare.CompareTarget.LEASE).setLease(number(value, 16));
-                    default -> throw Exit.error(
-                            Exit.INVALID_INPUT, "malformed comparison: " + line + " (unknown target " + parts.group(1) + ")");
+                    case "ver", "version" ->
+                        compare.setTarget(Compare.CompareTarget.VERSION).setVersion(number(value, 10));
+                    case "c", "create" ->
+                        compare.setTarget(Compare.CompareTarget.CREATE).setCreateRevision(number(value, 10));
+                    case "m", "mod" ->
+                        compare.setTarget(Compare.CompareTarget.MOD).setModRevision(number(value, 10));
+                    case "val", "value" ->
+                        compare.setTarget(Compare.CompareTarget.VALUE).setValue(Utf8.bytes(value));
+                    case "lease" ->
+                        compare.setTarget(Compare.CompareTarget.LEASE).setLease(number(value, 16));
+                    default ->
+                        throw Exit.error(
+                                Exit.INVALID_INPUT,
+                                "malformed comparison: " + line + " (unknown target " + parts.group(1) + ")");
                 })
                 .build();
     }

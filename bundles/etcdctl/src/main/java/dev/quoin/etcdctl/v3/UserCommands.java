@@ -32,18 +32,22 @@ final class UserCommands {
     private UserCommands() {}
 
     static List<Command<Session>> all() {
-        Option interactive = Option.flagOn("interactive", "Ask for the password twice; false reads it from standard input.");
+        Option interactive =
+                Option.flagOn("interactive", "Ask for the password twice; false reads it from standard input.");
         return List.of(
-                new Command<>("auth enable", "", "Turn authentication on; the user root must exist.", UserCommands::enable),
+                new Command<>(
+                        "auth enable", "", "Turn authentication on; the user root must exist.", UserCommands::enable),
                 new Command<>("auth disable", "", "Turn authentication off.", session -> {
                     session.call(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance());
                     session.println("Authentication Disabled");
                 }),
                 new Command<>("auth status", "", "Print whether authentication is on.", session -> {
-                    AuthStatusResponse status = session.call(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
+                    AuthStatusResponse status =
+                            session.call(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
                     session.printer
                             .result(status)
-                            .simple("Authentication Status: " + status.getEnabled() + "\nAuthRevision: " + status.getAuthRevision())
+                            .simple("Authentication Status: " + status.getEnabled() + "\nAuthRevision: "
+                                    + status.getAuthRevision())
                             .print();
                 }),
                 new Command<>(
@@ -54,28 +58,57 @@ final class UserCommands {
                         interactive,
                         Option.value("new-user-password", "", "The user's password."),
                         Option.flag("no-password", "The user logs in by certificate only.")),
-                new Command<>("user delete", "NAME", "Delete a user.", session -> done(
-                        session,
-                        AuthGrpc.getUserDeleteMethod(),
-                        AuthUserDeleteRequest.newBuilder().setName(name(session)).build(),
-                        "User " + name(session) + " deleted")),
-                new Command<>("user get", "NAME", "Print a user's roles.", UserCommands::get, Option.flag("detail", "Also print their permissions.")),
+                new Command<>(
+                        "user delete",
+                        "NAME",
+                        "Delete a user.",
+                        session -> done(
+                                session,
+                                AuthGrpc.getUserDeleteMethod(),
+                                AuthUserDeleteRequest.newBuilder()
+                                        .setName(name(session))
+                                        .build(),
+                                "User " + name(session) + " deleted")),
+                new Command<>(
+                        "user get",
+                        "NAME",
+                        "Print a user's roles.",
+                        UserCommands::get,
+                        Option.flag("detail", "Also print their permissions.")),
                 new Command<>("user list", "", "List the users.", session -> {
-                    AuthUserListResponse users =
-                            session.callPatiently(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance());
-                    session.printer.result(users).simple(() -> users.getUsersList().forEach(session::println)).print();
+                    AuthUserListResponse users = session.callPatiently(
+                            AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance());
+                    session.printer
+                            .result(users)
+                            .simple(() -> users.getUsersList().forEach(session::println))
+                            .print();
                 }),
-                new Command<>("user passwd", "NAME", "Change a user's password.", UserCommands::changePassword, interactive),
-                new Command<>("user grant-role", "NAME ROLE", "Give a user a role.", session -> done(
-                        session,
-                        AuthGrpc.getUserGrantRoleMethod(),
-                        AuthUserGrantRoleRequest.newBuilder().setUser(name(session)).setRole(session.arguments.get(1)).build(),
-                        "Role " + session.arguments.get(1) + " is granted to user " + name(session))),
-                new Command<>("user revoke-role", "NAME ROLE", "Take a role from a user.", session -> done(
-                        session,
-                        AuthGrpc.getUserRevokeRoleMethod(),
-                        AuthUserRevokeRoleRequest.newBuilder().setName(name(session)).setRole(session.arguments.get(1)).build(),
-                        "Role " + session.arguments.get(1) + " is revoked from user " + name(session))));
+                new Command<>(
+                        "user passwd", "NAME", "Change a user's password.", UserCommands::changePassword, interactive),
+                new Command<>(
+                        "user grant-role",
+                        "NAME ROLE",
+                        "Give a user a role.",
+                        session -> done(
+                                session,
+                                AuthGrpc.getUserGrantRoleMethod(),
+                                AuthUserGrantRoleRequest.newBuilder()
+                                        .setUser(name(session))
+                                        .setRole(session.arguments.get(1))
+                                        .build(),
+                                "Role " + session.arguments.get(1) + " is granted to user " + name(session))),
+                new Command<>(
+                        "user revoke-role",
+                        "NAME ROLE",
+                        "Take a role from a user.",
+                        session -> done(
+                                session,
+                                AuthGrpc.getUserRevokeRoleMethod(),
+                                AuthUserRevokeRoleRequest.newBuilder()
+                                        .setName(name(session))
+                                        .setRole(session.arguments.get(1))
+                                        .build(),
+                                "Role " + session.arguments.get(1) + " is revoked from user " + name(session))));
     }
 
     /** Creates the role root and grants it to the user root where that is missing. */
@@ -86,9 +119,15 @@ final class UserCommands {
             if (!e.reason().endsWith("root user does not have root role")) {
                 throw e;
             }
-            session.call(AuthGrpc.getRoleAddMethod(), AuthRoleAddRequest.newBuilder().setName(ROOT).build());
             session.call(
-                    AuthGrpc.getUserGrantRoleMethod(), AuthUserGrantRoleRequest.newBuilder().setUser(ROOT).setRole(ROOT).build());
+                    AuthGrpc.getRoleAddMethod(),
+                    AuthRoleAddRequest.newBuilder().setName(ROOT).build());
+            session.call(
+                    AuthGrpc.getUserGrantRoleMethod(),
+                    AuthUserGrantRoleRequest.newBuilder()
+                            .setUser(ROOT)
+                            .setRole(ROOT)
+                            .build());
             session.call(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
         }
         session.println("Authentication Enabled");
@@ -130,7 +169,8 @@ final class UserCommands {
         if (password.isEmpty()) {
             throw Exit.badArguments("empty password");
         }
-        if (!password.equals(session.terminal.password("Type password of " + name(session) + " again for confirmation: "))) {
+        if (!password.equals(
+                session.terminal.password("Type password of " + name(session) + " again for confirmation: "))) {
             throw Exit.badArguments("given passwords are different");
         }
         return password;
@@ -138,10 +178,14 @@ final class UserCommands {
 
     private static void get(Session session) {
         AuthUserGetResponse user = session.callPatiently(
-                AuthGrpc.getUserGetMethod(), AuthUserGetRequest.newBuilder().setName(name(session)).build());
+                AuthGrpc.getUserGetMethod(),
+                AuthUserGetRequest.newBuilder().setName(name(session)).build());
         if (!session.arguments.on("detail")) {
             String roles = user.getRolesList().stream().map(role -> " " + role).collect(Collectors.joining());
-            session.printer.result(user).simple("User: " + name(session) + "\nRoles:" + roles).print();
+            session.printer
+                    .result(user)
+                    .simple("User: " + name(session) + "\nRoles:" + roles)
+                    .print();
             return;
         }
         session.println("User: " + name(session));
@@ -161,8 +205,8 @@ final class UserCommands {
         session.printer
                 .result(response)
                 .simple(line)
-                .fields(() -> session.printer.headerFields(
-                        (ResponseHeader) response.getField(response.getDescriptorForType().findFieldByName("header"))))
+                .fields(() -> session.printer.headerFields((ResponseHeader)
+                        response.getField(response.getDescriptorForType().findFieldByName("header"))))
                 .print();
     }
 }

@@ -17,8 +17,19 @@ import java.util.List;
 
 /** The table of the v3 commands. */
 public final class V3Commands {
-    private static final List<String> V2_NAMES =
-            List.of("set", "mk", "rm", "update", "setdir", "mkdir", "rmdir", "updatedir", "ls", "exec-watch", "backup", "cluster-health");
+    private static final List<String> V2_NAMES = List.of(
+            "set",
+            "mk",
+            "rm",
+            "update",
+            "setdir",
+            "mkdir",
+            "rmdir",
+            "updatedir",
+            "ls",
+            "exec-watch",
+            "backup",
+            "cluster-health");
 
     private V3Commands() {}
 
@@ -55,16 +66,20 @@ public final class V3Commands {
                     .forEach(terminal::println);
             return;
         }
-        CommandTable.Match<Session> match =
-                table.match(line.equals(List.of("options")) ? List.of() : line, terminal, name -> Exit.error(
-                                Exit.ERROR, "unknown command " + GoText.quote(name) + " for \"etcdctl\"; see etcdctl --help")
+        CommandTable.Match<Session> match = table.match(
+                line.equals(List.of("options")) ? List.of() : line,
+                terminal,
+                name -> Exit.error(
+                                Exit.ERROR,
+                                "unknown command " + GoText.quote(name) + " for \"etcdctl\"; see etcdctl --help")
                         .withHint(V2_NAMES.contains(name) ? "that is a command of the v2 API; set ETCDCTL_API=2" : ""));
         if (match == null) {
             return;
         }
         Command<Session> command = match.command();
         if (!command.takes(match.arguments().count())) {
-            throw Exit.badArguments("wrong number of arguments; usage: etcdctl " + command.name() + " " + command.synopsis());
+            throw Exit.badArguments(
+                    "wrong number of arguments; usage: etcdctl " + command.name() + " " + command.synopsis());
         }
         try (Session session = new Session(match.arguments(), terminal)) {
             command.action().accept(session);
@@ -78,8 +93,10 @@ public final class V3Commands {
             if (session.wouldPrompt()) {
                 return found;
             }
-            RangeRequest.Builder request =
-                    Keys.rangeOfPrefix(Utf8.bytes(prefix)).setKeysOnly(true).setSerializable(true).setLimit(1);
+            RangeRequest.Builder request = Keys.rangeOfPrefix(Utf8.bytes(prefix))
+                    .setKeysOnly(true)
+                    .setSerializable(true)
+                    .setLimit(1);
             while (found.size() < 100) {
                 RangeResponse response = session.call(KVGrpc.getRangeMethod(), request.build());
                 if (response.getKvsCount() == 0) {

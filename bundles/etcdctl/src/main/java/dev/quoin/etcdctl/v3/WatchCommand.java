@@ -76,9 +76,11 @@ final class WatchCommand {
                 session.await(watch.created());
                 watch.requestProgress();
             });
-        } else if (words.indexOf("watch") == 0 && (words.size() > 1 || !session.terminal.variable("ETCDCTL_WATCH_KEY").isEmpty())) {
-            CompletableFuture<Boolean> unused =
-                    start(Arguments.parse(OPTIONS, words.subList(1, words.size()))).exceptionally(ended::completeExceptionally);
+        } else if (words.indexOf("watch") == 0
+                && (words.size() > 1
+                        || !session.terminal.variable("ETCDCTL_WATCH_KEY").isEmpty())) {
+            CompletableFuture<Boolean> unused = start(Arguments.parse(OPTIONS, words.subList(1, words.size())))
+                    .exceptionally(ended::completeExceptionally);
         } else {
             session.terminal.warn("Invalid command: " + line + " (watch KEY and progress are supported)");
         }
@@ -147,10 +149,14 @@ final class WatchCommand {
             int code = session.terminal.execute(
                     program,
                     Map.of(
-                            "ETCD_WATCH_REVISION", Long.toString(response.getHeader().getRevision()),
-                            "ETCD_WATCH_EVENT_TYPE", GoText.quote(event.getType().name()),
-                            "ETCD_WATCH_KEY", GoText.quote(Utf8.text(event.getKv().getKey())),
-                            "ETCD_WATCH_VALUE", GoText.quote(Utf8.text(event.getKv().getValue()))));
+                            "ETCD_WATCH_REVISION",
+                                    Long.toString(response.getHeader().getRevision()),
+                            "ETCD_WATCH_EVENT_TYPE",
+                                    GoText.quote(event.getType().name()),
+                            "ETCD_WATCH_KEY",
+                                    GoText.quote(Utf8.text(event.getKv().getKey())),
+                            "ETCD_WATCH_VALUE",
+                                    GoText.quote(Utf8.text(event.getKv().getValue()))));
             if (code != 0) {
                 throw Exit.plain(Exit.ERROR, "command " + program + " error (exit status " + code + ")");
             }

@@ -15,7 +15,11 @@ import org.jspecify.annotations.Nullable;
  * @param outputs {@code default} and {@code stderr}, {@code stdout}, {@link #JOURNAL}, or file paths; never empty
  * @param rotation how the files among the outputs are rotated; null for not at all
  */
-public record LogSettings(LogLevel level, LineForm form, List<String> outputs, @Nullable LogRotation rotation) {
+public record LogSettings(
+        LogLevel level,
+        LineForm form,
+        List<String> outputs,
+        @Nullable LogRotation rotation) {
 
     /** System property: a name of {@link LogLevel}. */
     public static final String LEVEL = "dev.quoin.log.level";

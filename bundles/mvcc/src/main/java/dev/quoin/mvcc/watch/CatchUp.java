@@ -38,7 +38,8 @@ final class CatchUp {
     private static final long LAST_STEP = 16;
 
     /** Most encoded bytes of one revision for one watcher. A response cannot be cut within a revision. */
-    static final long REVISION_BYTES_MAX = Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 12);
+    static final long REVISION_BYTES_MAX =
+            Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 12);
 
     private static final Logger LOGGER = LoggerFactory.getLogger(CatchUp.class);
 

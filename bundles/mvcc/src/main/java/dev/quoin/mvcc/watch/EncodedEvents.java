@@ -43,7 +43,8 @@ final class EncodedEvents implements WatchEvents {
         return new AbstractList<>() {
             @Override
             public Event get(int index) {
-                CodedInputStream in = CodedInputStream.newInstance(encoded, offsets[index], encoded.length - offsets[index]);
+                CodedInputStream in =
+                        CodedInputStream.newInstance(encoded, offsets[index], encoded.length - offsets[index]);
                 try {
                     in.readTag();
                     return Event.parseFrom(in.readBytes());

@@ -72,7 +72,8 @@ final class EventRun {
                 portion.add(event);
             }
         }
-        long bytes = portion.events().stream().mapToLong(Event::getSerializedSize).sum();
+        long bytes =
+                portion.events().stream().mapToLong(Event::getSerializedSize).sum();
         return new Selected(portion.events(), portion.upTo(last), bytes);
     }
 

@@ -48,7 +48,8 @@ final class Selections {
             }
             EventRun.Selected selected = run.select(watcher.range, watcher.flavour, watcher.next);
             known = new Selection(
-                    selected.events().isEmpty() ? null : new SharedEvents(revision, selected.events()), selected.upTo());
+                    selected.events().isEmpty() ? null : new SharedEvents(revision, selected.events()),
+                    selected.upTo());
             shared.put(wanted, known);
             bytes += selected.bytes();
         }

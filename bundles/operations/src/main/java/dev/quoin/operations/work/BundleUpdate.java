@@ -168,8 +168,8 @@ public final class BundleUpdate {
         }
         String failure = member && before.served ? tools.readiness.await() : null;
         if (failure != null) {
-            throw new OperationException("the member fails to start with it: " + failure, "See the member's log"
-                    + " for details.");
+            throw new OperationException(
+                    "the member fails to start with it: " + failure, "See the member's log" + " for details.");
         }
         Set<String> waits = before.complete ? tools.components.stillWaitsFor(target) : Set.of();
         if (!waits.isEmpty()) {
@@ -216,8 +216,7 @@ public final class BundleUpdate {
     private void resolve(Bundle target) throws OperationException {
         FrameworkWiring wiring = tools.context.getBundle(0).adapt(FrameworkWiring.class);
         if (!wiring.resolveBundles(java.util.List.of(target))) {
-            throw new OperationException("unresolved imports", "quoin bundles --all lists what is"
-                    + " installed.");
+            throw new OperationException("unresolved imports", "quoin bundles --all lists what is" + " installed.");
         }
     }
 
@@ -239,8 +238,7 @@ public final class BundleUpdate {
         if (end.isEmpty()) {
             throw new OperationException(
                     InstalledBundles.name(target) + " cannot be updated by this command in a container: "
-                            + (isThisOne(target) ? "it runs the command" : "other bundles import its"
-                                    + " packages"),
+                            + (isThisOne(target) ? "it runs the command" : "other bundles import its" + " packages"),
                     "Use the container's update and refresh commands.");
         }
         tools.missing.replacing(true);

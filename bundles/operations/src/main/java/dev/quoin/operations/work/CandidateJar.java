@@ -22,8 +22,8 @@ record CandidateJar(Path file, String name, String version) {
     static CandidateJar read(Path file, Bundle target) throws OperationException {
         if (!Files.isReadable(file)) {
             throw new OperationException(
-                    "cannot read " + file, "The jar must be on the member's machine and readable by the member's"
-                            + " user.");
+                    "cannot read " + file,
+                    "The jar must be on the member's machine and readable by the member's" + " user.");
         }
         CandidateJar jar = read(file);
         if (!jar.name.equals(InstalledBundles.name(target))) {

@@ -57,9 +57,7 @@ public final class Overrides {
             return staged;
         } catch (IOException e) {
             throw new OperationException(
-                    "cannot copy " + jar + " to " + directory + ": " + e,
-                    "Check free space and write permission.",
-                    e);
+                    "cannot copy " + jar + " to " + directory + ": " + e, "Check free space and write permission.", e);
         }
     }
 

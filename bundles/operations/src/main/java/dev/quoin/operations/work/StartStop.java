@@ -33,8 +33,7 @@ public final class StartStop {
     public String start(RunningOperation operation, Bundle bundle) throws OperationException {
         if (InstalledBundles.isFragment(bundle)) {
             throw new OperationException(
-                    InstalledBundles.name(bundle) + " is a fragment",
-                    "Start its host bundle instead.");
+                    InstalledBundles.name(bundle) + " is a fragment", "Start its host bundle instead.");
         }
         boolean ran = bundle.getState() == Bundle.ACTIVE;
         boolean lacked = !missing.missing().isEmpty();

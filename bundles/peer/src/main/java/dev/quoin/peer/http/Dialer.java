@@ -84,7 +84,8 @@ public final class Dialer {
         return connected;
     }
 
-    private void prepare(MemberUrl url, @Nullable Proxy proxy, long timeoutMillis, CompletableFuture<Channel> connected) {
+    private void prepare(
+            MemberUrl url, @Nullable Proxy proxy, long timeoutMillis, CompletableFuture<Channel> connected) {
         String host = proxy == null ? url.host() : proxy.host();
         try {
             Queue<SocketAddress> addresses = new ArrayDeque<>();

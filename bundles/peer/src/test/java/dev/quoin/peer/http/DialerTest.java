@@ -86,7 +86,8 @@ final class DialerTest {
     void tlsGoesThroughATunnel() throws Exception {
         Map<String, Object> flags = Map.of(
                 "listen-peer-urls", "https://127.0.0.1:0", "peer-auto-tls", true, "data-dir", directory.toString());
-        try (PeerPort member = PeerPort.open((request, responder) -> responder.respond(200, "text/plain", "hi"), flags)) {
+        try (PeerPort member =
+                PeerPort.open((request, responder) -> responder.respond(200, "text/plain", "hi"), flags)) {
             CompletableFuture<PeerResponse> response = get("https://member.test:2380", "HTTPS_PROXY");
             try (Socket in = proxy.accept();
                     Socket out = new Socket(InetAddress.getLoopbackAddress(), member.port())) {

@@ -25,7 +25,8 @@ final class Addresses {
         List<SrvRecord> endpoints = new ArrayList<>();
         for (String endpoint : given) {
             Matcher url = URL.matcher(endpoint);
-            endpoints.add(parse(url.matches() ? url.group(1) : endpoint, "error parsing endpoint \"" + endpoint + "\""));
+            endpoints.add(
+                    parse(url.matches() ? url.group(1) : endpoint, "error parsing endpoint \"" + endpoint + "\""));
         }
         if (endpoints.isEmpty()) {
             throw new ProxyException("no endpoints found");
@@ -36,8 +37,9 @@ final class Addresses {
     /** The address to bind, which no endpoint may lead back to. */
     static InetSocketAddress listen(String text, List<SrvRecord> endpoints) throws ProxyException {
         SrvRecord own = parse(text, "failed to validate listen address: " + text);
-        InetSocketAddress address =
-                own.host().isEmpty() ? new InetSocketAddress(own.port()) : new InetSocketAddress(own.host(), own.port());
+        InetSocketAddress address = own.host().isEmpty()
+                ? new InetSocketAddress(own.port())
+                : new InetSocketAddress(own.host(), own.port());
         if (address.isUnresolved()) {
             throw new ProxyException("failed to resolve listen host: " + own.host());
         }
@@ -45,8 +47,9 @@ final class Addresses {
             try {
                 for (InetAddress target : InetAddress.getAllByName(endpoint.host())) {
                     if (endpoint.port() == own.port() && reaches(target, address.getAddress())) {
-                        throw new ProxyException("SRV or endpoint (" + endpoint.address() + "->" + target.getHostAddress()
-                                + ":" + endpoint.port() + ") should not resolve to the gateway listen addr (" + text + ")");
+                        throw new ProxyException("SRV or endpoint (" + endpoint.address() + "->"
+                                + target.getHostAddress() + ":" + endpoint.port()
+                                + ") should not resolve to the gateway listen addr (" + text + ")");
                     }
                 }
             } catch (UnknownHostException | SocketException e) {

@@ -24,14 +24,17 @@ final class EndpointPicker {
 
     /** An endpoint that was not tried, or null. Inactive ones come last, since they may have recovered. */
     synchronized @Nullable SrvRecord pick(Set<SrvRecord> tried) {
-        List<SrvRecord> left = endpoints.stream().filter(e -> !tried.contains(e)).toList();
-        List<SrvRecord> active = left.stream().filter(e -> !inactive.contains(e)).toList();
+        List<SrvRecord> left =
+                endpoints.stream().filter(e -> !tried.contains(e)).toList();
+        List<SrvRecord> active =
+                left.stream().filter(e -> !inactive.contains(e)).toList();
         return left.isEmpty() ? null : pickAmong(active.isEmpty() ? left : active);
     }
 
     private SrvRecord pickAmong(List<SrvRecord> candidates) {
         int priority = candidates.stream().mapToInt(SrvRecord::priority).min().orElseThrow();
-        List<SrvRecord> best = candidates.stream().filter(e -> e.priority() == priority).toList();
+        List<SrvRecord> best =
+                candidates.stream().filter(e -> e.priority() == priority).toList();
         List<SrvRecord> unweighted = best.stream().filter(e -> e.weight() == 0).toList();
         int total = best.stream().mapToInt(SrvRecord::weight).sum();
         if (total == 0 || (!unweighted.isEmpty() && random.nextInt(UNWEIGHTED_ODDS) == 0)) {

@@ -31,7 +31,8 @@ public final class GatewayComponent {
         run = ProxyRun.start(host, started -> open(started, config));
     }
 
-    private static void open(ProxyRun run, GatewayConfig config) throws ProxyException, IOException, InterruptedException {
+    private static void open(ProxyRun run, GatewayConfig config)
+            throws ProxyException, IOException, InterruptedException {
         List<SrvRecord> endpoints = SrvEndpoints.find(
                 run,
                 config.discovery$_$srv(),

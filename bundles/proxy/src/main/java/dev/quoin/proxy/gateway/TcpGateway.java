@@ -65,9 +65,11 @@ final class TcpGateway implements AutoCloseable {
                     + String.valueOf(bound.cause().getMessage()).toLowerCase(Locale.ROOT));
         }
         network.track(bound.channel());
-        var unused = network.loops().scheduleWithFixedDelay(this::probe, retryMillis, retryMillis, TimeUnit.MILLISECONDS);
+        var unused =
+                network.loops().scheduleWithFixedDelay(this::probe, retryMillis, retryMillis, TimeUnit.MILLISECONDS);
         LOG.atInfo()
-                .addKeyValue("endpoints", endpoints.stream().map(SrvRecord::address).toList())
+                .addKeyValue(
+                        "endpoints", endpoints.stream().map(SrvRecord::address).toList())
                 .log("ready to proxy client requests");
         return ((InetSocketAddress) bound.channel().localAddress()).getPort();
     }
@@ -89,7 +91,8 @@ final class TcpGateway implements AutoCloseable {
             return;
         }
         tried.add(endpoint);
-        Promise<Channel> dialled = network.connect(client.eventLoop(), endpoint.host(), endpoint.port(), CONNECT_MILLIS_MAX);
+        Promise<Channel> dialled =
+                network.connect(client.eventLoop(), endpoint.host(), endpoint.port(), CONNECT_MILLIS_MAX);
         Network.whenDone(dialled, () -> {
             if (dialled.isSuccess()) {
                 activate(endpoint);

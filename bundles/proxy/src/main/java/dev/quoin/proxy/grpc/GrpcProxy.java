@@ -56,7 +56,8 @@ final class GrpcProxy implements ProxyRun.Opener {
         for (ServerServiceDefinition service : services.definitions()) {
             run.publish(BindableService.class, () -> service, Map.of());
         }
-        HealthHandler health = new HealthHandler(services.backend(), loop, !options().before35());
+        HealthHandler health =
+                new HealthHandler(services.backend(), loop, !options().before35());
         run.serve("/health", health, "client", "metrics");
         run.serve(HealthHandler.PROXY_PATH, health, "client", "metrics");
         run.serve("/metrics", new MemberMetricsHandler(cluster, network, tls), "client", "metrics");
@@ -91,9 +92,14 @@ final class GrpcProxy implements ProxyRun.Opener {
         }
     }
 
-    private Client connect(ProxyRun run, @Nullable ClientTls tls) throws ProxyException, IOException, InterruptedException {
+    private Client connect(ProxyRun run, @Nullable ClientTls tls)
+            throws ProxyException, IOException, InterruptedException {
         List<SrvRecord> discovered = SrvEndpoints.find(
-                run, config.discovery$_$srv(), config.discovery$_$srv$_$name(), config.insecure$_$discovery(), config.cacert());
+                run,
+                config.discovery$_$srv(),
+                config.discovery$_$srv$_$name(),
+                config.insecure$_$discovery(),
+                config.cacert());
         ClientBuilder builder = Client.builder()
                 .endpoints(
                         discovered.isEmpty()
@@ -102,7 +108,8 @@ final class GrpcProxy implements ProxyRun.Opener {
                 .executor(Runnable::run)
                 .keepAlive(
                         Duration.ofMillis(Math.max(0, config.dial$_$keepalive$_$time())),
-                        Duration.ofMillis(config.dial$_$keepalive$_$timeout() > 0 ? config.dial$_$keepalive$_$timeout() : 20_000),
+                        Duration.ofMillis(
+                                config.dial$_$keepalive$_$timeout() > 0 ? config.dial$_$keepalive$_$timeout() : 20_000),
                         config.permit$_$without$_$stream())
                 .maxMessageBytes(limit(config.max$_$send$_$bytes()), limit(config.max$_$recv$_$bytes()));
         return (tls == null ? builder : builder.tls(tls)).build();
@@ -135,7 +142,8 @@ final class GrpcProxy implements ProxyRun.Opener {
         try {
             X509Certificate certificate = (X509Certificate)
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(first));
-            Matcher name = COMMON_NAME.matcher(certificate.getSubjectX500Principal().getName(X500Principal.RFC2253));
+            Matcher name =
+                    COMMON_NAME.matcher(certificate.getSubjectX500Principal().getName(X500Principal.RFC2253));
             if (name.find()) {
                 throw new ProxyException("cert has non empty Common Name (" + name.group(1) + "): " + file);
             }

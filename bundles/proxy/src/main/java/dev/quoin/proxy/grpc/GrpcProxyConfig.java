@@ -11,7 +11,8 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
     @AttributeDefinition(description = "Client endpoints of the cluster")
     String[] endpoints() default "127.0.0.1:2379";
 
-    @AttributeDefinition(description = "Time between updates of the endpoints from the member list; 0 never (milliseconds)")
+    @AttributeDefinition(
+            description = "Time between updates of the endpoints from the member list; 0 never (milliseconds)")
     long endpoints$_$auto$_$sync$_$interval() default 0;
 
     @AttributeDefinition(description = "DNS domain whose SRV records list the endpoints")
@@ -65,7 +66,8 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
     @AttributeDefinition(description = "Never return a revision older than one already returned")
     boolean experimental$_$serializable$_$ordering() default false;
 
-    @AttributeDefinition(description = "Key prefix of read leases, which let the proxy answer linearizable reads itself")
+    @AttributeDefinition(
+            description = "Key prefix of read leases, which let the proxy answer linearizable reads itself")
     String experimental$_$leasing$_$prefix() default "";
 
     @AttributeDefinition(description = "Log the method, status and duration of each call")

@@ -22,7 +22,8 @@ import java.util.function.Function;
 /** {@code /health} reads a key from the cluster. {@code /proxy/health} also checks that the thread of watches responds. */
 final class HealthHandler implements HttpHandler {
     static final String PROXY_PATH = "/proxy/health";
-    private static final RangeRequest PROBE = RangeRequest.newBuilder().setKey(Keys.of("a")).setCountOnly(true).build();
+    private static final RangeRequest PROBE =
+            RangeRequest.newBuilder().setKey(Keys.of("a")).setCountOnly(true).build();
     private static final int READ_SECONDS_MAX = 1;
     private static final int WATCH_SECONDS_MAX = 3;
 
@@ -40,7 +41,9 @@ final class HealthHandler implements HttpHandler {
     public void handle(HttpRequest request, HttpResponder responder) {
         if (!request.method().equals("GET")) {
             responder.respond(
-                    405, Map.of("Allow", "GET", "Content-Type", "text/plain; charset=utf-8"), "Method Not Allowed\n".getBytes(UTF_8));
+                    405,
+                    Map.of("Allow", "GET", "Content-Type", "text/plain; charset=utf-8"),
+                    "Method Not Allowed\n".getBytes(UTF_8));
             return;
         }
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(READ_SECONDS_MAX, TimeUnit.SECONDS);
@@ -66,6 +69,7 @@ final class HealthHandler implements HttpHandler {
         if (withReason) {
             health.addProperty("reason", reason);
         }
-        responder.respond(reason.isEmpty() ? 200 : 503, "text/plain; charset=utf-8", health + (reason.isEmpty() ? "" : "\n"));
+        responder.respond(
+                reason.isEmpty() ? 200 : 503, "text/plain; charset=utf-8", health + (reason.isEmpty() ? "" : "\n"));
     }
 }

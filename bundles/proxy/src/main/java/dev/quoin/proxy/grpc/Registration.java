@@ -72,20 +72,24 @@ final class Registration implements AutoCloseable {
                 .setValue(Keys.of(entry.toString()))
                 .setLease(lease.id())
                 .build();
-        return backend.put(put).thenRun(() -> LOG.atInfo()
-                .addKeyValue("addr", options.address())
-                .addKeyValue("lease-ttl", options.ttlSeconds())
-                .log("registered session with lease"));
+        return backend.put(put)
+                .thenRun(() -> LOG.atInfo()
+                        .addKeyValue("addr", options.address())
+                        .addKeyValue("lease-ttl", options.ttlSeconds())
+                        .log("registered session with lease"));
     }
 
     /** The registered proxies, or this one alone if none is known. */
     CompletableFuture<MemberListResponse> members() {
-        MemberListResponse alone =
-                MemberListResponse.newBuilder().addMembers(member(hostname, options.address())).build();
+        MemberListResponse alone = MemberListResponse.newBuilder()
+                .addMembers(member(hostname, options.address()))
+                .build();
         if (options.prefix().isEmpty()) {
             return CompletableFuture.completedFuture(alone);
         }
-        return backend.range(Keys.rangeOfPrefix(Keys.of(options.prefix() + "/")).setSerializable(true).build())
+        return backend.range(Keys.rangeOfPrefix(Keys.of(options.prefix() + "/"))
+                        .setSerializable(true)
+                        .build())
                 .thenApply(entries -> {
                     MemberListResponse.Builder list = MemberListResponse.newBuilder();
                     entries.getKvsList().forEach(entry -> parse(entry).ifPresent(list::addMembers));
@@ -96,9 +100,12 @@ final class Registration implements AutoCloseable {
 
     private static Optional<Member> parse(KeyValue stored) {
         try {
-            JsonObject entry = JsonParser.parseString(stored.getValue().toStringUtf8()).getAsJsonObject();
-            JsonObject metadata = JsonParser.parseString(entry.get("Metadata").getAsString()).getAsJsonObject();
-            return Optional.of(member(metadata.get("name").getAsString(), entry.get("Addr").getAsString()));
+            JsonObject entry =
+                    JsonParser.parseString(stored.getValue().toStringUtf8()).getAsJsonObject();
+            JsonObject metadata =
+                    JsonParser.parseString(entry.get("Metadata").getAsString()).getAsJsonObject();
+            return Optional.of(
+                    member(metadata.get("name").getAsString(), entry.get("Addr").getAsString()));
         } catch (RuntimeException notAProxy) {
             return Optional.empty();
         }

@@ -85,7 +85,8 @@ final class Services implements AutoCloseable {
                 ? null
                 : new Leasing(ordered, backend, loop, Keys.of(options.leasingPrefix()));
         RangeCache cache = new RangeCache(meters, System::nanoTime);
-        Backend cached = new CachingBackend(leasing == null ? ordered : leasing, cache, ordering == null ? () -> 0 : ordering::floor);
+        Backend cached = new CachingBackend(
+                leasing == null ? ordered : leasing, cache, ordering == null ? () -> 0 : ordering::floor);
         for (MethodDescriptor<?, ?> method : KVGrpc.getServiceDescriptor().getMethods()) {
             if (method.getType() == MethodDescriptor.MethodType.UNARY) {
                 unary(method, cached);
@@ -102,7 +103,9 @@ final class Services implements AutoCloseable {
         handlers.put(
                 WatchGrpc.getWatchMethod().getFullMethodName(),
                 new WatchProxy(backend, loop, meters, options.maxSendBytes(), options.before35()).definition());
-        handle(LeaseGrpc.getLeaseKeepAliveMethod(), new KeepAliveProxy(Backend.over(backend.channel(), RENEWAL_TIMEOUT), loop));
+        handle(
+                LeaseGrpc.getLeaseKeepAliveMethod(),
+                new KeepAliveProxy(Backend.over(backend.channel(), RENEWAL_TIMEOUT), loop));
         if (!options.registration().address().isEmpty()) {
             handle(ClusterGrpc.getMemberListMethod(), new UnaryHandler<>((caller, request) -> registration.members()));
         }

@@ -33,7 +33,8 @@ public final class Network implements AutoCloseable {
     private final io.netty.channel.group.ChannelGroup channels;
 
     public Network(String name, int threads) {
-        loops = new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
+        loops = new MultiThreadIoEventLoopGroup(
+                threads, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
         lookups = Executors.newFixedThreadPool(LOOKUP_THREADS, new DefaultThreadFactory(name + "-lookup", true));
         channels = new io.netty.channel.group.DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
     }
@@ -83,7 +84,8 @@ public final class Network implements AutoCloseable {
         return result;
     }
 
-    private static void connect(Bootstrap bootstrap, Iterator<InetAddress> addresses, int port, Promise<Channel> result) {
+    private static void connect(
+            Bootstrap bootstrap, Iterator<InetAddress> addresses, int port, Promise<Channel> result) {
         ChannelFuture attempt = bootstrap.connect(new InetSocketAddress(addresses.next(), port));
         whenDone(attempt, () -> {
             if (attempt.isSuccess()) {

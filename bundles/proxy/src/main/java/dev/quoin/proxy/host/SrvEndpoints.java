@@ -34,7 +34,8 @@ public final class SrvEndpoints {
         if (insecure) {
             return found;
         }
-        SSLContext tls = ClientTls.fromFiles(Settings.file(caFile), null, null, false).sslContext();
+        SSLContext tls =
+                ClientTls.fromFiles(Settings.file(caFile), null, null, false).sslContext();
         List<SrvRecord> valid = new ArrayList<>();
         for (SrvRecord record : found) {
             try {

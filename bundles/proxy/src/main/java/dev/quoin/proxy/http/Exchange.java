@@ -33,7 +33,12 @@ public final class Exchange {
     private boolean informational;
     private boolean done;
 
-    Exchange(EventLoop loop, FullHttpRequest request, HttpBackends.Receiver receiver, long readMillis, Consumer<Channel> pool) {
+    Exchange(
+            EventLoop loop,
+            FullHttpRequest request,
+            HttpBackends.Receiver receiver,
+            long readMillis,
+            Consumer<Channel> pool) {
         this.loop = loop;
         this.request = request;
         this.receiver = receiver;

@@ -13,6 +13,7 @@ import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.ssl.SslHandler;
@@ -20,7 +21,6 @@ import io.netty.handler.timeout.WriteTimeoutHandler;
 import io.netty.util.concurrent.Promise;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import io.netty.handler.codec.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -49,10 +49,10 @@ public final class HttpBackends {
         void end();
 
         /**
-     * Reports that there is no complete response.
-     *
-     * @param sent whether the member may have received the request
-     */
+         * Reports that there is no complete response.
+         *
+         * @param sent whether the member may have received the request
+         */
         void failed(Throwable cause, boolean sent);
     }
 
@@ -73,7 +73,8 @@ public final class HttpBackends {
     public Exchange send(MemberUrl member, FullHttpRequest request, Receiver receiver) {
         Exchange exchange = new Exchange(loop, request, receiver, timeouts.read(), channel -> release(member, channel));
         loop.execute(() -> {
-            Channel pooled = idle.computeIfAbsent(member, url -> new ArrayDeque<>()).poll();
+            Channel pooled =
+                    idle.computeIfAbsent(member, url -> new ArrayDeque<>()).poll();
             if (pooled != null) {
                 exchange.start(pooled);
             } else {
@@ -117,8 +118,12 @@ public final class HttpBackends {
                 channel.pipeline().addLast(new WriteTimeoutHandler(timeouts.write(), TimeUnit.MILLISECONDS));
             }
             channel.pipeline()
-                    .addLast(new HttpClientCodec(HEADER_BYTES_MAX, HEADER_BYTES_MAX, CHUNK_BYTES_MAX), new Exchange.Slot());
-            Network.whenDone(channel.closeFuture(), () -> requireNonNull(idle.get(member)).remove(channel));
+                    .addLast(
+                            new HttpClientCodec(HEADER_BYTES_MAX, HEADER_BYTES_MAX, CHUNK_BYTES_MAX),
+                            new Exchange.Slot());
+            Network.whenDone(
+                    channel.closeFuture(),
+                    () -> requireNonNull(idle.get(member)).remove(channel));
             channel.config().setAutoRead(true);
             if (handshake == null) {
                 exchange.start(channel);

@@ -47,7 +47,8 @@ final class ClusterFile {
 
     Optional<List<String>> read() throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            JsonObject saved = JsonParser.parseString(new String(in.readNBytes(BYTES_MAX), UTF_8)).getAsJsonObject();
+            JsonObject saved = JsonParser.parseString(new String(in.readNBytes(BYTES_MAX), UTF_8))
+                    .getAsJsonObject();
             return Optional.of(strings(saved.get(FIELD))).filter(urls -> !urls.isEmpty());
         } catch (NoSuchFileException e) {
             return Optional.empty();
@@ -78,6 +79,8 @@ final class ClusterFile {
     static List<String> strings(@Nullable JsonElement array) {
         return array == null || array.isJsonNull()
                 ? List.of()
-                : array.getAsJsonArray().asList().stream().map(JsonElement::getAsString).toList();
+                : array.getAsJsonArray().asList().stream()
+                        .map(JsonElement::getAsString)
+                        .toList();
     }
 }

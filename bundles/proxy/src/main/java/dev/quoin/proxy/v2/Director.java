@@ -39,7 +39,10 @@ final class Director {
     void replace(List<String> clientUrls) {
         List<MemberUrl> next = new ArrayList<>();
         for (String url : clientUrls) {
-            parse(url).ifPresentOrElse(next::add, () -> LOG.atInfo().addKeyValue("url", url).log("upstream URL invalid"));
+            parse(url)
+                    .ifPresentOrElse(
+                            next::add,
+                            () -> LOG.atInfo().addKeyValue("url", url).log("upstream URL invalid"));
         }
         Collections.shuffle(next);
         members = List.copyOf(next);

@@ -97,7 +97,10 @@ final class Forwarding implements HttpBackends.Receiver {
         }
         MemberUrl member = candidates.get(attempts++);
         FullHttpRequest copy = new DefaultFullHttpRequest(
-                HttpVersion.HTTP_1_1, HttpMethod.valueOf(request.method()), target, Unpooled.wrappedBuffer(request.body()));
+                HttpVersion.HTTP_1_1,
+                HttpMethod.valueOf(request.method()),
+                target,
+                Unpooled.wrappedBuffer(request.body()));
         HttpHeaders sent = copy.headers();
         request.headers().forEach((name, values) -> {
             if (!HOP_BY_HOP.contains(name) && !name.startsWith(":")) {
@@ -171,7 +174,8 @@ final class Forwarding implements HttpBackends.Receiver {
         }
         meters.dropped(request.method(), "failed_sending_request");
         director.failed(candidates.get(attempts - 1), cause);
-        boolean repeatable = !sent || request.method().equals("GET") || request.method().equals("HEAD");
+        boolean repeatable =
+                !sent || request.method().equals("GET") || request.method().equals("HEAD");
         if (repeatable && attempts < candidates.size()) {
             attempt();
         } else {

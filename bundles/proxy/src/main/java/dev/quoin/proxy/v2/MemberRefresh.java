@@ -54,7 +54,9 @@ final class MemberRefresh implements AutoCloseable {
                 if (!announced && !endpoints.isEmpty()) {
                     announced = true;
                     LOG.atInfo()
-                            .addKeyValue("endpoints", endpoints.stream().map(MemberUrl::toString).toList())
+                            .addKeyValue(
+                                    "endpoints",
+                                    endpoints.stream().map(MemberUrl::toString).toList())
                             .log("httpproxy: endpoints found");
                 }
                 Thread.sleep(endpoints.isEmpty() ? Math.min(intervalMillis, EMPTY_RETRY_MILLIS) : intervalMillis);
@@ -67,16 +69,21 @@ final class MemberRefresh implements AutoCloseable {
 
     void refresh() throws InterruptedException {
         String error = "no valid peer URL";
-        for (MemberUrl peer : peerUrls.stream().flatMap(url -> Director.parse(url).stream()).toList()) {
+        for (MemberUrl peer :
+                peerUrls.stream().flatMap(url -> Director.parse(url).stream()).toList()) {
             try {
-                byte[] body = peers.get(peer, "/members", LIST_BYTES_MAX, ANSWER_TIMEOUT).get();
+                byte[] body = peers.get(peer, "/members", LIST_BYTES_MAX, ANSWER_TIMEOUT)
+                        .get();
                 apply(JsonParser.parseString(new String(body, UTF_8)).getAsJsonArray());
                 return;
             } catch (ExecutionException | RuntimeException e) {
                 error = peer + ": " + (e.getCause() == null ? e : e.getCause()).getMessage();
             }
         }
-        LOG.atWarn().addKeyValue("peer-urls", peerUrls).addKeyValue("error", error).log("failed to get cluster from remote peers");
+        LOG.atWarn()
+                .addKeyValue("peer-urls", peerUrls)
+                .addKeyValue("error", error)
+                .log("failed to get cluster from remote peers");
     }
 
     private void apply(JsonArray members) {

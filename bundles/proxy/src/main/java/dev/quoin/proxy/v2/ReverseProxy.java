@@ -45,7 +45,13 @@ final class ReverseProxy implements HttpHandler {
         } else if (request.path().equals(CONFIG_PATH)) {
             responder.respond(
                     405,
-                    Map.of("Allow", "GET", "Content-Type", "text/plain; charset=utf-8", "X-Content-Type-Options", "nosniff"),
+                    Map.of(
+                            "Allow",
+                            "GET",
+                            "Content-Type",
+                            "text/plain; charset=utf-8",
+                            "X-Content-Type-Options",
+                            "nosniff"),
                     "Method Not Allowed\n".getBytes(UTF_8));
         } else {
             forward(request, responder, available);
@@ -62,7 +68,8 @@ final class ReverseProxy implements HttpHandler {
             meters.dropped(request.method(), "too_many_requests");
             Forwarding.error(responder, 429, "too many requests");
         } else {
-            new Forwarding(request, responder, available, members, director, meters, () -> budget.release(bytes)).start();
+            new Forwarding(request, responder, available, members, director, meters, () -> budget.release(bytes))
+                    .start();
         }
     }
 }

@@ -69,7 +69,8 @@ final class V2Proxy implements ProxyRun.Opener {
         for (String member : Settings.list(new String[] {cluster})) {
             String url = member.substring(member.indexOf('=') + 1);
             if (Director.parse(url).isEmpty()) {
-                throw new ProxyException("error setting up initial cluster: \"" + member + "\" is not name=http(s)://host:port");
+                throw new ProxyException(
+                        "error setting up initial cluster: \"" + member + "\" is not name=http(s)://host:port");
             }
             urls.add(url);
         }
@@ -88,7 +89,11 @@ final class V2Proxy implements ProxyRun.Opener {
     }
 
     private ClientTls peerTls(boolean skipVerify) throws IOException {
-        return tls(config.peer$_$trusted$_$ca$_$file(), config.peer$_$cert$_$file(), config.peer$_$key$_$file(), skipVerify);
+        return tls(
+                config.peer$_$trusted$_$ca$_$file(),
+                config.peer$_$cert$_$file(),
+                config.peer$_$key$_$file(),
+                skipVerify);
     }
 
     private static ClientTls tls(String ca, String cert, String key, boolean skipVerify) throws IOException {

@@ -26,19 +26,38 @@ final class V2ProxyMeters {
     }
 
     void dropped(String method, String reason) {
-        count("etcd_proxy_dropped_total", "Requests that the proxy dropped.", "method", label(method), "proxying_error", reason);
+        count(
+                "etcd_proxy_dropped_total",
+                "Requests that the proxy dropped.",
+                "method",
+                label(method),
+                "proxying_error",
+                reason);
     }
 
     void handled(String method, int status, long nanos) {
-        count("etcd_proxy_handled_total", "Requests that a member answered.", "code", Integer.toString(status), "method", label(method));
+        count(
+                "etcd_proxy_handled_total",
+                "Requests that a member answered.",
+                "code",
+                Integer.toString(status),
+                "method",
+                label(method));
         durations
-                .computeIfAbsent(label(method), key -> meters.histogram(
-                        "etcd_proxy_handling_duration_seconds", "Time until a member's response began.", BOUNDS, "method", key))
+                .computeIfAbsent(
+                        label(method),
+                        key -> meters.histogram(
+                                "etcd_proxy_handling_duration_seconds",
+                                "Time until a member's response began.",
+                                BOUNDS,
+                                "method",
+                                key))
                 .observeNanos(nanos);
     }
 
     private void count(String name, String help, String... labels) {
-        counters.computeIfAbsent(name + String.join(" ", labels), key -> meters.counter(name, help, labels)).increment();
+        counters.computeIfAbsent(name + String.join(" ", labels), key -> meters.counter(name, help, labels))
+                .increment();
     }
 
     private static String label(String method) {

@@ -44,7 +44,8 @@ final class TcpGatewayTest {
         SrvRecord heavy = endpoint(2, 1, 30);
         SrvRecord spare = endpoint(3, 2, 100);
         EndpointPicker picker = new EndpointPicker(List.of(spare, light, heavy), new Random(1));
-        List<SrvRecord> picks = Stream.generate(() -> picker.pick(Set.of())).limit(4000).toList();
+        List<SrvRecord> picks =
+                Stream.generate(() -> picker.pick(Set.of())).limit(4000).toList();
         assertThat(picks).doesNotContain(spare);
         assertThat(Collections.frequency(picks, heavy)).isBetween(2900, 3100);
         picker.deactivate(light);
@@ -100,8 +101,10 @@ final class TcpGatewayTest {
     @ValueSource(booleans = {true, false})
     void stopsTheWriterWhileTheOtherSideReadsNothing(boolean upstream) throws Exception {
         try (ServerSocketChannel member = listen(0);
-                TcpGateway gateway = new TcpGateway(List.of(endpoint(member.socket().getLocalPort(), 0, 0)), 0);
-                SocketChannel client = SocketChannel.open(new InetSocketAddress(LOOPBACK, gateway.listen(new InetSocketAddress(LOOPBACK, 0))));
+                TcpGateway gateway =
+                        new TcpGateway(List.of(endpoint(member.socket().getLocalPort(), 0, 0)), 0);
+                SocketChannel client = SocketChannel.open(
+                        new InetSocketAddress(LOOPBACK, gateway.listen(new InetSocketAddress(LOOPBACK, 0))));
                 SocketChannel served = member.accept();
                 Selector selector = Selector.open()) {
             SocketChannel writer = upstream ? client : served;
@@ -113,13 +116,18 @@ final class TcpGatewayTest {
             }
             writer.shutdownOutput();
             assertThat(written).isLessThan(limit);
-            assertThat((upstream ? served : client).socket().getInputStream().transferTo(OutputStream.nullOutputStream())).isEqualTo(written);
+            assertThat((upstream ? served : client)
+                            .socket()
+                            .getInputStream()
+                            .transferTo(OutputStream.nullOutputStream()))
+                    .isEqualTo(written);
         }
     }
 
     @Test
     void refusesBadAddressesInEtcdsWords() {
-        assertThatThrownBy(() -> Addresses.endpoints(List.of("nohost"))).hasMessage("error parsing endpoint \"nohost\"");
+        assertThatThrownBy(() -> Addresses.endpoints(List.of("nohost")))
+                .hasMessage("error parsing endpoint \"nohost\"");
         assertThatThrownBy(() -> Addresses.listen("127.0.0.1:1", Addresses.endpoints(List.of("https://127.0.0.1:1/"))))
                 .hasMessageEndingWith("should not resolve to the gateway listen addr (127.0.0.1:1)");
     }

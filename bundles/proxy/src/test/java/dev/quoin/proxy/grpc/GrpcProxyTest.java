@@ -70,7 +70,10 @@ final class GrpcProxyTest {
     }
 
     private static RangeRequest stale(String key) {
-        return RangeRequest.newBuilder().setKey(Keys.of(key)).setSerializable(true).build();
+        return RangeRequest.newBuilder()
+                .setKey(Keys.of(key))
+                .setSerializable(true)
+                .build();
     }
 
     private static String value(CompletableFuture<RangeResponse> range) {
@@ -78,7 +81,10 @@ final class GrpcProxyTest {
     }
 
     private static String value(Client client, String key) {
-        return client.get(key).join().map(stored -> stored.getValue().toStringUtf8()).orElse("absent");
+        return client.get(key)
+                .join()
+                .map(stored -> stored.getValue().toStringUtf8())
+                .orElse("absent");
     }
 
     private static List<String> keys(Client client, String prefix) {
@@ -106,29 +112,45 @@ final class GrpcProxyTest {
     @Test
     void sharesNothingBetweenUsers() throws Exception {
         for (String user : List.of("root", "guest")) {
-            direct.call(AuthGrpc.getUserAddMethod(), AuthUserAddRequest.newBuilder()
-                    .setName(user).setPassword("pw").setOptions(UserAddOptions.getDefaultInstance()).build()).join();
+            direct.call(
+                            AuthGrpc.getUserAddMethod(),
+                            AuthUserAddRequest.newBuilder()
+                                    .setName(user)
+                                    .setPassword("pw")
+                                    .setOptions(UserAddOptions.getDefaultInstance())
+                                    .build())
+                    .join();
         }
-        direct.call(AuthGrpc.getUserGrantRoleMethod(), AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build()).join();
+        direct.call(
+                        AuthGrpc.getUserGrantRoleMethod(),
+                        AuthUserGrantRoleRequest.newBuilder()
+                                .setUser("root")
+                                .setRole("root")
+                                .build())
+                .join();
         try (RunningProxy proxy = RunningProxy.of(etcd, "", "");
                 Client root = proxy.builder().credentials("root", "pw").build();
                 Client guest = proxy.builder().credentials("guest", "pw").build()) {
             proxy.client.put("secret", "s").join();
             proxy.client.range(stale("secret")).join();
-            proxy.client.call(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance()).join();
+            proxy.client
+                    .call(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance())
+                    .join();
             try (RawWatch allowed = new RawWatch(root);
                     RawWatch denied = new RawWatch(guest)) {
                 assertThat(value(root.range(stale("secret")))).isEqualTo("s");
                 assertFails(guest.range(stale("secret")), Status.Code.PERMISSION_DENIED);
                 assertFails(proxy.client.range(stale("secret")), Status.Code.INVALID_ARGUMENT);
-                WatchCreateRequest.Builder watch = WatchCreateRequest.newBuilder().setKey(Keys.of("secret"));
+                WatchCreateRequest.Builder watch =
+                        WatchCreateRequest.newBuilder().setKey(Keys.of("secret"));
                 assertThat(allowed.create(watch).getCanceled()).isFalse();
                 assertThat(denied.create(watch).getCancelReason())
                         .isEqualTo("rpc error: code = PermissionDenied desc = etcdserver: permission denied");
                 long revision = root.put("secret", "t").join().getHeader().getRevision();
                 assertThat(allowed.revisions(1)).containsExactly(revision);
             } finally {
-                root.call(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance()).join();
+                root.call(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance())
+                        .join();
             }
         }
     }
@@ -137,38 +159,90 @@ final class GrpcProxyTest {
     void noRequestLeavesItsNamespace() throws Exception {
         long shared = direct.lease(Duration.ofMinutes(5)).join().id();
         for (String outside : List.of("ns", "ns0", "zz")) {
-            direct.put(PutRequest.newBuilder().setKey(Keys.of(outside)).setLease(shared).build()).join();
+            direct.put(PutRequest.newBuilder()
+                            .setKey(Keys.of(outside))
+                            .setLease(shared)
+                            .build())
+                    .join();
         }
         try (RunningProxy proxy = RunningProxy.of(etcd, "ns/", "");
                 RawWatch all = new RawWatch(proxy.client)) {
             Client client = proxy.client;
             all.create(WatchCreateRequest.newBuilder().setRangeEnd(Keys.UNBOUNDED));
             direct.put("outside", "").join();
-            client.put(PutRequest.newBuilder().setKey(Keys.of("a")).setLease(shared).build()).join();
+            client.put(PutRequest.newBuilder()
+                            .setKey(Keys.of("a"))
+                            .setLease(shared)
+                            .build())
+                    .join();
             assertThat(all.take().getEvents(0).getKv().getKey()).isEqualTo(Keys.of("a"));
             assertThat(keys(client, "")).containsExactly("a");
-            assertThat(client.call(LeaseGrpc.getLeaseTimeToLiveMethod(),
-                    LeaseTimeToLiveRequest.newBuilder().setID(shared).setKeys(true).build()).join().getKeysList())
+            assertThat(client.call(
+                                    LeaseGrpc.getLeaseTimeToLiveMethod(),
+                                    LeaseTimeToLiveRequest.newBuilder()
+                                            .setID(shared)
+                                            .setKeys(true)
+                                            .build())
+                            .join()
+                            .getKeysList())
                     .containsExactly(Keys.of("a"));
-            assertFails(client.call(LeaseGrpc.getLeaseRevokeMethod(), LeaseRevokeRequest.newBuilder().setID(shared).build()),
+            assertFails(
+                    client.call(
+                            LeaseGrpc.getLeaseRevokeMethod(),
+                            LeaseRevokeRequest.newBuilder().setID(shared).build()),
                     Status.Code.PERMISSION_DENIED);
-            assertFails(client.call(MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance()), Status.Code.PERMISSION_DENIED);
-            assertFails(client.delete(DeleteRangeRequest.newBuilder().setRangeEnd(Keys.UNBOUNDED).build()), Status.Code.INVALID_ARGUMENT);
+            assertFails(
+                    client.call(MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance()),
+                    Status.Code.PERMISSION_DENIED);
+            assertFails(
+                    client.delete(DeleteRangeRequest.newBuilder()
+                            .setRangeEnd(Keys.UNBOUNDED)
+                            .build()),
+                    Status.Code.INVALID_ARGUMENT);
 
-            ByteString lock = client.call(LockGrpc.getLockMethod(), LockRequest.newBuilder().setName(Keys.of("l")).setLease(shared).build())
-                    .join().getKey();
+            ByteString lock = client.call(
+                            LockGrpc.getLockMethod(),
+                            LockRequest.newBuilder()
+                                    .setName(Keys.of("l"))
+                                    .setLease(shared)
+                                    .build())
+                    .join()
+                    .getKey();
             assertThat(keys(direct, "ns/l")).containsExactly("ns/" + lock.toStringUtf8());
-            client.call(LockGrpc.getUnlockMethod(), UnlockRequest.newBuilder().setKey(lock).build()).join();
-            LeaderKey leader = client.call(ElectionGrpc.getCampaignMethod(),
-                    CampaignRequest.newBuilder().setName(Keys.of("e")).setLease(shared).build()).join().getLeader();
-            assertThat(keys(direct, "ns/e")).containsExactly("ns/" + leader.getKey().toStringUtf8());
-            client.call(ElectionGrpc.getResignMethod(), ResignRequest.newBuilder().setLeader(leader).build()).join();
+            client.call(
+                            LockGrpc.getUnlockMethod(),
+                            UnlockRequest.newBuilder().setKey(lock).build())
+                    .join();
+            LeaderKey leader = client.call(
+                            ElectionGrpc.getCampaignMethod(),
+                            CampaignRequest.newBuilder()
+                                    .setName(Keys.of("e"))
+                                    .setLease(shared)
+                                    .build())
+                    .join()
+                    .getLeader();
+            assertThat(keys(direct, "ns/e"))
+                    .containsExactly("ns/" + leader.getKey().toStringUtf8());
+            client.call(
+                            ElectionGrpc.getResignMethod(),
+                            ResignRequest.newBuilder().setLeader(leader).build())
+                    .join();
 
             RequestOp.Builder deleteAll = RequestOp.newBuilder()
-                    .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(Keys.UNBOUNDED).setRangeEnd(Keys.UNBOUNDED).setPrevKv(true));
+                    .setRequestDeleteRange(DeleteRangeRequest.newBuilder()
+                            .setKey(Keys.UNBOUNDED)
+                            .setRangeEnd(Keys.UNBOUNDED)
+                            .setPrevKv(true));
             TxnResponse nested = client.txn(TxnRequest.newBuilder()
-                    .addSuccess(RequestOp.newBuilder().setRequestTxn(TxnRequest.newBuilder().addSuccess(deleteAll))).build()).join();
-            assertThat(nested.getResponses(0).getResponseTxn().getResponses(0).getResponseDeleteRange().getPrevKvsList())
+                            .addSuccess(RequestOp.newBuilder()
+                                    .setRequestTxn(TxnRequest.newBuilder().addSuccess(deleteAll)))
+                            .build())
+                    .join();
+            assertThat(nested.getResponses(0)
+                            .getResponseTxn()
+                            .getResponses(0)
+                            .getResponseDeleteRange()
+                            .getPrevKvsList())
                     .extracting(KeyValue::getKey)
                     .containsExactly(Keys.of("a"));
             assertThat(keys(direct, "ns")).containsExactly("ns", "ns0");
@@ -180,13 +254,17 @@ final class GrpcProxyTest {
         try (RunningProxy holder = RunningProxy.of(etcd, "", "leases/");
                 RunningProxy writer = RunningProxy.of(etcd, "", "leases/")) {
             writer.client.put("leased", "1").join();
-            await().forever().until(() -> value(holder.client, "leased").equals("1") && !keys(direct, "leases/").isEmpty());
+            await().forever()
+                    .until(() -> value(holder.client, "leased").equals("1")
+                            && !keys(direct, "leases/").isEmpty());
             holder.client.put("leased", "2").join();
             assertThat(value(holder.client, "leased")).isEqualTo("2");
             holder.relay.hang();
             assertThat(value(holder.client, "leased")).isEqualTo("2");
-            CompletableFuture<DeleteRangeResponse> delete = writer.client.delete(
-                    DeleteRangeRequest.newBuilder().setKey(Keys.of("leased")).setRangeEnd(Keys.of("leasee")).build());
+            CompletableFuture<DeleteRangeResponse> delete = writer.client.delete(DeleteRangeRequest.newBuilder()
+                    .setKey(Keys.of("leased"))
+                    .setRangeEnd(Keys.of("leasee"))
+                    .build());
             await().forever().until(() -> value(direct, "leases/leased").equals("REVOKE"));
             assertThat(value(direct, "leased")).isEqualTo("2");
             holder.relay.restore();
@@ -198,16 +276,23 @@ final class GrpcProxyTest {
     @Test
     void registeredProxiesAreTheMemberList() throws IOException {
         try (RunningProxy first = new RunningProxy(etcd, "", "", new Registration.Options("first:1", "proxies", 60))) {
-            try (RunningProxy second = new RunningProxy(etcd, "", "", new Registration.Options("second:2", "proxies", 60))) {
+            try (RunningProxy second =
+                    new RunningProxy(etcd, "", "", new Registration.Options("second:2", "proxies", 60))) {
                 await().forever().until(() -> members(second).equals(List.of("first:1", "second:2")));
-                assertThat(value(direct, "proxies/first:1")).startsWith("{\"Op\":0,\"Addr\":\"first:1\",\"Metadata\":\"{\\\"name\\\":");
+                assertThat(value(direct, "proxies/first:1"))
+                        .startsWith("{\"Op\":0,\"Addr\":\"first:1\",\"Metadata\":\"{\\\"name\\\":");
             }
             await().forever().until(() -> members(first).equals(List.of("first:1")));
         }
     }
 
     private static List<String> members(RunningProxy proxy) {
-        return proxy.client.call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance()).join().getMembersList().stream()
+        return proxy
+                .client
+                .call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())
+                .join()
+                .getMembersList()
+                .stream()
                 .map(member -> member.getClientURLs(0))
                 .toList();
     }
@@ -217,17 +302,26 @@ final class GrpcProxyTest {
         try (RunningProxy proxy = RunningProxy.of(etcd, "", "")) {
             proxy.client.get("warm").join();
             proxy.relay.hang();
-            RangeRequest large = RangeRequest.newBuilder().setKey(Keys.of("k".repeat(1 << 20))).build();
+            RangeRequest large = RangeRequest.newBuilder()
+                    .setKey(Keys.of("k".repeat(1 << 20)))
+                    .build();
             List<CompletableFuture<RangeResponse>> waiting = new ArrayList<>();
             for (int i = 0; i < 70; i++) {
                 waiting.add(proxy.client.range(large));
             }
             await().forever().until(() -> waiting.stream().anyMatch(CompletableFuture::isDone));
-            assertFails(waiting.stream().filter(CompletableFuture::isDone).findFirst().orElseThrow(), Status.Code.RESOURCE_EXHAUSTED);
+            assertFails(
+                    waiting.stream()
+                            .filter(CompletableFuture::isDone)
+                            .findFirst()
+                            .orElseThrow(),
+                    Status.Code.RESOURCE_EXHAUSTED);
             waiting.forEach(call -> call.cancel(false));
             proxy.relay.cut();
             proxy.relay.restore();
-            await().forever().ignoreExceptions().until(() -> value(proxy.client, "warm").equals("absent"));
+            await().forever()
+                    .ignoreExceptions()
+                    .until(() -> value(proxy.client, "warm").equals("absent"));
         }
     }
 
@@ -236,10 +330,14 @@ final class GrpcProxyTest {
         try (RunningProxy proxy = RunningProxy.of(etcd, "", "")) {
             direct.put("large", "x".repeat(1 << 20)).join();
             List<SnapshotResponse> parts = new ArrayList<>();
-            MaintenanceGrpc.newBlockingStub(proxy.client.channel()).snapshot(SnapshotRequest.getDefaultInstance()).forEachRemaining(parts::add);
+            MaintenanceGrpc.newBlockingStub(proxy.client.channel())
+                    .snapshot(SnapshotRequest.getDefaultInstance())
+                    .forEachRemaining(parts::add);
             assertThat(parts.stream().mapToLong(part -> part.getBlob().size()).sum())
                     .isGreaterThan(1 << 20)
-                    .isEqualTo(parts.get(0).getRemainingBytes() + parts.get(0).getBlob().size() + 32);
+                    .isEqualTo(parts.get(0).getRemainingBytes()
+                            + parts.get(0).getBlob().size()
+                            + 32);
         }
     }
 }

@@ -50,7 +50,8 @@ final class RawWatch extends ClientCall.Listener<WatchResponse> implements AutoC
         while (revisions.size() < count) {
             WatchResponse response = take();
             assertThat(response.getCanceled()).isFalse();
-            response.getEventsList().forEach(event -> revisions.add(event.getKv().getModRevision()));
+            response.getEventsList()
+                    .forEach(event -> revisions.add(event.getKv().getModRevision()));
         }
         return revisions;
     }

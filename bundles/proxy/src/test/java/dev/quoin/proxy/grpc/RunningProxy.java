@@ -28,9 +28,14 @@ final class RunningProxy implements AutoCloseable {
     private final Services services;
     private final Server server;
 
-    RunningProxy(EtcdProcess member, String namespace, String leasingPrefix, Registration.Options registration) throws IOException {
+    RunningProxy(EtcdProcess member, String namespace, String leasingPrefix, Registration.Options registration)
+            throws IOException {
         relay = new TcpRelay(member.clientPort());
-        cluster = Client.builder().endpoints(relay.url()).executor(Runnable::run).failoverTimeout(Duration.ofSeconds(60)).build();
+        cluster = Client.builder()
+                .endpoints(relay.url())
+                .executor(Runnable::run)
+                .failoverTimeout(Duration.ofSeconds(60))
+                .build();
         services = new Services(
                 cluster,
                 network.loops().next(),
@@ -51,15 +56,20 @@ final class RunningProxy implements AutoCloseable {
 
     static EtcdProcess member(Path directory) throws IOException {
         EtcdProcess.assumeInstalled();
-        return EtcdProcess.start(directory, "--heartbeat-interval=10", "--election-timeout=100", "--bcrypt-cost=4", "--unsafe-no-fsync");
+        return EtcdProcess.start(
+                directory, "--heartbeat-interval=10", "--election-timeout=100", "--bcrypt-cost=4", "--unsafe-no-fsync");
     }
 
     static Client direct(EtcdProcess member) {
-        return Client.builder().endpoints(member.url()).failoverTimeout(Duration.ofSeconds(60)).build();
+        return Client.builder()
+                .endpoints(member.url())
+                .failoverTimeout(Duration.ofSeconds(60))
+                .build();
     }
 
     static void assertFails(CompletableFuture<?> future, Status.Code code) {
-        assertThatThrownBy(future::join).satisfies(e -> assertThat(Status.fromThrowable(e).getCode()).isEqualTo(code));
+        assertThatThrownBy(future::join)
+                .satisfies(e -> assertThat(Status.fromThrowable(e).getCode()).isEqualTo(code));
     }
 
     ClientBuilder builder() {

@@ -64,7 +64,8 @@ final class WatchProxyTest {
     private static void awaitWatchesAtTheMember(int count) {
         await().forever().until(() -> {
             try (InputStream page = URI.create(etcd.url() + "/metrics").toURL().openStream()) {
-                return new String(page.readAllBytes(), UTF_8).contains("\netcd_debugging_mvcc_watcher_total " + count + "\n");
+                return new String(page.readAllBytes(), UTF_8)
+                        .contains("\netcd_debugging_mvcc_watcher_total " + count + "\n");
             }
         });
     }
@@ -129,7 +130,10 @@ final class WatchProxyTest {
         try (RawWatch stream = new RawWatch(proxy.client)) {
             put("old", "1");
             long revision = put("old", "2");
-            direct.call(KVGrpc.getCompactMethod(), CompactionRequest.newBuilder().setRevision(revision).build()).join();
+            direct.call(
+                            KVGrpc.getCompactMethod(),
+                            CompactionRequest.newBuilder().setRevision(revision).build())
+                    .join();
             stream.create(of("old").setStartRevision(revision - 1));
             assertThat(stream.take().getCompactRevision()).isEqualTo(revision);
             stream.create(of("quiet"));
@@ -137,7 +141,8 @@ final class WatchProxyTest {
             long newest = put("elsewhere", "1");
             stream.send(WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance()));
             WatchResponse progress = stream.take();
-            assertThat(List.of(progress.getWatchId(), progress.getHeader().getRevision())).containsExactly(-1L, newest);
+            assertThat(List.of(progress.getWatchId(), progress.getHeader().getRevision()))
+                    .containsExactly(-1L, newest);
         }
     }
 
@@ -151,7 +156,9 @@ final class WatchProxyTest {
         Map<RawWatch, WatchCreateRequest.Builder> watchers = new LinkedHashMap<>();
         for (int step = 0; step < 100; step++) {
             String key = prefix + random.nextInt(3);
-            long revision = random.nextBoolean() ? put(key, "v" + step) : direct.delete(key).join().getHeader().getRevision();
+            long revision = random.nextBoolean()
+                    ? put(key, "v" + step)
+                    : direct.delete(key).join().getHeader().getRevision();
             if (random.nextInt(6) == 0) {
                 WatchCreateRequest.Builder request = Keys.watchOfPrefix(Keys.of(prefix))
                         .setPrevKv(random.nextBoolean())
@@ -161,7 +168,8 @@ final class WatchProxyTest {
                 }
                 RawWatch stream = new RawWatch(proxy.client);
                 assertThat(stream.create(request).getHeader().getRevision()).isEqualTo(revision);
-                watchers.put(stream, request.getStartRevision() == 0 ? request.setStartRevision(revision + 1) : request);
+                watchers.put(
+                        stream, request.getStartRevision() == 0 ? request.setStartRevision(revision + 1) : request);
             }
         }
         long last = put(prefix + "last", "");

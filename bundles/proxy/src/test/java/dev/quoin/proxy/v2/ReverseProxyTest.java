@@ -58,8 +58,10 @@ final class ReverseProxyTest {
     }
 
     private void send(String method, long readMillis) {
-        HttpBackends members = new HttpBackends(network, ClientTls.system(), new HttpBackends.Timeouts(0, 0, readMillis));
-        Map<String, List<String>> headers = Map.of("x-forwarded-for", List.of("earlier"), "connection", List.of("close"));
+        HttpBackends members =
+                new HttpBackends(network, ClientTls.system(), new HttpBackends.Timeouts(0, 0, readMillis));
+        Map<String, List<String>> headers =
+                Map.of("x-forwarded-for", List.of("earlier"), "connection", List.of("close"));
         new ReverseProxy(members, director, false, Meters.NONE)
                 .handle(new HttpRequest(method, "/k", Map.of(), headers, new byte[0], "client", "[::1]:9", ""), answer);
     }
@@ -74,7 +76,9 @@ final class ReverseProxyTest {
         first.close();
         send("PUT", 0);
         try (Socket member = second.accept()) {
-            assertThat(head(member)).contains("PUT /k HTTP/1.1", "x-forwarded-for: earlier, ::1").doesNotContain("connection: close");
+            assertThat(head(member))
+                    .contains("PUT /k HTTP/1.1", "x-forwarded-for: earlier, ::1")
+                    .doesNotContain("connection: close");
             member.getOutputStream().write("HTTP/1.1 201 Created\r\nContent-Length: 2\r\n\r\nok".getBytes(UTF_8));
             assertThat(answer.result.join()).isEqualTo("201 ok");
         }
@@ -98,7 +102,8 @@ final class ReverseProxyTest {
         try (Socket member = first.accept()) {
             head(member);
             FutureTask<Boolean> writer = new FutureTask<>(() -> {
-                member.getOutputStream().write(("HTTP/1.1 200 OK\r\nContent-Length: " + length + "\r\n\r\n").getBytes(UTF_8));
+                member.getOutputStream()
+                        .write(("HTTP/1.1 200 OK\r\nContent-Length: " + length + "\r\n\r\n").getBytes(UTF_8));
                 member.getOutputStream().write(new byte[length]);
                 return true;
             });

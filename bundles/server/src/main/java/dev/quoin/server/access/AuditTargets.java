@@ -12,9 +12,31 @@ final class AuditTargets {
     private static final int CHARS_MAX = 1_100;
 
     private static final Set<String> FIELDS = Set.of(
-            "key", "range_end", "lease", "ID", "TTL", "revision", "name", "user", "role", "perm", "permType",
-            "peerURLs", "isLearner", "targetID", "memberID", "action", "alarm", "version", "compare", "success",
-            "failure", "request_range", "request_put", "request_delete_range", "request_txn");
+            "key",
+            "range_end",
+            "lease",
+            "ID",
+            "TTL",
+            "revision",
+            "name",
+            "user",
+            "role",
+            "perm",
+            "permType",
+            "peerURLs",
+            "isLearner",
+            "targetID",
+            "memberID",
+            "action",
+            "alarm",
+            "version",
+            "compare",
+            "success",
+            "failure",
+            "request_range",
+            "request_put",
+            "request_delete_range",
+            "request_txn");
 
     private final StringBuilder text = new StringBuilder();
 
@@ -54,7 +76,8 @@ final class AuditTargets {
             quote(bytes);
         } else if (value instanceof String string) {
             quote(ByteString.copyFromUtf8(string));
-        } else if (value instanceof Long id && (field.getName().endsWith("ID") || field.getName().equals("lease"))) {
+        } else if (value instanceof Long id
+                && (field.getName().endsWith("ID") || field.getName().equals("lease"))) {
             text.append(Long.toHexString(id));
         } else {
             text.append(value);

@@ -84,7 +84,8 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
     @Override
     public void requireRoot(Caller caller, String action, Reply<String> reply) {
         Call call = new Call(caller, action, null, Kind.LOCAL_ACTION, Requirement.ROOT);
-        gate.admit(call, reply, checked -> checked.done(authorizer.identity(caller).user()));
+        gate.admit(
+                call, reply, checked -> checked.done(authorizer.identity(caller).user()));
     }
 
     @Override
@@ -110,7 +111,12 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
             propose(entry, reply, applied -> {
                 if (authorizer.store().state().revision() == login.revision()) {
                     boolean signed = !login.signedToken().isEmpty();
-                    reply.done(signed ? applied.toBuilder().setToken(login.signedToken()).build() : applied);
+                    reply.done(
+                            signed
+                                    ? applied.toBuilder()
+                                            .setToken(login.signedToken())
+                                            .build()
+                                    : applied);
                 } else if (attempt < LOGIN_ATTEMPTS_MAX) {
                     login(request, reply, attempt + 1);
                 } else {
@@ -212,7 +218,8 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
             reply.failed(e);
         } catch (RuntimeException e) {
             LOG.atError().setCause(e).log("failed to serve an auth request");
-            reply.failed(new MemberException(EtcdError.Code.INTERNAL, "etcdserver: auth request failed; see the member's log"));
+            reply.failed(new MemberException(
+                    EtcdError.Code.INTERNAL, "etcdserver: auth request failed; see the member's log"));
         }
     }
 

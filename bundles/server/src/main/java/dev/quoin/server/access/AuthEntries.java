@@ -60,7 +60,8 @@ final class AuthEntries {
                 entry.setPassword(plain(add.getPassword())).setHashedPassword(hashed(add.getPassword()));
             }
             return entry.build();
-        } else if (request instanceof AuthUserChangePasswordRequest change && !change.getPassword().isEmpty()) {
+        } else if (request instanceof AuthUserChangePasswordRequest change
+                && !change.getPassword().isEmpty()) {
             return change.toBuilder()
                     .setPassword(plain(change.getPassword()))
                     .setHashedPassword(hashed(change.getPassword()))

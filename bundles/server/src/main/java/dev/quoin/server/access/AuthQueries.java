@@ -55,7 +55,10 @@ final class AuthQueries {
             if (roles == null) {
                 throw new MemberException(EtcdError.USER_NOT_FOUND);
             }
-            return AuthUserGetResponse.newBuilder().setHeader(header).addAllRoles(roles).build();
+            return AuthUserGetResponse.newBuilder()
+                    .setHeader(header)
+                    .addAllRoles(roles)
+                    .build();
         } else if (request instanceof AuthRoleGetRequest get) {
             List<Permission> permissions = state.permissionsOf(get.getRole());
             if (permissions == null) {
@@ -67,9 +70,15 @@ final class AuthQueries {
                     .addAllPerm(everything ? List.of(EVERYTHING) : permissions)
                     .build();
         } else if (request instanceof AuthUserListRequest) {
-            return AuthUserListResponse.newBuilder().setHeader(header).addAllUsers(state.users()).build();
+            return AuthUserListResponse.newBuilder()
+                    .setHeader(header)
+                    .addAllUsers(state.users())
+                    .build();
         } else if (request instanceof AuthRoleListRequest) {
-            return AuthRoleListResponse.newBuilder().setHeader(header).addAllRoles(state.roles()).build();
+            return AuthRoleListResponse.newBuilder()
+                    .setHeader(header)
+                    .addAllRoles(state.roles())
+                    .build();
         }
         return AuthStatusResponse.newBuilder()
                 .setHeader(header)

@@ -184,7 +184,8 @@ public final class Gate implements AutoCloseable {
         @Nullable
         MemberException succeeded(@Nullable T response) {
             AuthState now = store.state();
-            MemberException refusal = now == admitted ? null : authorizer.refusal(now, call.caller(), call.requirement());
+            MemberException refusal =
+                    now == admitted ? null : authorizer.refusal(now, call.caller(), call.requirement());
             return refusal == null ? null : refused(call, refusal);
         }
     }

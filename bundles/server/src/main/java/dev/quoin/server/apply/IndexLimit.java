@@ -42,7 +42,9 @@ public final class IndexLimit {
     /** For the heap of this process. */
     public static IndexLimit of(Supplier<MvccStore> keyValues, Supplier<StateStore> store) {
         return new IndexLimit(
-                keyValues, () -> store.get().durable() ? 0 : store.get().sizeInUse(), Runtime.getRuntime().maxMemory());
+                keyValues,
+                () -> store.get().durable() ? 0 : store.get().sizeInUse(),
+                Runtime.getRuntime().maxMemory());
     }
 
     /** Publishes the limit and how much of it is used. */
@@ -100,8 +102,9 @@ public final class IndexLimit {
         // Small deletions always pass: they are the way out.
         long free = Math.max(limitBytes + limitBytes / 8 - heldBytes(), heapBytes / 32);
         if (needed > free) {
-            throw MemberException.exhausted("deleting these keys at once needs about " + (needed >> 20)
-                    + " MiB of heap, and " + (free >> 20) + " MiB are free; delete smaller ranges and compact in between");
+            throw MemberException.exhausted(
+                    "deleting these keys at once needs about " + (needed >> 20) + " MiB of heap, and " + (free >> 20)
+                            + " MiB are free; delete smaller ranges and compact in between");
         }
     }
 }

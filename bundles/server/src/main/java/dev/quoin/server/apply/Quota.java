@@ -33,7 +33,10 @@ public final class Quota {
 
     /** @param indexLimit null for none; it counts also where there is no quota */
     public Quota(
-            long configuredBytes, BooleanSupplier countsNested, LongSupplier sizeBytes, @Nullable IndexLimit indexLimit) {
+            long configuredBytes,
+            BooleanSupplier countsNested,
+            LongSupplier sizeBytes,
+            @Nullable IndexLimit indexLimit) {
         this.indexLimit = indexLimit;
         this.countsNested = countsNested;
         this.sizeBytes = sizeBytes;

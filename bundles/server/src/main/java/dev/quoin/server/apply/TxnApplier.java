@@ -55,7 +55,8 @@ public final class TxnApplier {
             try {
                 return read(TxnPath.decide(store.get(), revision, request), revision);
             } catch (CompactedException e) {
-                // A compaction came in between. The next round sees it, and refuses the ranges that asked for a revision below it.
+                // A compaction came in between. The next round sees it, and refuses the ranges that asked for a
+                // revision below it.
             } catch (FutureRevisionException e) {
                 throw new MemberException(EtcdError.FUTURE_REVISION);
             }
@@ -64,16 +65,18 @@ public final class TxnApplier {
 
     private Answer read(TxnPath path, long revision)
             throws MemberException, BackendException, CompactedException, FutureRevisionException {
-        refuse(path.firstRefusal(op -> TxnPath.rangeRefusal(op, revision, store.get().compactRevision())));
+        refuse(path.firstRefusal(
+                op -> TxnPath.rangeRefusal(op, revision, store.get().compactRevision())));
         TxnAnswer answer = new TxnAnswer(path.succeeded());
         answer.header(headers.at(revision));
         try {
             for (RequestOp op : path.branch()) {
                 RangeRequest request = op.getRequestRange();
-                KeyRange range = store.get().openRange(
-                        request.getKey(),
-                        KeyRanges.end(request.getRangeEnd()),
-                        request.getRevision() > 0 ? request.getRevision() : revision);
+                KeyRange range = store.get()
+                        .openRange(
+                                request.getKey(),
+                                KeyRanges.end(request.getRangeEnd()),
+                                request.getRevision() > 0 ? request.getRevision() : revision);
                 answer.add(op.getRequestCase(), Listing.of(range, query(request), Headers.inner(revision)));
             }
         } catch (CompactedException | FutureRevisionException | BackendException | RuntimeException e) {
@@ -89,7 +92,8 @@ public final class TxnApplier {
             return null;
         }
         TxnPath path = TxnPath.decide(store.get(), request);
-        return path.firstRefusal(op -> TxnPath.rangeRefusal(op, store.get().revision(), store.get().compactRevision()));
+        return path.firstRefusal(op ->
+                TxnPath.rangeRefusal(op, store.get().revision(), store.get().compactRevision()));
     }
 
     /**
@@ -109,7 +113,8 @@ public final class TxnApplier {
             revision = txn.revision();
             txn.end();
         }
-        EtcdError unreadable = path.firstRefusal(op -> TxnPath.rangeRefusal(op, revision, store.get().compactRevision()));
+        EtcdError unreadable = path.firstRefusal(
+                op -> TxnPath.rangeRefusal(op, revision, store.get().compactRevision()));
         if (unreadable != null) {
             answer.close();
             throw new MemberException(unreadable);
@@ -120,9 +125,11 @@ public final class TxnApplier {
 
     private void check(TxnPath path) throws MemberException, BackendException {
         long revision = store.get().revision();
-        TxnPath.Check ranges = op -> TxnPath.rangeRefusal(op, revision, store.get().compactRevision());
+        TxnPath.Check ranges =
+                op -> TxnPath.rangeRefusal(op, revision, store.get().compactRevision());
         if (from37.getAsBoolean()) {
-            refuse(path.firstRefusal(op -> op.hasRequestPut() ? TxnPath.putRefusal(op, store.get()) : ranges.refusal(op)));
+            refuse(path.firstRefusal(
+                    op -> op.hasRequestPut() ? TxnPath.putRefusal(op, store.get()) : ranges.refusal(op)));
         } else {
             refuse(path.firstRefusal(op -> TxnPath.putRefusal(op, store.get())));
             refuse(path.firstNestedRefusal(ranges));

@@ -35,7 +35,10 @@ public final class Authorizer {
      * @param appliesFrom whether the cluster's version is at least a level
      */
     public Authorizer(
-            AuthStore store, Supplier<Lessor> lessor, boolean clientCertAuth, Predicate<CompatibilityLevel> appliesFrom) {
+            AuthStore store,
+            Supplier<Lessor> lessor,
+            boolean clientCertAuth,
+            Predicate<CompatibilityLevel> appliesFrom) {
         this.store = store;
         this.lessor = lessor;
         this.clientCertAuth = clientCertAuth;
@@ -107,7 +110,8 @@ public final class Authorizer {
         if (!state.enabled() || !entry.hasTxn() || entry.getHeader().getAuthRevision() == state.revision()) {
             return null;
         }
-        return refusal(new Access(state, identity(entry), lessor.get(), Scope.READS), access -> access.txn(entry.getTxn()));
+        return refusal(
+                new Access(state, identity(entry), lessor.get(), Scope.READS), access -> access.txn(entry.getTxn()));
     }
 
     /** Whether an entry changes users or roles, or enables or disables authentication. */

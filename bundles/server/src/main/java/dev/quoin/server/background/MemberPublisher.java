@@ -95,9 +95,7 @@ public final class MemberPublisher implements ClusterVersions.Proposer {
 
     @Override
     public void proposeEndOfDowngrade(Runnable done) {
-        LOG.atInfo()
-                .addKeyValue("cluster-version", membership.clusterVersion())
-                .log("the cluster has been downgraded");
+        LOG.atInfo().addKeyValue("cluster-version", membership.clusterVersion()).log("the cluster has been downgraded");
         proposals.propose(Downgrades.entry(Optional.empty()), outcome -> {
             if (outcome.failure() != null) {
                 LOG.atWarn().setCause(outcome.failure()).log("failed to cancel downgrade");

@@ -128,8 +128,9 @@ final class ClusterLookup {
      */
     private Range range(RemoteCluster cluster, Collection<String> own, Optional<EtcdRelease> requested) {
         Version highest = highest(requested);
-        boolean asks =
-                requested.map(release -> release.level().atLeast(CompatibilityLevel.V3_5)).orElse(true);
+        boolean asks = requested
+                .map(release -> release.level().atLeast(CompatibilityLevel.V3_5))
+                .orElse(true);
         return asks && downgrading(cluster, own)
                 ? new Range(highest.nextMinor(), highest.nextMinor())
                 : new Range(Version.LOWEST, highest);

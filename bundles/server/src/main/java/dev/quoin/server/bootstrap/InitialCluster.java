@@ -27,7 +27,8 @@ record InitialCluster(long memberId, long clusterId, List<ClusterMember> members
      *
      * @param list {@code name=peerURL,...}; empty for this member alone at its advertised URLs
      */
-    static InitialCluster of(String name, String list, Collection<String> advertised, String token) throws BootException {
+    static InitialCluster of(String name, String list, Collection<String> advertised, String token)
+            throws BootException {
         Map<String, List<String>> urlsByName = list.isEmpty() ? Map.of(name, List.copyOf(advertised)) : parse(list);
         List<String> own = urlsByName.get(name);
         if (own == null) {

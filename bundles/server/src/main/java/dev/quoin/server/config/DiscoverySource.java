@@ -12,7 +12,10 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 
 /** The member's discovery flags, and the service that acts on them. Both may change without disturbing a running member. */
-@Component(service = DiscoverySource.class, configurationPid = MemberConfig.PID, configurationPolicy = ConfigurationPolicy.REQUIRE)
+@Component(
+        service = DiscoverySource.class,
+        configurationPid = MemberConfig.PID,
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class DiscoverySource {
     private volatile DiscoverySettings settings = new DiscoverySettings(Map.of());
 

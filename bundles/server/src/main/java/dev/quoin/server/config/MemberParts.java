@@ -57,8 +57,22 @@ public record MemberParts(
             MemberExecutors lanes,
             RandomGenerator random,
             @Nullable AuthStores auth) {
-        this(rafts, logs, snapshots, images, backend, keyValues, v2stores, disk, clock, meters, peers, lanes, random,
-                auth, new DiscoverySource());
+        this(
+                rafts,
+                logs,
+                snapshots,
+                images,
+                backend,
+                keyValues,
+                v2stores,
+                disk,
+                clock,
+                meters,
+                peers,
+                lanes,
+                random,
+                auth,
+                new DiscoverySource());
     }
 
     /** The same with another way to open key-value states. */

@@ -81,7 +81,10 @@ public final class PeerHandlers {
                         Boolean.toString(membership.downgrading()).getBytes(StandardCharsets.UTF_8));
             } else {
                 Responses.refuse(
-                        responder, 500, Map.of(Responses.CLUSTER_ID, cluster), "failed linearized read: " + failure.text());
+                        responder,
+                        500,
+                        Map.of(Responses.CLUSTER_ID, cluster),
+                        "failed linearized read: " + failure.text());
             }
         });
     }

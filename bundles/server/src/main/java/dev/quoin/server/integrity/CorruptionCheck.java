@@ -40,7 +40,12 @@ public final class CorruptionCheck implements Runnable {
      * @param alarm raises CORRUPT; gets the first member that differs, which need not be the wrong one
      */
     public CorruptionCheck(
-            Supplier<MvccStore> store, PeerHashes peers, RaftLoop loop, ReadIndexes reads, Workers workers, LongConsumer alarm) {
+            Supplier<MvccStore> store,
+            PeerHashes peers,
+            RaftLoop loop,
+            ReadIndexes reads,
+            Workers workers,
+            LongConsumer alarm) {
         this.store = store;
         this.peers = peers;
         this.loop = loop;

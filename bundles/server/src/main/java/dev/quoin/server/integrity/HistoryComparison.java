@@ -118,10 +118,7 @@ public final class HistoryComparison {
             (differs ? LOG.atError() : LOG.atInfo())
                     .addKeyValue("revision", own.hashRevision())
                     .addKeyValue("remote-peer-id", MemberIds.hex(other.memberId()))
-                    .log(
-                            differs
-                                    ? "history differs from another member's"
-                                    : "history matches another member's");
+                    .log(differs ? "history differs from another member's" : "history matches another member's");
         }
         running.set(false);
     }

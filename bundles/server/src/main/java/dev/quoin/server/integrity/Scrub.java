@@ -81,11 +81,9 @@ public final class Scrub implements Runnable {
         this.roundNanos = TimeUnit.MILLISECONDS.toNanos(pace.roundMillis());
         this.nextRoundNanos =
                 clock.nanos() + TimeUnit.MILLISECONDS.toNanos(Math.min(pace.roundMillis(), FIRST_ROUND_MILLIS_MAX));
-        this.bytesRead = meters.counter(
-                "quoin_server_scrub_bytes_total", "The total number of bytes verified by the scrub.");
-        this.rounds = meters.counter(
-                "quoin_server_scrub_rounds_total",
-                "The total number of completed scrub rounds.");
+        this.bytesRead =
+                meters.counter("quoin_server_scrub_bytes_total", "The total number of bytes verified by the scrub.");
+        this.rounds = meters.counter("quoin_server_scrub_rounds_total", "The total number of completed scrub rounds.");
         meters.gauge(
                 "quoin_server_scrub_damaged",
                 "1 if the scrub has found corrupt data. 0 otherwise.",

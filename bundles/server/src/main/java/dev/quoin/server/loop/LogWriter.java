@@ -34,7 +34,11 @@ public final class LogWriter {
      * @param marksWithConfState whether a mark holds the configuration, as etcd writes it from 3.5 on
      */
     public LogWriter(
-            WriteAheadLog log, SnapshotStorage snapshots, DiskStall stall, boolean marksWithConfState, MemberExecutors lanes) {
+            WriteAheadLog log,
+            SnapshotStorage snapshots,
+            DiskStall stall,
+            boolean marksWithConfState,
+            MemberExecutors lanes) {
         this.log = log;
         this.snapshots = snapshots;
         this.stall = stall;

@@ -52,7 +52,8 @@ public final class RaftLoop {
     private boolean electsAlone;
     private boolean broken;
 
-    public RaftLoop(Raft raft, long id, LogWriter logWriter, ApplyLoop applyLoop, Transport transport, MemberExecutors lanes) {
+    public RaftLoop(
+            Raft raft, long id, LogWriter logWriter, ApplyLoop applyLoop, Transport transport, MemberExecutors lanes) {
         this.raft = raft;
         this.id = id;
         this.logWriter = logWriter;

@@ -107,7 +107,9 @@ public final class AllowedEntries {
             case InternalRaftRequest.AUTH_USER_ADD_FIELD_NUMBER -> {
                 AuthUserAddRequest add = request.getAuthUserAdd();
                 // So does 3.3 for a user without a password.
-                yield Math.max(since(add.getPassword(), add.getHashedPassword()), add.getOptions().getNoPassword() ? 4 : 0);
+                yield Math.max(
+                        since(add.getPassword(), add.getHashedPassword()),
+                        add.getOptions().getNoPassword() ? 4 : 0);
             }
             case InternalRaftRequest.AUTH_USER_CHANGE_PASSWORD_FIELD_NUMBER ->
                 since(

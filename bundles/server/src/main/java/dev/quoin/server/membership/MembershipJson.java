@@ -52,7 +52,8 @@ public final class MembershipJson {
         return downgrade.enabled() ? Objects.requireNonNullElse(downgrade.target(), "") : "";
     }
 
-    private record DowngradeFields(@SerializedName("target-version") @Nullable String target, boolean enabled) {}
+    private record DowngradeFields(
+            @SerializedName("target-version") @Nullable String target, boolean enabled) {}
 
     /** A field of the answer to {@code /version}; empty if the answer is malformed. */
     public static Optional<String> versionField(byte[] body, String name) {

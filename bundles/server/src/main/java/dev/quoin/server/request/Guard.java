@@ -65,7 +65,8 @@ public final class Guard {
         Identity identity = identities.apply(caller);
         InternalRaftRequest.Builder entry = InternalRaftRequest.newBuilder();
         if (identity.revision() != 0) {
-            entry.setHeader(RequestHeader.newBuilder().setUsername(identity.user()).setAuthRevision(identity.revision()));
+            entry.setHeader(
+                    RequestHeader.newBuilder().setUsername(identity.user()).setAuthRevision(identity.revision()));
         }
         return entry;
     }

@@ -73,8 +73,7 @@ public final class Leases implements LeaseRequests {
     @Override
     public void revoke(Caller caller, LeaseRevokeRequest request, Reply<LeaseRevokeResponse> reply) {
         if (!refused(caller, reply)) {
-            proposals.propose(
-                    guard.entry(caller).setLeaseRevoke(request), LeaseRevokeResponse.class, reply);
+            proposals.propose(guard.entry(caller).setLeaseRevoke(request), LeaseRevokeResponse.class, reply);
         }
     }
 
@@ -100,8 +99,8 @@ public final class Leases implements LeaseRequests {
         }
         Runnable answer = () -> calls.timeToLive(
                 request,
-                found ->
-                        reply.done(found.setHeader(headers.at(store.get().revision())).build()),
+                found -> reply.done(
+                        found.setHeader(headers.at(store.get().revision())).build()),
                 reply::failed);
         // There may be a hundred thousand keys to sort, and that it has caught up is told by the apply lane.
         caughtUp.thenAsLeader(request.getKeys() ? () -> workers.read(reply, answer) : answer, reply);
@@ -112,7 +111,8 @@ public final class Leases implements LeaseRequests {
         if (refused(caller, reply)) {
             return;
         }
-        LeaseLeasesResponse.Builder response = LeaseLeasesResponse.newBuilder().setHeader(headers.at(store.get().revision()));
+        LeaseLeasesResponse.Builder response = LeaseLeasesResponse.newBuilder()
+                .setHeader(headers.at(store.get().revision()));
         for (Lease lease : store.get().lessor().leases()) {
             response.addLeases(LeaseStatus.newBuilder().setID(lease.id()));
         }

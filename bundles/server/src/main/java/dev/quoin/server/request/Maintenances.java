@@ -245,7 +245,8 @@ public final class Maintenances implements MaintenanceRequests {
         long began = clock.nanos();
         try (BackendSnapshot snapshot = state.store().get().pin()) {
             pinned = new PinnedImage(
-                    headers.at(state.keyValues().get().revision()), state.images().prepare(snapshot));
+                    headers.at(state.keyValues().get().revision()),
+                    state.images().prepare(snapshot));
             LOG.atInfo().addKeyValue("total-bytes", pinned.image().size()).log("sending database snapshot to client");
             reply.done(pinned);
             snapshotSeconds.observeNanos(clock.nanos() - began);

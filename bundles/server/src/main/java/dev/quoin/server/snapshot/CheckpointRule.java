@@ -55,7 +55,9 @@ final class CheckpointRule {
 
     /** Asked once at each snapshot. */
     boolean due() {
-        boolean due = store.get().durable() ? grownBy() > Math.max(LOG_BYTES_MIN, store.get().sizeInUse()) : !coversVolatile();
+        boolean due = store.get().durable()
+                ? grownBy() > Math.max(LOG_BYTES_MIN, store.get().sizeInUse())
+                : !coversVolatile();
         if (due && store.get().moving() && putOff < PUT_OFF_MAX) {
             putOff++;
             return false;

@@ -61,7 +61,11 @@ public final class SnapshotSender implements AutoCloseable {
     }
 
     public SnapshotSender(
-            PeerTransport transport, DatabaseImages images, Supplier<StateStore> store, StoreFormats formats, MemberExecutors lanes) {
+            PeerTransport transport,
+            DatabaseImages images,
+            Supplier<StateStore> store,
+            StoreFormats formats,
+            MemberExecutors lanes) {
         this.transport = transport;
         this.images = images;
         this.store = store;

@@ -194,7 +194,8 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
             pinned.close();
             return null;
         }
-        return new PinnedState(new Snapshot(point, tree.get().save()), pinned, keyValues.get().indexImage(pinned));
+        return new PinnedState(
+                new Snapshot(point, tree.get().save()), pinned, keyValues.get().indexImage(pinned));
     }
 
     /** Goes on from a snapshot that a leader sent and that is installed. The apply lane. */

@@ -168,19 +168,23 @@ class TxnApplierTest {
 
         TxnResponse response = Responses.inPieces(answer, TxnResponse.class, TxnResponse.parser());
 
-        assertThat(pairs(response.getResponses(0).getResponseRange().getKvsList())).containsExactly("a=2", "b=3");
+        assertThat(pairs(response.getResponses(0).getResponseRange().getKvsList()))
+                .containsExactly("a=2", "b=3");
         assertThat(pairs(response.getResponses(2).getResponseRange().getKvsList()))
                 .containsExactly("a=2", "b=3", "x=v");
         assertThat(pairs(response.getResponses(3).getResponseDeleteRange().getPrevKvsList()))
                 .containsExactly("a=2", "b=3");
-        assertThat(pairs(response.getResponses(4).getResponseRange().getKvsList())).containsExactly("x=v");
-        assertThat(response.getResponses(4).getResponseRange().getHeader().getRevision()).isEqualTo(5);
+        assertThat(pairs(response.getResponses(4).getResponseRange().getKvsList()))
+                .containsExactly("x=v");
+        assertThat(response.getResponses(4).getResponseRange().getHeader().getRevision())
+                .isEqualTo(5);
         assertThat(compacted).succeedsWithin(Duration.ofMinutes(1));
     }
 
     private static List<String> pairs(List<KeyValue> keyValues) {
         return keyValues.stream()
-                .map(pair -> pair.getKey().toStringUtf8() + "=" + pair.getValue().toStringUtf8())
+                .map(pair ->
+                        pair.getKey().toStringUtf8() + "=" + pair.getValue().toStringUtf8())
                 .toList();
     }
 

@@ -44,9 +44,8 @@ class AuthorizerTest {
             .toList();
 
     /** These and one key in every gap between them, so that a range is covered exactly if all its keys here are. */
-    private static final List<ByteString> UNIVERSE = KEYS.stream()
-            .flatMap(key -> Stream.of(key, key.concat(OPEN_END)))
-            .toList();
+    private static final List<ByteString> UNIVERSE =
+            KEYS.stream().flatMap(key -> Stream.of(key, key.concat(OPEN_END))).toList();
 
     private final List<Permission> granted = new ArrayList<>();
     private final Map<Long, List<ByteString>> leased = new HashMap<>();
@@ -74,13 +73,16 @@ class AuthorizerTest {
                 TxnRequest txn = txn(0);
                 boolean expected = permits(txn);
                 InternalRaftRequest entry = InternalRaftRequest.newBuilder()
-                        .setHeader(RequestHeader.newBuilder().setUsername("user").setAuthRevision(store.state().revision()))
+                        .setHeader(RequestHeader.newBuilder()
+                                .setUsername("user")
+                                .setAuthRevision(store.state().revision()))
                         .setTxn(txn)
                         .build();
                 boolean before = authorizer.refusal(store.state(), USER, access -> access.txn(txn)) == null;
                 boolean atApply = authorizer.refusalAtApply(entry) == null;
                 if (before != expected || atApply != expected) {
-                    throw new AssertionError("-Dseed=" + seed + ": expected " + expected + " for " + txn + granted + leased);
+                    throw new AssertionError(
+                            "-Dseed=" + seed + ": expected " + expected + " for " + txn + granted + leased);
                 }
                 permitted += expected ? 1 : 0;
             }
@@ -132,8 +134,16 @@ class AuthorizerTest {
             RequestOp.Builder op = random.nextBoolean() ? txn.addSuccessBuilder() : txn.addFailureBuilder();
             switch (random.nextInt(depth < 4 ? 6 : 3)) {
                 case 0 -> op.getRequestRangeBuilder().setKey(key()).setRangeEnd(end());
-                case 1 -> op.getRequestPutBuilder().setKey(key()).setPrevKv(random.nextBoolean()).setLease(random.nextInt(3));
-                case 2 -> op.getRequestDeleteRangeBuilder().setKey(key()).setRangeEnd(end()).setPrevKv(random.nextBoolean());
+                case 1 ->
+                    op.getRequestPutBuilder()
+                            .setKey(key())
+                            .setPrevKv(random.nextBoolean())
+                            .setLease(random.nextInt(3));
+                case 2 ->
+                    op.getRequestDeleteRangeBuilder()
+                            .setKey(key())
+                            .setRangeEnd(end())
+                            .setPrevKv(random.nextBoolean());
                 default -> op.setRequestTxn(txn(depth + 1));
             }
         }
@@ -150,17 +160,22 @@ class AuthorizerTest {
 
     private boolean permits(TxnRequest txn) {
         return txn.getCompareList().stream().allMatch(one -> may(Permission.Type.READ, one.getKey(), one.getRangeEnd()))
-                && Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream()).allMatch(this::permits);
+                && Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+                        .allMatch(this::permits);
     }
 
     private boolean permits(RequestOp op) {
         if (op.hasRequestRange()) {
-            return may(Permission.Type.READ, op.getRequestRange().getKey(), op.getRequestRange().getRangeEnd());
+            return may(
+                    Permission.Type.READ,
+                    op.getRequestRange().getKey(),
+                    op.getRequestRange().getRangeEnd());
         } else if (op.hasRequestPut()) {
             PutRequest put = op.getRequestPut();
             return may(Permission.Type.WRITE, put.getKey(), ByteString.EMPTY)
                     && (!put.getPrevKv() || may(Permission.Type.READ, put.getKey(), ByteString.EMPTY))
-                    && leased.get(put.getLease()).stream().allMatch(key -> may(Permission.Type.WRITE, key, ByteString.EMPTY));
+                    && leased.get(put.getLease()).stream()
+                            .allMatch(key -> may(Permission.Type.WRITE, key, ByteString.EMPTY));
         } else if (op.hasRequestDeleteRange()) {
             DeleteRangeRequest delete = op.getRequestDeleteRange();
             return may(Permission.Type.WRITE, delete.getKey(), delete.getRangeEnd())

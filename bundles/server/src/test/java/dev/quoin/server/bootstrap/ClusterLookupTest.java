@@ -92,7 +92,8 @@ class ClusterLookupTest {
     }
 
     private RemoteCluster join(Optional<CompatibilityLevel> level) throws BootException {
-        return new ClusterLookup(peers).join(InitialCluster.joining("c", CLUSTER, List.of("http://c:1")), level.map(EtcdRelease::of));
+        return new ClusterLookup(peers)
+                .join(InitialCluster.joining("c", CLUSTER, List.of("http://c:1")), level.map(EtcdRelease::of));
     }
 
     private void cluster(String version, @Nullable String downgrade) {

@@ -38,7 +38,8 @@ class HistoryComparisonTest {
         state = state.reopened(clock);
         PeerHashes hashes =
                 new PeerHashes(2, members.membership, new MemberInquiry(peers, 0xabc, Duration.ofSeconds(60)));
-        comparison = new HistoryComparison(() -> state.keyValues, hashes, new Workers(new ManualExecutors(clock)), clock);
+        comparison =
+                new HistoryComparison(() -> state.keyValues, hashes, new Workers(new ManualExecutors(clock)), clock);
     }
 
     @AfterEach

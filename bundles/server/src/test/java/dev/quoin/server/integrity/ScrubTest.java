@@ -2,12 +2,12 @@ package dev.quoin.server.integrity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.server.config.ScrubSettings;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.env.fixture.CrashableDisk;
 import dev.quoin.server.config.DataDirectory;
+import dev.quoin.server.config.ScrubSettings;
 import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.KeyValueState;
 import dev.quoin.server.fixture.ManualClock;

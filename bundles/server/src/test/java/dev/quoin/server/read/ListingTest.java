@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Test;
 class ListingTest {
     private static final long SEED = 41;
     private static final ByteString FROM = ByteString.copyFromUtf8("k");
-    private static final ResponseHeader HEADER = ResponseHeader.newBuilder().setRevision(7).build();
+    private static final ResponseHeader HEADER =
+            ResponseHeader.newBuilder().setRevision(7).build();
 
     @Test
     void listsWholeAndInPiecesWhatTheOracleDoes() throws Exception {
@@ -48,7 +49,8 @@ class ListingTest {
     void streamsChunksOfOneRevisionThatAddUpToTheRange() throws Exception {
         try (KeyValueState state = filled(new Random(SEED))) {
             for (long limit : new long[] {0, 1, 10, 11, 30, 500, 5000}) {
-                RangeRequest request = RangeRequest.newBuilder().setKey(FROM).setLimit(limit).build();
+                RangeRequest request =
+                        RangeRequest.newBuilder().setKey(FROM).setLimit(limit).build();
                 RangeResponse expected = oracle(state.keyValues, request);
                 RangeChunks chunks = new RangeChunks(
                         () -> state.keyValues,
@@ -124,7 +126,8 @@ class ListingTest {
                 .filter(pair -> request.getMaxCreateRevision() == 0
                         || pair.getCreateRevision() <= request.getMaxCreateRevision())
                 .sorted(request.getSortOrder() == SortOrder.DESCEND ? order.reversed() : order)
-                .map(pair -> request.getKeysOnly() ? pair.toBuilder().clearValue().build() : pair)
+                .map(pair ->
+                        request.getKeysOnly() ? pair.toBuilder().clearValue().build() : pair)
                 .toList();
         boolean more = limit > 0 && found.size() > limit;
         return RangeResponse.newBuilder()

@@ -24,8 +24,7 @@ public final class Responses {
     }
 
     /** The response as a reply gets it that has none; also one that is small enough to need none. */
-    public static <T extends MessageLite> T inPieces(Answer answer, Class<T> type, Parser<T> parser)
-            throws Exception {
+    public static <T extends MessageLite> T inPieces(Answer answer, Class<T> type, Parser<T> parser) throws Exception {
         List<Listing> listings = new ArrayList<>();
         answer.listings(listings);
         Allowance allowance = new Allowance(new FutureReply<T>());

@@ -57,7 +57,9 @@ class LeasesTest {
                 proposing.proposals,
                 new CaughtUp(scripted.loop, applied, ticker),
                 new LeaseCalls(
-                        () -> state.keyValues.lessor(), leader, new Renewals(() -> state.keyValues.lessor(), new LessorTerm(), reads)),
+                        () -> state.keyValues.lessor(),
+                        leader,
+                        new Renewals(() -> state.keyValues.lessor(), new LessorTerm(), reads)),
                 new Guard(() -> false, CompatibilityLevel.V3_4),
                 new Headers(3, ScriptedLoop.ID, () -> 2),
                 new QuotaCheck(

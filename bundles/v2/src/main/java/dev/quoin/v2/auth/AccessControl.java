@@ -35,7 +35,8 @@ public final class AccessControl {
         return records.enabled()
                 .thenCompose(enabled -> enabled
                         ? caller(request)
-                                .thenApply(user -> user.filter(User::hasRootRole).isPresent())
+                                .thenApply(
+                                        user -> user.filter(User::hasRootRole).isPresent())
                         : YES);
     }
 
@@ -51,7 +52,8 @@ public final class AccessControl {
                         enabled ? caller(request).thenCompose(user -> permits(user, request, key, recursive)) : YES);
     }
 
-    private CompletableFuture<Boolean> permits(Optional<User> user, HttpRequest request, String key, boolean recursive) {
+    private CompletableFuture<Boolean> permits(
+            Optional<User> user, HttpRequest request, String key, boolean recursive) {
         if (user.isPresent()) {
             return user.get().hasRootRole() ? YES : anyAllows(user.get().roleNames(), key, writes(request), recursive);
         }

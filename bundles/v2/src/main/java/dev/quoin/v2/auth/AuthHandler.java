@@ -29,7 +29,8 @@ public final class AuthHandler implements AutoCloseable {
 
     public void handle(Exchange exchange, long clusterId, AccessControl access, AuthStore store) {
         HttpRequest request = exchange.request();
-        List<String> path = Arrays.stream(request.path().substring(PATH.length()).split("/", -1))
+        List<String> path = Arrays.stream(
+                        request.path().substring(PATH.length()).split("/", -1))
                 .filter(name -> !name.isEmpty())
                 .toList();
         boolean enable = path.get(0).equals("enable");
@@ -55,7 +56,8 @@ public final class AuthHandler implements AutoCloseable {
                     } else if (response.body == null) {
                         exchange.respond(response.status);
                     } else {
-                        exchange.respond(response.status, response.body.newline().take());
+                        exchange.respond(
+                                response.status, response.body.newline().take());
                     }
                 });
     }
@@ -74,7 +76,8 @@ public final class AuthHandler implements AutoCloseable {
             case "DELETE" -> store.disable();
             default -> {
                 JsonOutput json = new JsonOutput().begin('{').name("enabled");
-                return new Response(200, json.literal(Boolean.toString(store.enabled())).end('}'));
+                return new Response(
+                        200, json.literal(Boolean.toString(store.enabled())).end('}'));
             }
         }
         return Response.EMPTY;

@@ -6,7 +6,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A role as it is stored, or as a request changes it. */
-record Role(String name, Permissions permissions, @Nullable Permissions grant, @Nullable Permissions revoke) {
+record Role(
+        String name,
+        Permissions permissions,
+        @Nullable Permissions grant,
+        @Nullable Permissions revoke) {
 
     /** May do everything; built in. */
     static final Role ROOT = new Role("root", Permissions.ALL, null, null);

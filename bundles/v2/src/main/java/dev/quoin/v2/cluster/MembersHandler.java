@@ -112,8 +112,17 @@ public final class MembersHandler {
     private void add() throws HttpError {
         MemberAddRequest request =
                 MemberAddRequest.newBuilder().addAllPeerURLs(peerUrls()).build();
-        cluster.add(Caller.ANONYMOUS, request, reply(0, added -> exchange.json()
-                .respond(201, write(new JsonOutput(), added.getMember()).newline().take())));
+        cluster.add(
+                Caller.ANONYMOUS,
+                request,
+                reply(
+                        0,
+                        added -> exchange.json()
+                                .respond(
+                                        201,
+                                        write(new JsonOutput(), added.getMember())
+                                                .newline()
+                                                .take())));
     }
 
     private void remove(long id) {

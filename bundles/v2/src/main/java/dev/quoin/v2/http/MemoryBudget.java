@@ -6,8 +6,9 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class MemoryBudget {
 
     /** What a client is told whose request does not fit. */
-    public static final String EXHAUSTED = "etcdserver: too many requests: the memory for v2 requests and waiting clients"
-            + " is used up; retry later, or raise QUOIN_HEAP";
+    public static final String EXHAUSTED =
+            "etcdserver: too many requests: the memory for v2 requests and waiting clients"
+                    + " is used up; retry later, or raise QUOIN_HEAP";
 
     private final long capacity;
     private final AtomicLong used = new AtomicLong();

@@ -49,7 +49,8 @@ final class EventEncoder {
         while (!rest.isEmpty()) {
             V2Node node = rest.pop();
             nodes++;
-            longest = Math.max(longest, Objects.requireNonNullElse(node.value(), "").length());
+            longest = Math.max(
+                    longest, Objects.requireNonNullElse(node.value(), "").length());
             rest.addAll(node.nodes());
         }
         return nodes * NODE_BYTES + 2 * (PIECE_CHARS + longest);

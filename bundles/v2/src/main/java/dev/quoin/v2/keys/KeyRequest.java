@@ -62,8 +62,8 @@ record KeyRequest(Request request, String key, boolean noValueOnSuccess) {
         String ttl = form.value("ttl");
         if (!ttl.isEmpty()) {
             long seconds = unsigned(ttl)
-                    .orElseThrow(
-                            () -> error(202, "The given TTL in POST form is not a number", "invalid value for \"ttl\""));
+                    .orElseThrow(() ->
+                            error(202, "The given TTL in POST form is not a number", "invalid value for \"ttl\""));
             request.setExpiration(nowNanos.getAsLong() + seconds * 1_000_000_000L);
         }
         if (form.get("prevExist") != null) {

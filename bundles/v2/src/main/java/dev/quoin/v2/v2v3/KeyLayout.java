@@ -78,7 +78,8 @@ record KeyLayout(ByteString prefix) {
 
     /** The node of a key, without children. */
     V2Node node(KeyValue stored) {
-        String path = stored.getKey().substring(prefix.size() + DEPTH_PART_BYTES).toStringUtf8();
+        String path =
+                stored.getKey().substring(prefix.size() + DEPTH_PART_BYTES).toStringUtf8();
         boolean directory = path.endsWith("/");
         return new V2Node(
                 directory ? path.substring(0, path.length() - 1) : path,

@@ -105,7 +105,8 @@ public final class V3Store implements KeyStore {
     }
 
     /** The nodes so many levels below a directory, by their parents' keys; with their own children if recursive. */
-    private CompletableFuture<Map<String, List<V2Node>>> level(String path, int levels, boolean recursive, long revision) {
+    private CompletableFuture<Map<String, List<V2Node>>> level(
+            String path, int levels, boolean recursive, long revision) {
         ByteString prefix = layout.below(path, levels);
         return range(RangeRequest.newBuilder()
                         .setKey(prefix)

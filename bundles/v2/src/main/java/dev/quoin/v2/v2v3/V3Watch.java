@@ -114,7 +114,8 @@ final class V3Watch implements WatchListener {
             if (key.equals(actionKey)) {
                 action = change.getKv().getValue().toStringUtf8();
             } else if (layout.isNode(key)
-                    && (subject == null || (key.size() < subject.getKv().getKey().size()) == deletes(change))) {
+                    && (subject == null
+                            || (key.size() < subject.getKv().getKey().size()) == deletes(change))) {
                 subject = change;
             }
         }

@@ -27,8 +27,9 @@ class ResponseBudgetTest {
 
     private Response receive(int bytes) {
         SnapshotResponse prototype = SnapshotResponse.getDefaultInstance();
-        SnapshotResponse sent =
-                prototype.toBuilder().setBlob(ByteString.copyFrom(new byte[bytes])).build();
+        SnapshotResponse sent = prototype.toBuilder()
+                .setBlob(ByteString.copyFrom(new byte[bytes]))
+                .build();
         return budget.marshaller(prototype).parse(ProtoUtils.marshaller(prototype).stream(sent));
     }
 }

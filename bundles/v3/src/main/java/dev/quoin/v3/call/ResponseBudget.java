@@ -160,7 +160,8 @@ public final class ResponseBudget {
         List<Account> starved;
         synchronized (this) {
             long now = nanos.getAsLong();
-            stalled = writing.stream().filter(account -> isStalled(account, now)).toList();
+            stalled =
+                    writing.stream().filter(account -> isStalled(account, now)).toList();
             starved = waiting.stream()
                     .filter(account -> !account.patient && now - account.waitingSince > WAIT_NANOS_MAX)
                     .toList();
@@ -171,7 +172,9 @@ public final class ResponseBudget {
             }
         }
         if (!stalled.isEmpty()) {
-            LOG.atWarn().addKeyValue("calls", stalled.size()).log("resetting calls whose clients do not read responses");
+            LOG.atWarn()
+                    .addKeyValue("calls", stalled.size())
+                    .log("resetting calls whose clients do not read responses");
         }
         stalled.forEach(account -> account.holder.stalled());
         starved.forEach(account -> account.holder.starved());

@@ -122,7 +122,8 @@ abstract class ResponseCall<Q, R> extends ServerCall.Listener<Q> implements Resp
     @Override
     public final void stalled() {
         loop.later(() -> {
-            MessageWriter.reset(call, Status.RESOURCE_EXHAUSTED.withDescription("the client does not read the response"));
+            MessageWriter.reset(
+                    call, Status.RESOURCE_EXHAUSTED.withDescription("the client does not read the response"));
             onCancel();
         });
     }

@@ -34,7 +34,8 @@ public final class Locks {
     private static CompletableFuture<LockResponse> lock(Session session, LockRequest request) {
         KeyQueue queue = new KeyQueue(session, request.getName());
         return queue.join(request.getLease(), ByteString.EMPTY).thenCompose(joined -> {
-            var acquired = joined.first() ? completedFuture(joined.header()) : queue.awaitTurn(joined.ticket(), EXPIRED);
+            var acquired =
+                    joined.first() ? completedFuture(joined.header()) : queue.awaitTurn(joined.ticket(), EXPIRED);
             return acquired.thenApply(header -> LockResponse.newBuilder()
                     .setHeader(header)
                     .setKey(joined.ticket().key())

@@ -79,7 +79,8 @@ class ResponseBudgetTest {
 
     private ResponseBudget.Account turn(String connection, long bytes) {
         ResponseBudget.Account account = response(connection);
-        assertThat(account.awaitTurn(bytes, () -> told.add(connection + " goes"))).isTrue();
+        assertThat(account.awaitTurn(bytes, () -> told.add(connection + " goes")))
+                .isTrue();
         return account;
     }
 

@@ -98,7 +98,8 @@ class InProcessApiTest {
         services.add(keyValues);
         try (InProcessApi api = new InProcessApi(services, tracer)) {
             KVGrpc.KVBlockingStub stub = KVGrpc.newBlockingStub(api).withInterceptors(claiming);
-            assertThat(stub.withOption(CallerOptions.COMMON_NAME, "zoë").put(PUT)).isNotNull();
+            assertThat(stub.withOption(CallerOptions.COMMON_NAME, "zoë").put(PUT))
+                    .isNotNull();
             assertThat(stub.put(PUT)).isNotNull();
         }
         Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
@@ -106,11 +107,15 @@ class InProcessApiTest {
                 .addService(keyValues)
                 .build()
                 .start();
-        ManagedChannel network = NettyChannelBuilder.forAddress(server.getListenSockets().get(0))
+        ManagedChannel network = NettyChannelBuilder.forAddress(
+                        server.getListenSockets().get(0))
                 .usePlaintext()
                 .build();
         try {
-            assertThat(KVGrpc.newBlockingStub(network).withInterceptors(claiming).put(PUT)).isNotNull();
+            assertThat(KVGrpc.newBlockingStub(network)
+                            .withInterceptors(claiming)
+                            .put(PUT))
+                    .isNotNull();
         } finally {
             network.shutdownNow();
             server.shutdownNow();

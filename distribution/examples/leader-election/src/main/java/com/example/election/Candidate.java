@@ -56,7 +56,9 @@ public final class Candidate {
 
     private void campaign(Lease lease) throws InterruptedException, ExecutionException {
         try {
-            Ownership won = client.election(ELECTION).campaign(lease, Keys.of("candidate")).get();
+            Ownership won = client.election(ELECTION)
+                    .campaign(lease, Keys.of("candidate"))
+                    .get();
             ServiceRegistration<Leadership> leadership = context.registerService(Leadership.class, () -> won, null);
             try {
                 lease.done().get();
@@ -65,7 +67,10 @@ public final class Candidate {
             }
         } finally {
             // If the store cannot be reached, the lease expires by itself.
-            lease.revoke().orTimeout(1, TimeUnit.SECONDS).exceptionally(failure -> null).join();
+            lease.revoke()
+                    .orTimeout(1, TimeUnit.SECONDS)
+                    .exceptionally(failure -> null)
+                    .join();
         }
     }
 

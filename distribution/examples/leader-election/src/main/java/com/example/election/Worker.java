@@ -26,7 +26,8 @@ public final class Worker implements Function<String, String> {
     /** Writes a piece of work. Returns the token that it was written under, or why it was not written. */
     @Override
     public String apply(String work) {
-        PutRequest.Builder put = PutRequest.newBuilder().setKey(Keys.of("example/work")).setValue(Keys.of(work));
+        PutRequest.Builder put =
+                PutRequest.newBuilder().setKey(Keys.of("example/work")).setValue(Keys.of(work));
         TxnRequest fenced = TxnRequest.newBuilder()
                 .addCompare(leader.fence())
                 .addSuccess(RequestOp.newBuilder().setRequestPut(put))

@@ -39,8 +39,8 @@ import java.util.stream.Stream;
  */
 final class RandomAuth {
     /** Has the form of a bcrypt hash; nobody logs in with it. */
-    private static final String HASH =
-            Base64.getEncoder().encodeToString("$2a$04$aaaaaaaaaaaaaaaaaaaaa.aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa".getBytes(UTF_8));
+    private static final String HASH = Base64.getEncoder()
+            .encodeToString("$2a$04$aaaaaaaaaaaaaaaaaaaaa.aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa".getBytes(UTF_8));
 
     private static final List<String> USERS = List.of("root", "alice", "bob", "zoë");
     private static final List<String> ROLES = List.of("root", "r1", "r2", "r3");
@@ -72,7 +72,8 @@ final class RandomAuth {
     /** The last entry of every log, after which its state can be read without a token. */
     static LoggedEntry closing() {
         InternalRaftRequest disable = InternalRaftRequest.newBuilder()
-                .setHeader(RequestHeader.newBuilder().setID(1).setUsername("root").setAuthRevision(ALWAYS_CURRENT))
+                .setHeader(
+                        RequestHeader.newBuilder().setID(1).setUsername("root").setAuthRevision(ALWAYS_CURRENT))
                 .setAuthDisable(AuthDisableRequest.getDefaultInstance())
                 .build();
         return LoggedEntry.normal(disable.toByteArray(), disable);
@@ -95,7 +96,8 @@ final class RandomAuth {
     }
 
     private InternalRaftRequest from(String user, long revision, InternalRaftRequest.Builder entry) {
-        return entry.setHeader(RequestHeader.newBuilder().setID(++id).setUsername(user).setAuthRevision(revision))
+        return entry.setHeader(
+                        RequestHeader.newBuilder().setID(++id).setUsername(user).setAuthRevision(revision))
                 .build();
     }
 
@@ -106,20 +108,31 @@ final class RandomAuth {
             case 0 -> entry().setAuthDisable(AuthDisableRequest.getDefaultInstance());
             case 1, 2, 3, 4 -> entry().setAuthEnable(AuthEnableRequest.getDefaultInstance());
             case 5, 6 -> addUser(random.nextInt(8) == 0 ? "" : user);
-            case 7 -> entry().setAuthUserDelete(AuthUserDeleteRequest.newBuilder().setName(user));
-            case 8 -> entry().setAuthUserChangePassword(AuthUserChangePasswordRequest.newBuilder()
-                    .setName(user)
-                    .setPassword(hashes ? "" : "changed")
-                    .setHashedPassword(HASH));
+            case 7 ->
+                entry().setAuthUserDelete(AuthUserDeleteRequest.newBuilder().setName(user));
+            case 8 ->
+                entry().setAuthUserChangePassword(AuthUserChangePasswordRequest.newBuilder()
+                        .setName(user)
+                        .setPassword(hashes ? "" : "changed")
+                        .setHashedPassword(HASH));
             case 9, 10, 11 -> grantRole(user, role.equals("root") && random.nextBoolean() ? "r1" : role);
-            case 12 -> entry().setAuthUserRevokeRole(AuthUserRevokeRoleRequest.newBuilder().setName(user).setRole(role));
-            case 13, 14 -> entry().setAuthRoleAdd(AuthRoleAddRequest.newBuilder().setName(role));
-            case 15 -> entry().setAuthRoleDelete(AuthRoleDeleteRequest.newBuilder().setRole(role));
-            case 16 -> entry().setAuthRoleRevokePermission(AuthRoleRevokePermissionRequest.newBuilder()
-                    .setRole(role)
-                    .setKey(RandomKeys.at(random.nextInt(4)))
-                    .setRangeEnd(RandomKeys.at(0)));
-            case 17 -> entry().setAuthenticate(InternalAuthenticateRequest.newBuilder().setName(user).setSimpleToken("t" + id));
+            case 12 ->
+                entry().setAuthUserRevokeRole(AuthUserRevokeRoleRequest.newBuilder()
+                        .setName(user)
+                        .setRole(role));
+            case 13, 14 ->
+                entry().setAuthRoleAdd(AuthRoleAddRequest.newBuilder().setName(role));
+            case 15 ->
+                entry().setAuthRoleDelete(AuthRoleDeleteRequest.newBuilder().setRole(role));
+            case 16 ->
+                entry().setAuthRoleRevokePermission(AuthRoleRevokePermissionRequest.newBuilder()
+                        .setRole(role)
+                        .setKey(RandomKeys.at(random.nextInt(4)))
+                        .setRangeEnd(RandomKeys.at(0)));
+            case 17 ->
+                entry().setAuthenticate(InternalAuthenticateRequest.newBuilder()
+                        .setName(user)
+                        .setSimpleToken("t" + id));
             case 18 -> entry().setAuthUserList(AuthUserListRequest.getDefaultInstance());
             default -> grantPermission(role, keys.any(), keys.end());
         };
@@ -136,7 +149,8 @@ final class RandomAuth {
     }
 
     private static InternalRaftRequest.Builder grantRole(String user, String role) {
-        return entry().setAuthUserGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(role));
+        return entry().setAuthUserGrantRole(
+                        AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(role));
     }
 
     /** From 3.5 on etcd refuses a permission that ends before it begins; 3.4 would store it. */

@@ -42,6 +42,7 @@ final class RandomLog {
 
     /** Every fourth log enables authentication. */
     private final @Nullable RandomAuth auth;
+
     private final List<LoggedEntry> entries = new ArrayList<>();
 
     /** Who votes besides the member after each entry. */

@@ -54,11 +54,14 @@ final class StoredMembers {
     /** Without the hashes' salt, which each member may draw itself. An absent revision is the first. */
     private static void appendAuth(StringBuilder text, BackendSnapshot image) throws IOException {
         byte[] revision = image.get(Bucket.AUTH, "authRevision".getBytes(StandardCharsets.UTF_8));
-        text.append("auth revision ").append(revision == null ? 1 : ByteBuffer.wrap(revision).getLong());
+        text.append("auth revision ")
+                .append(revision == null ? 1 : ByteBuffer.wrap(revision).getLong());
         try (BackendSnapshot.Cursor users = image.scan(Bucket.AUTH_USERS, new byte[0], null)) {
             while (users.next()) {
                 User user = User.parseFrom(users.value());
-                text.append(user.toBuilder().setPassword(user.getPassword().substring(0, Math.min(7, user.getPassword().size()))));
+                text.append(user.toBuilder()
+                        .setPassword(user.getPassword()
+                                .substring(0, Math.min(7, user.getPassword().size()))));
             }
         }
         try (BackendSnapshot.Cursor roles = image.scan(Bucket.AUTH_ROLES, new byte[0], null)) {

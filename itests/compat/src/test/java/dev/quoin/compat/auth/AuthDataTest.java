@@ -47,7 +47,9 @@ class AuthDataTest {
         refusedWithoutTheFeature(release, data);
         try (Server quoin = Server.start(Kind.QUOIN, release, data, flags);
                 Rpcs rpcs = new Rpcs(quoin)) {
-            assertThat(rpcs.outcome(alice, "KV/Range", "key: '/alice/k'")).as("etcd's token").contains("kept");
+            assertThat(rpcs.outcome(alice, "KV/Range", "key: '/alice/k'"))
+                    .as("etcd's token")
+                    .contains("kept");
             rpcs.addUser(rpcs.login("root", "r"), "bob", "from quoin");
             requireProtected(rpcs);
             bob = rpcs.login("bob", "from quoin");
@@ -59,7 +61,9 @@ class AuthDataTest {
         assertThat(written.status()).as(written.text()).isZero();
         try (Server etcd = Server.start(Kind.ETCD, release, data, flags);
                 Rpcs rpcs = new Rpcs(etcd)) {
-            assertThat(rpcs.outcome(bob, "KV/Put", "key: '/bob/k'")).as("Quoin's token").startsWith("OK");
+            assertThat(rpcs.outcome(bob, "KV/Put", "key: '/bob/k'"))
+                    .as("Quoin's token")
+                    .startsWith("OK");
             requireProtected(rpcs);
         }
         if (release.equals(Release.INSTALLED)) {
@@ -78,7 +82,8 @@ class AuthDataTest {
 
     private void restored(Path snapshot) throws IOException {
         Path data = directory.resolve("restored");
-        var restore = dev.quoin.env.fixture.Etcdctl.run("", "snapshot", "restore", snapshot.toString(), "--data-dir=" + data);
+        var restore =
+                dev.quoin.env.fixture.Etcdctl.run("", "snapshot", "restore", snapshot.toString(), "--data-dir=" + data);
         assertThat(restore.status()).as(restore.text()).isZero();
         // The feature is named after the server's here: the order must not matter.
         try (Server quoin = Server.start(Kind.QUOIN, data, Map.of("QUOIN_FEATURES", "storage-xodus,api-v3,auth"));
@@ -90,8 +95,10 @@ class AuthDataTest {
     private static void requireProtected(Rpcs rpcs) {
         String key = "key: '/alice/k'";
         assertThat(rpcs.outcome("", "KV/Range", key)).contains("user name is empty");
-        assertThat(rpcs.outcome(rpcs.login("bob", "from quoin"), "KV/Range", key)).contains("permission denied");
-        assertThat(rpcs.outcome(rpcs.login("alice", "from etcd"), "KV/Range", key)).contains("kept");
+        assertThat(rpcs.outcome(rpcs.login("bob", "from quoin"), "KV/Range", key))
+                .contains("permission denied");
+        assertThat(rpcs.outcome(rpcs.login("alice", "from etcd"), "KV/Range", key))
+                .contains("kept");
     }
 
     private String signedTokens() throws GeneralSecurityException, IOException {

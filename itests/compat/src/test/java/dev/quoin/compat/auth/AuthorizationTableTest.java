@@ -110,7 +110,8 @@ class AuthorizationTableTest {
 
     record Row(String method, String needs, String path, String request) {}
 
-    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private Server server;
     private Rpcs rpcs;
     private Path audit;
@@ -155,7 +156,8 @@ class AuthorizationTableTest {
             stopped.stop();
             String records = Files.readString(audit);
             assertThat((stopped.log() + records).lines())
-                    .filteredOn(line -> Stream.of("password-of", "eyJ", SECRET, "a private value").anyMatch(line::contains))
+                    .filteredOn(line -> Stream.of("password-of", "eyJ", SECRET, "a private value")
+                            .anyMatch(line::contains))
                     .isEmpty();
             assertThat(records)
                     .contains("\"user\":\"root\",\"action\":\"UserRevokeRole\",\"target\":\"name:\\\"bob\\\" "
@@ -194,8 +196,11 @@ class AuthorizationTableTest {
 
     @Test
     void aRefusalIsAudited() throws IOException {
-        assertThat(rpcs.outcome(rpcs.login("bob", "password-of-bob"), "KV/Range", "key: 'audited'")).contains(DENIED);
-        String record = "\"user\":\"bob\",\"action\":\"Range\",\"target\":\"key:\\\"audited\\\"\",\"result\":\"etcdserver: " + DENIED;
+        assertThat(rpcs.outcome(rpcs.login("bob", "password-of-bob"), "KV/Range", "key: 'audited'"))
+                .contains(DENIED);
+        String record =
+                "\"user\":\"bob\",\"action\":\"Range\",\"target\":\"key:\\\"audited\\\"\",\"result\":\"etcdserver: "
+                        + DENIED;
         Eventually.holds("the record", () -> Files.readString(audit).contains(record));
     }
 
@@ -224,7 +229,8 @@ class AuthorizationTableTest {
 
     private static String signed(String secret, long revision, Instant expires) throws GeneralSecurityException {
         Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
-        String claims = "{\"username\":\"root\",\"revision\":" + revision + ",\"exp\":" + expires.getEpochSecond() + "}";
+        String claims =
+                "{\"username\":\"root\",\"revision\":" + revision + ",\"exp\":" + expires.getEpochSecond() + "}";
         String content = base64.encodeToString("{\"alg\":\"HS256\"}".getBytes(UTF_8)) + "."
                 + base64.encodeToString(claims.getBytes(UTF_8));
         Mac mac = Mac.getInstance("HmacSHA256");
@@ -240,7 +246,8 @@ class AuthorizationTableTest {
         if (!token.isEmpty()) {
             request.header("Authorization", token);
         }
-        try (Stream<String> lines = http.send(request.build(), HttpResponse.BodyHandlers.ofLines()).body()) {
+        try (Stream<String> lines =
+                http.send(request.build(), HttpResponse.BodyHandlers.ofLines()).body()) {
             return lines.findFirst().orElse("UNAVAILABLE: no answer");
         }
     }

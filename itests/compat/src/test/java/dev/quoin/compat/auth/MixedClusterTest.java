@@ -66,14 +66,17 @@ class MixedClusterTest {
         lead(etcd, quoin, root);
         quoin.call(alice, "Lease/LeaseGrant", "ID: 1 TTL: 600");
         quoin.call(alice, "KV/Put", "key: '/alice/held' lease: 1");
-        assertThat(quoin.outcome(alice, "Lease/LeaseTimeToLive", "ID: 1 keys: true")).contains("/alice/held");
+        assertThat(quoin.outcome(alice, "Lease/LeaseTimeToLive", "ID: 1 keys: true"))
+                .contains("/alice/held");
         assertThat(quoin.outcome(alice, "Lease/LeaseKeepAlive", "ID: 1")).contains("TTL: 600");
-        assertThat(quoin.outcome(bob, "Lease/LeaseTimeToLive", "ID: 1 keys: true")).contains("permission denied");
+        assertThat(quoin.outcome(bob, "Lease/LeaseTimeToLive", "ID: 1 keys: true"))
+                .contains("permission denied");
         assertThat(quoin.outcome(bob, "Lease/LeaseKeepAlive", "ID: 1")).contains("permission denied");
         lead(quoin, etcd, root);
         Eventually.holds("a key with a short lease", () -> {
             quoin.outcome(alice, "Lease/LeaseGrant", "ID: 2 TTL: 1");
-            return quoin.outcome(alice, "KV/Put", "key: '/alice/short' lease: 2").startsWith("OK");
+            return quoin.outcome(alice, "KV/Put", "key: '/alice/short' lease: 2")
+                    .startsWith("OK");
         });
         Eventually.holds("the expiry", () -> {
             String outcome = etcd.outcome(alice, "KV/Range", "key: '/alice/short'");
@@ -89,7 +92,8 @@ class MixedClusterTest {
     }
 
     private static int promoteAtPeerPort(String peerUrl, String token) throws IOException {
-        var connection = (java.net.HttpURLConnection) java.net.URI.create(peerUrl + "/members/promote/5").toURL().openConnection();
+        var connection = (java.net.HttpURLConnection)
+                java.net.URI.create(peerUrl + "/members/promote/5").toURL().openConnection();
         connection.setRequestMethod("POST");
         connection.setRequestProperty("Authorization", token);
         try {
@@ -106,7 +110,8 @@ class MixedClusterTest {
             if (status.getLeader() != id) {
                 other.outcome(root, "Maintenance/MoveLeader", "targetID: " + Long.toUnsignedString(id));
             }
-            return status.getLeader() == id && other.outcome(root, "KV/Range", "key: 'k'").startsWith("OK");
+            return status.getLeader() == id
+                    && other.outcome(root, "KV/Range", "key: 'k'").startsWith("OK");
         });
     }
 

@@ -57,7 +57,8 @@ final class Rpcs implements AutoCloseable {
     }
 
     static Message request(String method, String text) {
-        var marshaller = (MethodDescriptor.PrototypeMarshaller<Message>) ALL.get(method).getRequestMarshaller();
+        var marshaller =
+                (MethodDescriptor.PrototypeMarshaller<Message>) ALL.get(method).getRequestMarshaller();
         Message.Builder builder = marshaller.getMessagePrototype().newBuilderForType();
         try {
             TextFormat.merge(text, builder);
@@ -69,7 +70,8 @@ final class Rpcs implements AutoCloseable {
 
     /** The first response; throws the status of a call that ends without one. */
     Message call(String token, String method, String text) {
-        CallOptions options = CallOptions.DEFAULT.withWaitForReady().withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS);
+        CallOptions options =
+                CallOptions.DEFAULT.withWaitForReady().withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS);
         ClientCall<Message, Message> call = new Credentials(token).interceptCall(ALL.get(method), options, channel);
         CompletableFuture<Message> first = new CompletableFuture<>();
         call.start(

@@ -85,7 +85,8 @@ class OtherReleasesTest {
             }
         }
         Pattern chosen = Pattern.compile(System.getProperty("scenarios", ""));
-        return tests.stream().filter(test -> chosen.matcher(test.getDisplayName()).find());
+        return tests.stream()
+                .filter(test -> chosen.matcher(test.getDisplayName()).find());
     }
 
     private DynamicTest test(String name, Scenario scenario) {
@@ -116,7 +117,8 @@ class OtherReleasesTest {
                     case 5 -> new String[] {"--snapshot-count=5", "--experimental-snapshot-catchup-entries=2"};
                     default -> new String[] {"--snapshot-count=5", "--snapshot-catchup-entries=2"};
                 };
-        ReleaseMember first = cluster.bootstrap(release, List.of(founder), flags).get(0);
+        ReleaseMember first =
+                cluster.bootstrap(release, List.of(founder), flags).get(0);
         for (int i = 0; i < 20; i++) {
             cluster.verify();
         }

@@ -115,7 +115,8 @@ class RebuildTest {
         wrong.stop();
         WrongRecord.of(KEY, wrong.data());
         wrong.restart();
-        Await.until("fenced", () -> pages.ready(wrong).contains("fenced: this member's data differs from the majority's"));
+        Await.until(
+                "fenced", () -> pages.ready(wrong).contains("fenced: this member's data differs from the majority's"));
         // Written down when it no longer answers, which is after it has said so.
         Await.until("a note", () -> Files.exists(wrong.data().resolve("member/snap/fenced")));
         assertThat(put(wrong, "x", "y")).contains("etcdserver: corrupt cluster");

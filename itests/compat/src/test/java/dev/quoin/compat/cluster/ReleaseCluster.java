@@ -47,7 +47,9 @@ final class ReleaseCluster implements Closeable {
         ReleaseMember through = members.get(0);
         ReleaseMember member = new ReleaseMember("m" + members.size(), directory);
         await("the addition of " + member, () -> {
-            boolean added = through.client().cluster().memberList(MemberListRequest.getDefaultInstance())
+            boolean added = through.client()
+                            .cluster()
+                            .memberList(MemberListRequest.getDefaultInstance())
                             .getMembersCount()
                     > members.size();
             return added
@@ -87,7 +89,9 @@ final class ReleaseCluster implements Closeable {
             return hashes.size() == 1;
         });
         for (ReleaseMember member : members) {
-            assertThat(Await.answer("a count", member::keys)).as("keys of %s", member).isEqualTo(writes);
+            assertThat(Await.answer("a count", member::keys))
+                    .as("keys of %s", member)
+                    .isEqualTo(writes);
         }
     }
 
@@ -99,8 +103,9 @@ final class ReleaseCluster implements Closeable {
                 if (status.getLeader() == status.getHeader().getMemberId() && status.getLeader() != id) {
                     member.client()
                             .maintenance()
-                            .moveLeader(
-                                    MoveLeaderRequest.newBuilder().setTargetID(id).build());
+                            .moveLeader(MoveLeaderRequest.newBuilder()
+                                    .setTargetID(id)
+                                    .build());
                 }
             }
             return wanted.status().getLeader() == id;

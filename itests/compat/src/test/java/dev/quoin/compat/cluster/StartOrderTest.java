@@ -39,7 +39,8 @@ final class StartOrderTest {
             awaitReadyLines(founder);
             assertThat(founder.etcdctl("--command-timeout=60s", "put", "k", "v").status())
                     .isZero();
-            assertThat(founder.etcdctl("--command-timeout=60s", "member", "add", "b", "--learner", "--peer-urls=" + second)
+            assertThat(founder.etcdctl(
+                                    "--command-timeout=60s", "member", "add", "b", "--learner", "--peer-urls=" + second)
                             .status())
                     .isZero();
             String cluster = "--initial-cluster=a=" + first + ",b=" + second;

@@ -48,7 +48,9 @@ class ReleasedDataTest {
         run("cp", "-r", Distribution.program("etcd").getParent().getParent().toString(), "home");
         run("rm", "-rf", "home/shared");
         try (Stream<Path> files = Files.walk(directory.resolve("home/system/dev/quoin/backend.memory"))) {
-            Path jar = files.filter(file -> file.toString().endsWith(".jar")).findFirst().orElseThrow();
+            Path jar = files.filter(file -> file.toString().endsWith(".jar"))
+                    .findFirst()
+                    .orElseThrow();
             Files.copy(RELEASED.resolve("backend.memory.jar"), jar, StandardCopyOption.REPLACE_EXISTING);
         }
         try (EtcdProcess member =

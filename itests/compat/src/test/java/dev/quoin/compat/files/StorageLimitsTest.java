@@ -46,9 +46,13 @@ class StorageLimitsTest {
             server.awaitAnswer("/health", "\"false\"");
 
             long revision = get(client).getHeader().getRevision();
-            client.keyValues().compact(CompactionRequest.newBuilder().setRevision(revision).build());
+            client.keyValues()
+                    .compact(
+                            CompactionRequest.newBuilder().setRevision(revision).build());
             client.maintenance().defragment(DefragmentRequest.getDefaultInstance());
-            assertThat(client.maintenance().status(StatusRequest.getDefaultInstance()).getDbSize())
+            assertThat(client.maintenance()
+                            .status(StatusRequest.getDefaultInstance())
+                            .getDbSize())
                     .isLessThan(MIB);
             assertThat(server.etcdctl("alarm", "disarm").status()).isZero();
 
@@ -130,7 +134,8 @@ class StorageLimitsTest {
     }
 
     private static void put(Client client, ByteString value) {
-        client.keyValues().put(PutRequest.newBuilder().setKey(KEY).setValue(value).build());
+        client.keyValues()
+                .put(PutRequest.newBuilder().setKey(KEY).setValue(value).build());
     }
 
     private static RangeResponse get(Client client) {

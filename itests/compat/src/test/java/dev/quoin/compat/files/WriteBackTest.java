@@ -60,8 +60,7 @@ class WriteBackTest {
         }
         assertThat(goOn(Server.Kind.QUOIN, data, log)).isEqualTo(before);
         String[] command = {"write-back", "--data-dir=" + data, "--target-version=" + EtcdLevel.NAME, log};
-        assertThat(Etcdutl.run(command[0], command[1], command[2]).text())
-                .contains("check --data-dir and --wal-dir");
+        assertThat(Etcdutl.run(command[0], command[1], command[2]).text()).contains("check --data-dir and --wal-dir");
         Etcdctl.Output done = Etcdutl.run(command);
         assertThat(done.status()).as(done.text()).isZero();
         assertThat(goOn(Server.Kind.ETCD, data, log)).isEqualTo(before);

@@ -108,7 +108,8 @@ class IdentityTest {
     @Test
     void noHeaderCanClaimACertificateName() throws Exception {
         for (String header : List.of("Quoin-Common-Name-Bin", "Grpc-Metadata-Quoin-Common-Name-Bin")) {
-            assertThat(web.post("/v3/kv/put", FOREIGN, header, Web.base64("root")).body())
+            assertThat(web.post("/v3/kv/put", FOREIGN, header, Web.base64("root"))
+                            .body())
                     .contains("user name is empty");
         }
     }

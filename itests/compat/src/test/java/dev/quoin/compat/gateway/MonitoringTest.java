@@ -86,7 +86,10 @@ class MonitoringTest {
         web.ok("/v3/kv/put", json("{'key':%s}", "private-key"), "traceparent", "00-" + trace + "-00f067aa0ba902b7-01");
         await().atMost(PATIENCE).until(() -> !exports.isEmpty());
         assertThat(exports.get(0))
-                .contains("etcdserverpb.KV/Put", "instance-7", new String(HexFormat.of().parseHex(trace), ISO_8859_1))
+                .contains(
+                        "etcdserverpb.KV/Put",
+                        "instance-7",
+                        new String(HexFormat.of().parseHex(trace), ISO_8859_1))
                 .doesNotContain("KV/Range", "private-key");
     }
 
@@ -152,7 +155,8 @@ class MonitoringTest {
 
     /** The string table of a profile in pprof's format. */
     private List<String> strings(String name) throws Exception {
-        UnknownFieldSet fields = UnknownFieldSet.parseFrom(new GZIPInputStream(new ByteArrayInputStream(profile(name))));
+        UnknownFieldSet fields =
+                UnknownFieldSet.parseFrom(new GZIPInputStream(new ByteArrayInputStream(profile(name))));
         return fields.getField(6).getLengthDelimitedList().stream()
                 .map(ByteString::toStringUtf8)
                 .toList();

@@ -39,7 +39,8 @@ class JetcdAuthTest {
                 use(alice);
                 // The same password again: alice's token ends, and her client logs in again by itself.
                 get(root.getAuthClient().userChangePassword(bytes("alice"), bytes("a")));
-                assertThat(get(alice.getKVClient().get(bytes("/app/k"))).getCount()).isEqualTo(1);
+                assertThat(get(alice.getKVClient().get(bytes("/app/k"))).getCount())
+                        .isEqualTo(1);
                 assertThat(get(root.getAuthClient().userList()).getUsers()).containsExactly("alice", "root");
             }
         }
@@ -55,7 +56,8 @@ class JetcdAuthTest {
         assertThat(get(seen).getEvents()).hasSize(1);
         watcher.close();
         long lease = get(alice.getLeaseClient().grant(600)).getID();
-        ByteSequence held = get(alice.getLockClient().lock(bytes("/app/lock"), lease)).getKey();
+        ByteSequence held =
+                get(alice.getLockClient().lock(bytes("/app/lock"), lease)).getKey();
         get(alice.getLockClient().unlock(held));
         assertThatThrownBy(() -> get(alice.getLockClient().lock(bytes("other"), lease)))
                 .hasMessageContaining("permission denied");

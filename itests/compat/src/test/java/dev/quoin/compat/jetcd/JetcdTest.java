@@ -214,7 +214,9 @@ class JetcdTest {
                 tokens.add(get(kv.get(held.getKey())).getKvs().get(0).getCreateRevision());
                 // A read and a write that only the lock makes atomic.
                 List<KeyValue> before = get(kv.get(bytes("locked"))).getKvs();
-                get(kv.put(bytes("locked"), before.isEmpty() ? bytes("x") : before.get(0).getValue().concat(bytes("x"))));
+                get(kv.put(
+                        bytes("locked"),
+                        before.isEmpty() ? bytes("x") : before.get(0).getValue().concat(bytes("x"))));
                 get(client.getLockClient().unlock(held.getKey()));
             }
             return true;
@@ -227,7 +229,8 @@ class JetcdTest {
         } finally {
             threads.shutdownNow();
         }
-        assertThat(get(kv.get(bytes("locked"))).getKvs().get(0).getValue().size()).isEqualTo(workers * rounds);
+        assertThat(get(kv.get(bytes("locked"))).getKvs().get(0).getValue().size())
+                .isEqualTo(workers * rounds);
         assertThat(tokens).isSorted().doesNotHaveDuplicates();
     }
 

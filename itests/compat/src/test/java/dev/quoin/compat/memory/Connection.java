@@ -37,7 +37,9 @@ final class Connection implements AutoCloseable {
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .build();
         // Calls that are started before the connection is there leave in any order.
-        assertThat(keyValues().range(RangeRequest.newBuilder().setKey(bytes("-")).build()).getCount())
+        assertThat(keyValues()
+                        .range(RangeRequest.newBuilder().setKey(bytes("-")).build())
+                        .getCount())
                 .isZero();
     }
 

@@ -51,16 +51,21 @@ class KeyLimitTest {
                 Client client = new Client(server)) {
             long lease = leased
                     ? client.leases()
-                            .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(10_000).build())
+                            .leaseGrant(LeaseGrantRequest.newBuilder()
+                                    .setTTL(10_000)
+                                    .build())
                             .getID()
                     : 0;
             keys = fill(client, keyBytes, lease);
             assertThat(keys).isGreaterThan(Seeds.full() ? fullKeys : 5_000);
             assertThat(server.log()).contains("the key index has reached its memory limit");
             if (leased) {
-                LeaseTimeToLiveRequest request =
-                        LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build();
-                assertThat((long) client.leases().leaseTimeToLive(request).getKeysCount()).isEqualTo(keys);
+                LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder()
+                        .setID(lease)
+                        .setKeys(true)
+                        .build();
+                assertThat((long) client.leases().leaseTimeToLive(request).getKeysCount())
+                        .isEqualTo(keys);
             }
             server.kill();
         }
@@ -109,8 +114,10 @@ class KeyLimitTest {
             ByteString someEnd = listed.getKvs(listed.getKvsCount() / 2).getKey();
             Connection.Call<WatchResponse> watch =
                     client.watch(WatchCreateRequest.newBuilder().setKey(FROM).setRangeEnd(someEnd));
-            DeleteRangeRequest all =
-                    DeleteRangeRequest.newBuilder().setKey(FROM).setRangeEnd(END).build();
+            DeleteRangeRequest all = DeleteRangeRequest.newBuilder()
+                    .setKey(FROM)
+                    .setRangeEnd(END)
+                    .build();
             try {
                 assertThat(client.keyValues().deleteRange(all).getDeleted()).isEqualTo(keys);
             } catch (StatusRuntimeException e) {

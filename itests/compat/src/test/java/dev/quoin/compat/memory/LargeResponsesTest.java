@@ -116,7 +116,8 @@ class LargeResponsesTest {
             assertThat(chunk.getCount()).isEqualTo(KEYS);
             assertThat(call.status().isOk()).isTrue();
 
-            RangeRequest sorted = ALL.toBuilder().setSortOrder(SortOrder.DESCEND).build();
+            RangeRequest sorted =
+                    ALL.toBuilder().setSortOrder(SortOrder.DESCEND).build();
             assertThat(client.call(KVGrpc.getRangeStreamMethod(), sorted).status())
                     .returns(Status.Code.UNIMPLEMENTED, Status::getCode)
                     .returns("RangeStream does not support custom sort orders", Status::getDescription);
@@ -156,11 +157,15 @@ class LargeResponsesTest {
                 unread.add(deaf.call(MaintenanceGrpc.getSnapshotMethod(), snapshot));
             }
             assertThat(unread.get(18).status().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
-            assertThat(client.maintenance().hashKV(HashKVRequest.getDefaultInstance()).hasHeader())
+            assertThat(client.maintenance()
+                            .hashKV(HashKVRequest.getDefaultInstance())
+                            .hasHeader())
                     .isTrue();
             unread.subList(2, 18).forEach(Connection.Call::cancel);
             // A round trip, after which the server has seen the cancellations.
-            deaf.call(KVGrpc.getRangeMethod(), ALL.toBuilder().setCountOnly(true).build())
+            deaf.call(
+                            KVGrpc.getRangeMethod(),
+                            ALL.toBuilder().setCountOnly(true).build())
                     .awaitAnswered();
 
             Connection.Call<SnapshotResponse> read = other.call(MaintenanceGrpc.getSnapshotMethod(), snapshot);
@@ -212,7 +217,8 @@ class LargeResponsesTest {
             assertIs(events.get(5).getPrevKv(), 5);
             WatchResponse refusal = all.next();
             assertThat(refusal.getCanceled()).isTrue();
-            assertThat(refusal.getCompactRevision()).isEqualTo(response.getHeader().getRevision() + 1);
+            assertThat(refusal.getCompactRevision())
+                    .isEqualTo(response.getHeader().getRevision() + 1);
         }
     }
 
@@ -242,7 +248,10 @@ class LargeResponsesTest {
 
             if (Seeds.full()) {
                 RequestOp.Builder list = RequestOp.newBuilder().setRequestRange(ALL);
-                TxnRequest twice = TxnRequest.newBuilder().addSuccess(list).addSuccess(list).build();
+                TxnRequest twice = TxnRequest.newBuilder()
+                        .addSuccess(list)
+                        .addSuccess(list)
+                        .build();
                 assertThat(client.call(KVGrpc.getTxnMethod(), twice).status().getCode())
                         .isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
             }

@@ -54,7 +54,11 @@ final class CertificateTable {
 
     private void usages() throws Exception {
         row("plain", ALL, leaf().by(root));
-        row("key encipherment only", ALL, leaf().critical(keyUsage, new KeyUsage(KeyUsage.keyEncipherment)).by(root));
+        row(
+                "key encipherment only",
+                ALL,
+                leaf().critical(keyUsage, new KeyUsage(KeyUsage.keyEncipherment))
+                        .by(root));
         row("server auth only", "--d", leaf().with(extendedKeyUsage, SERVER).by(root));
         row("client auth only", "cp-", leaf().with(extendedKeyUsage, CLIENT).by(root));
         ExtendedKeyUsage any = new ExtendedKeyUsage(KeyPurposeId.anyExtendedKeyUsage);
@@ -62,12 +66,29 @@ final class CertificateTable {
         ExtendedKeyUsage signing = new ExtendedKeyUsage(KeyPurposeId.id_kp_codeSigning);
         row("code signing only", NONE, leaf().with(extendedKeyUsage, signing).by(root));
         ASN1ObjectIdentifier type = MiscObjectIdentifiers.netscapeCertType;
-        row("nsCertType server", ALL, leaf().with(type, new NetscapeCertType(NetscapeCertType.sslServer)).by(root));
-        row("nsCertType client", ALL, leaf().with(type, new NetscapeCertType(NetscapeCertType.sslClient)).by(root));
-        row("critical nsCertType", NONE, leaf().critical(type, new NetscapeCertType(0xc0)).by(root));
+        row(
+                "nsCertType server",
+                ALL,
+                leaf().with(type, new NetscapeCertType(NetscapeCertType.sslServer))
+                        .by(root));
+        row(
+                "nsCertType client",
+                ALL,
+                leaf().with(type, new NetscapeCertType(NetscapeCertType.sslClient))
+                        .by(root));
+        row(
+                "critical nsCertType",
+                NONE,
+                leaf().critical(type, new NetscapeCertType(0xc0)).by(root));
         row("unknown extension", ALL, leaf().with(UNKNOWN, DERNull.INSTANCE).by(root));
-        row("unknown critical extension", NONE, leaf().critical(UNKNOWN, DERNull.INSTANCE).by(root));
-        row("a leaf that is a CA", ALL, leaf().critical(basicConstraints, new BasicConstraints(true)).by(root));
+        row(
+                "unknown critical extension",
+                NONE,
+                leaf().critical(UNKNOWN, DERNull.INSTANCE).by(root));
+        row(
+                "a leaf that is a CA",
+                ALL,
+                leaf().critical(basicConstraints, new BasicConstraints(true)).by(root));
         row("expired", NONE, leaf().days(-2, -1).by(root));
         row("not yet valid", NONE, leaf().days(1, 2).by(root));
     }
@@ -85,13 +106,18 @@ final class CertificateTable {
         row("self-signed", NONE, leaf().selfSigned());
         row("self-signed and trusted", ALL, trust(leaf().subject("CN=self").selfSigned()));
         row("leaf trusted, its CA not", ALL, trust(leaf().subject("CN=pinned").by(stranger)));
-        row("intermediate trusted, its CA not", ALL, leaf().by(trust(authority("anchor").by(stranger))));
+        row(
+                "intermediate trusted, its CA not",
+                ALL,
+                leaf().by(trust(authority("anchor").by(stranger))));
         through("issued by a leaf", NONE, leaf().subject("CN=no CA"));
         through("intermediate of version 1", NONE, authority("v1").version1());
         through("intermediate expired", NONE, authority("old").days(-2, -1));
         through("intermediate for servers", "--d", authority("servers").with(extendedKeyUsage, SERVER));
         through("intermediate may not sign", NONE, authority("ku").with(keyUsage, new KeyUsage(KeyUsage.cRLSign)));
-        TestCertificate last = authority("last").critical(basicConstraints, new BasicConstraints(0)).by(root);
+        TestCertificate last = authority("last")
+                .critical(basicConstraints, new BasicConstraints(0))
+                .by(root);
         TestCertificate beyond = authority("beyond").by(last);
         row("path length kept", ALL, leaf().by(last).then(last));
         row("path length exceeded", NONE, leaf().by(beyond).then(beyond, last));
@@ -100,7 +126,10 @@ final class CertificateTable {
     private void authorities() throws Exception {
         under("root of version 1", ALL, authority("r1").version1());
         under("root expired", NONE, authority("r2").days(-2, -1));
-        under("root without basic constraints", NONE, authority("r3").without(basicConstraints).names("r3"));
+        under(
+                "root without basic constraints",
+                NONE,
+                authority("r3").without(basicConstraints).names("r3"));
         under("root for clients", "cp-", authority("r4").with(extendedKeyUsage, CLIENT));
         under("root with an unknown critical extension", NONE, authority("r5").critical(UNKNOWN, DERNull.INSTANCE));
         under("root signed with SHA-1", ALL, authority("r6").hash("SHA1"));
@@ -118,18 +147,28 @@ final class CertificateTable {
         row("address only", "cp-", leaf().names("127.0.0.1").by(root));
         row("host name only", ALL, leaf().names("localhost").by(root));
         row("upper case", ALL, leaf().names("LocalHost", "127.0.0.1").by(root));
-        row("common name only", "cp-", leaf().subject("CN=localhost").without(subjectAlternativeName).by(root));
+        row(
+                "common name only",
+                "cp-",
+                leaf().subject("CN=localhost").without(subjectAlternativeName).by(root));
         row("version 1", "cp-", leaf().version1().by(root));
         row("no common name", ALL, leaf().subject("O=etcd").by(root));
         row("URI only", "cp-", leaf().names("spiffe://cluster.test/member").by(root));
-        row("underscore and wildcard", ALL, leaf().names("etcd_1", "*.test", "localhost", "127.0.0.1").by(root));
+        row(
+                "underscore and wildcard",
+                ALL,
+                leaf().names("etcd_1", "*.test", "localhost", "127.0.0.1").by(root));
     }
 
     private void algorithms() throws Exception {
         TestCertificate rsa = trust(authority("rsa").key("RSA", 2048).selfSigned());
         row("RSA", ALL, leaf().key("RSA", 2048).by(rsa));
         row("P-384 with SHA-384", ALL, leaf().key("EC", 384).hash("SHA384").by(root));
-        row("Ed25519", ALL, leaf().key("Ed25519", 255).by(trust(authority("ed").key("Ed25519", 255).selfSigned())));
+        row(
+                "Ed25519",
+                ALL,
+                leaf().key("Ed25519", 255)
+                        .by(trust(authority("ed").key("Ed25519", 255).selfSigned())));
         row("SHA-1", NONE, leaf().hash("SHA1").by(rsa));
         row("MD5", NONE, leaf().hash("MD5").by(rsa));
     }

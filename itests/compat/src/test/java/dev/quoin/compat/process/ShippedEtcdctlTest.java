@@ -31,8 +31,9 @@ class ShippedEtcdctlTest {
     @Test
     void servesAShellScript(@TempDir Path directory) throws Exception {
         try (Server server = Server.start(Server.Kind.QUOIN, directory.resolve("data"), "--enable-v2")) {
-            ProcessBuilder shell =
-                    new ProcessBuilder("sh", "-c", SCRIPT).directory(directory.toFile()).redirectErrorStream(true);
+            ProcessBuilder shell = new ProcessBuilder("sh", "-c", SCRIPT)
+                    .directory(directory.toFile())
+                    .redirectErrorStream(true);
             shell.environment().put("PATH", Distribution.program("etcdctl").getParent() + ":" + System.getenv("PATH"));
             shell.environment().put("ETCDCTL_ENDPOINTS", server.endpoint());
             shell.environment().put("ETCDCTL_COMMAND_TIMEOUT", "60s");

@@ -182,15 +182,17 @@ record TestCertificate(X500Name name, KeyPair keys, List<X509Certificate> chain)
                     ? new JcaX509v1CertificateBuilder(issuer, serial, from, to, subject, keys.getPublic())
                             .build(signer(issuerKey))
                     : builder.build(signer(issuerKey));
-            return new TestCertificate(subject, keys, List.of(new JcaX509CertificateConverter().getCertificate(signed)));
+            return new TestCertificate(
+                    subject, keys, List.of(new JcaX509CertificateConverter().getCertificate(signed)));
         }
 
         private ContentSigner signer(PrivateKey key) throws GeneralSecurityException {
-            String algorithm = switch (key.getAlgorithm()) {
-                case "EC" -> hash + "withECDSA";
-                case "RSA" -> hash + "withRSA";
-                default -> "Ed25519";
-            };
+            String algorithm =
+                    switch (key.getAlgorithm()) {
+                        case "EC" -> hash + "withECDSA";
+                        case "RSA" -> hash + "withRSA";
+                        default -> "Ed25519";
+                    };
             try {
                 return new JcaContentSignerBuilder(algorithm).build(key);
             } catch (OperatorCreationException e) {

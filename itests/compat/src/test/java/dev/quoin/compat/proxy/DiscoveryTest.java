@@ -59,7 +59,9 @@ final class DiscoveryTest {
             assertThat(etcd.etcdctl("get", "k")).isEqualToIgnoringWhitespace("k v");
             try (Program late = member(Server.Kind.QUOIN, "late", discovery)) {
                 late.awaitLine("httpproxy: endpoints found");
-                assertThat(Http.send("PUT", late.url() + "/v2/keys/k", "value=v").statusCode()).isEqualTo(201);
+                assertThat(Http.send("PUT", late.url() + "/v2/keys/k", "value=v")
+                                .statusCode())
+                        .isEqualTo(201);
                 assertThat(directory.resolve("late.etcd/member")).doesNotExist();
             }
         }
@@ -77,12 +79,16 @@ final class DiscoveryTest {
     void v3DiscoveryFoundsAClusterAndRefusesALatecomer() throws Exception {
         service.etcdctl("put", "/_etcd/registry/three/_config/size", "1");
         List<String> flags = List.of("--discovery-endpoints=" + service.endpoint(), "--discovery-token=three");
-        try (Program first = Program.atLevel("3.6", directory, Program.member("a", Ports.free(), flags.toArray(String[]::new)))) {
+        try (Program first =
+                Program.atLevel("3.6", directory, Program.member("a", Ports.free(), flags.toArray(String[]::new)))) {
             first.awaitLine(READY);
             String id = first.etcdctl("member", "list").split(",", -1)[0];
-            assertThat(service.etcdctl("get", "/_etcd/registry/three/members/" + id).text()).contains("a=http://127.0.0.1:");
+            assertThat(service.etcdctl("get", "/_etcd/registry/three/members/" + id)
+                            .text())
+                    .contains("a=http://127.0.0.1:");
         }
-        try (Program late = Program.atLevel("3.6", directory, Program.member("b", Ports.free(), flags.toArray(String[]::new)))) {
+        try (Program late =
+                Program.atLevel("3.6", directory, Program.member("b", Ports.free(), flags.toArray(String[]::new)))) {
             assertThat(late.awaitExit()).isOne();
             assertThat(late.log()).contains("discovery: cluster is full");
         }
@@ -96,13 +102,24 @@ final class DiscoveryTest {
         try (DnsServer dns = new DnsServer()) {
             String resolver = "-Ddns.server=127.0.0.1:" + dns.address().getPort() + " -Djdk.net.hosts.file=" + hosts;
             dns.add("_etcd-server-blue._tcp.example.test", 0, 0, peerPort, "m.example.test");
-            try (Program member = new Program(Server.Kind.QUOIN, directory, resolver,
+            try (Program member = new Program(
+                    Server.Kind.QUOIN,
+                    directory,
+                    resolver,
                     Program.member("m", peerPort, "--discovery-srv=example.test.", "--discovery-srv-name=blue"))) {
                 dns.add("_etcd-client._tcp.example.test", 0, 0, Ports.free(), "m.example.test");
                 dns.add("_etcd-client._tcp.example.test", 1, 0, member.port(), "m.example.test");
-                try (Program gateway = new Program(Server.Kind.QUOIN, directory, resolver, List.of(
-                        "gateway", "start", "--listen-addr=127.0.0.1:PORT", "--discovery-srv=example.test.", "--insecure-discovery",
-                        "--endpoints=127.0.0.1:" + Ports.free()))) {
+                try (Program gateway = new Program(
+                        Server.Kind.QUOIN,
+                        directory,
+                        resolver,
+                        List.of(
+                                "gateway",
+                                "start",
+                                "--listen-addr=127.0.0.1:PORT",
+                                "--discovery-srv=example.test.",
+                                "--insecure-discovery",
+                                "--endpoints=127.0.0.1:" + Ports.free()))) {
                     member.awaitLine(READY);
                     gateway.awaitLine("ready to proxy client requests");
                     assertThat(gateway.etcdctl("member", "list")).contains("http://m.example.test:" + peerPort);

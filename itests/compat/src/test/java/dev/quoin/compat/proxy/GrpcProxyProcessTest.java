@@ -26,17 +26,47 @@ final class GrpcProxyProcessTest {
         String ca = authority.certificate().toString();
         String member = "https://127.0.0.1:" + Ports.free();
         String metrics = "http://127.0.0.1:" + Ports.free();
-        try (Program etcd = new Program(Server.Kind.ETCD, directory, "",
-                        Program.member("m", Ports.free(), "--listen-client-urls=" + member, "--advertise-client-urls=" + member, certFile, keyFile));
-                Program proxy = Program.grpcProxy(Server.Kind.QUOIN, directory, member, "--cacert=" + ca, certFile, keyFile,
-                        "--trusted-ca-file=" + ca, "--metrics-addr=" + metrics, "--namespace=ns/", "--endpoints-auto-sync-interval=1s",
-                        "--experimental-serializable-ordering", "--experimental-enable-grpc-logging")) {
+        try (Program etcd = new Program(
+                        Server.Kind.ETCD,
+                        directory,
+                        "",
+                        Program.member(
+                                "m",
+                                Ports.free(),
+                                "--listen-client-urls=" + member,
+                                "--advertise-client-urls=" + member,
+                                certFile,
+                                keyFile));
+                Program proxy = Program.grpcProxy(
+                        Server.Kind.QUOIN,
+                        directory,
+                        member,
+                        "--cacert=" + ca,
+                        certFile,
+                        keyFile,
+                        "--trusted-ca-file=" + ca,
+                        "--metrics-addr=" + metrics,
+                        "--namespace=ns/",
+                        "--endpoints-auto-sync-interval=1s",
+                        "--experimental-serializable-ordering",
+                        "--experimental-enable-grpc-logging")) {
             etcd.awaitLine("ready to serve client requests");
             proxy.awaitLine("started gRPC proxy");
             String endpoint = "--endpoints=https://127.0.0.1:" + proxy.port();
-            Etcdctl.print(endpoint, "--cacert=" + ca, "--cert=" + server.certificate(), "--key=" + server.key(), "--command-timeout=60s", "put", "k", "v");
-            assertThat(Etcdctl.print("--endpoints=" + member, "--cacert=" + ca, "get", "ns/k")).isEqualToIgnoringWhitespace("ns/k v");
-            assertThat(Etcdctl.run("", endpoint, "--cacert=" + ca, "--command-timeout=1s", "get", "k").status()).isNotZero();
+            Etcdctl.print(
+                    endpoint,
+                    "--cacert=" + ca,
+                    "--cert=" + server.certificate(),
+                    "--key=" + server.key(),
+                    "--command-timeout=60s",
+                    "put",
+                    "k",
+                    "v");
+            assertThat(Etcdctl.print("--endpoints=" + member, "--cacert=" + ca, "get", "ns/k"))
+                    .isEqualToIgnoringWhitespace("ns/k v");
+            assertThat(Etcdctl.run("", endpoint, "--cacert=" + ca, "--command-timeout=1s", "get", "k")
+                            .status())
+                    .isNotZero();
             proxy.awaitLine("\"grpc.method\":\"Put\"");
             assertThat(Http.get(metrics + "/metrics")).contains("etcd_server_has_leader 1");
             assertThat(Http.get(metrics + "/proxy/metrics")).contains("etcd_grpc_proxy_cache_hits_total 0");
@@ -56,7 +86,11 @@ final class GrpcProxyProcessTest {
     void refusesACertificateThatWouldNameAUser(@TempDir Path directory) throws Exception {
         Authority.Issued root = Authority.create(directory, "ca").issue("root", LOOPBACK);
         try (Program proxy = Program.grpcProxy(
-                Server.Kind.QUOIN, directory, "127.0.0.1:" + Ports.free(), "--cert=" + root.certificate(), "--key=" + root.key())) {
+                Server.Kind.QUOIN,
+                directory,
+                "127.0.0.1:" + Ports.free(),
+                "--cert=" + root.certificate(),
+                "--key=" + root.key())) {
             assertThat(proxy.awaitExit()).isOne();
             assertThat(proxy.log()).contains("cert has non empty Common Name (root)");
         }

@@ -29,7 +29,8 @@ public final class Program implements AutoCloseable {
         this(kind, EtcdLevel.NAME, directory, javaOptions, arguments);
     }
 
-    private Program(Server.Kind kind, String level, Path directory, String javaOptions, List<String> arguments) throws IOException {
+    private Program(Server.Kind kind, String level, Path directory, String javaOptions, List<String> arguments)
+            throws IOException {
         List<String> command = new ArrayList<>();
         command.add((kind == Server.Kind.ETCD ? EtcdProcess.SERVER : Distribution.program("etcd")).toString());
         arguments.forEach(argument -> command.add(argument.replace("PORT", Integer.toString(port))));
@@ -50,8 +51,10 @@ public final class Program implements AutoCloseable {
         return new Program(Server.Kind.QUOIN, level, directory, "", arguments);
     }
 
-    public static Program grpcProxy(Server.Kind kind, Path directory, String endpoint, String... more) throws IOException {
-        List<String> arguments = new ArrayList<>(List.of("grpc-proxy", "start", "--listen-addr=127.0.0.1:PORT", "--endpoints=" + endpoint));
+    public static Program grpcProxy(Server.Kind kind, Path directory, String endpoint, String... more)
+            throws IOException {
+        List<String> arguments = new ArrayList<>(
+                List.of("grpc-proxy", "start", "--listen-addr=127.0.0.1:PORT", "--endpoints=" + endpoint));
         // etcd's proxy dials its advertised address, whose default is not this test's.
         arguments.add("--advertise-client-url=");
         arguments.addAll(List.of(more));
@@ -105,7 +108,9 @@ public final class Program implements AutoCloseable {
     }
 
     String etcdctl(String... arguments) throws IOException {
-        return Etcdctl.print(Stream.concat(Stream.of("--endpoints=" + url(), "--command-timeout=60s", "--dial-timeout=60s"), Stream.of(arguments))
+        return Etcdctl.print(Stream.concat(
+                        Stream.of("--endpoints=" + url(), "--command-timeout=60s", "--dial-timeout=60s"),
+                        Stream.of(arguments))
                 .toArray(String[]::new));
     }
 

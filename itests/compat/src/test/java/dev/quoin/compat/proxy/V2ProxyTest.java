@@ -40,11 +40,17 @@ final class V2ProxyTest {
             "GET /v2/config/local/proxy",
             "PUT /v2/config/local/proxy",
             "GET /nothing");
-    private static final Set<String> COMPARED_HEADERS = Set.of("content-type", "allow", "x-etcd-index", "content-length");
+    private static final Set<String> COMPARED_HEADERS =
+            Set.of("content-type", "allow", "x-etcd-index", "content-length");
 
     private static Program proxy(Server.Kind kind, Path directory, String mode, String peer) throws IOException {
         return Program.start(
-                kind, directory, "--proxy=" + mode, "--data-dir=proxy", "--listen-client-urls=http://127.0.0.1:PORT", "--initial-cluster=m=" + peer);
+                kind,
+                directory,
+                "--proxy=" + mode,
+                "--data-dir=proxy",
+                "--listen-client-urls=http://127.0.0.1:PORT",
+                "--initial-cluster=m=" + peer);
     }
 
     private static Program member(Path directory, int peerPort) throws Exception {
@@ -73,10 +79,16 @@ final class V2ProxyTest {
             proxy.awaitLine("listening");
             for (String request : REQUESTS) {
                 String[] words = (request + " ").split(" ", 3);
-                answers.add(words[0] + " " + words[1] + ": " + describe(Http.send(words[0], proxy.url() + words[1], words[2].strip()), member));
+                answers.add(words[0] + " " + words[1] + ": "
+                        + describe(Http.send(words[0], proxy.url() + words[1], words[2].strip()), member));
             }
-            answers.add(Files.readString(directory.resolve("proxy/proxy/cluster")).replace(":" + peerPort, ":PEER"));
-            answers.addAll(Http.get(proxy.url() + "/metrics").lines().filter(line -> line.matches("etcd_proxy_(requests|handled).*")).sorted().toList());
+            answers.add(
+                    Files.readString(directory.resolve("proxy/proxy/cluster")).replace(":" + peerPort, ":PEER"));
+            answers.addAll(Http.get(proxy.url() + "/metrics")
+                    .lines()
+                    .filter(line -> line.matches("etcd_proxy_(requests|handled).*"))
+                    .sorted()
+                    .toList());
             member.stop();
             answers.add(describe(Http.send("GET", proxy.url() + "/v2/keys/a", ""), member));
             answers.add(describe(Http.send("GET", proxy.url() + "/v2/keys/a", ""), member));
@@ -98,12 +110,17 @@ final class V2ProxyTest {
         Files.writeString(file, "{\"PeerURLs\":[\"http://127.0.0.1:" + peerPort + "\"]}");
         try (Program proxy = proxy(Server.Kind.QUOIN, directory, "readonly", "http://127.0.0.1:" + Ports.free())) {
             proxy.awaitLine("listening");
-            assertThat(Http.send("GET", proxy.url() + "/v2/keys/", "").statusCode()).isEqualTo(503);
+            assertThat(Http.send("GET", proxy.url() + "/v2/keys/", "").statusCode())
+                    .isEqualTo(503);
             try (Program member = member(directory, peerPort)) {
                 proxy.awaitLine("httpproxy: endpoints found");
-                assertThat(Http.send("PUT", proxy.url() + "/v2/keys/a", "value=1").statusCode()).isEqualTo(501);
+                assertThat(Http.send("PUT", proxy.url() + "/v2/keys/a", "value=1")
+                                .statusCode())
+                        .isEqualTo(501);
                 var watch = Http.request("GET", proxy.url() + "/v2/keys/a?wait=true&stream=true", "");
-                try (Stream<String> lines = Http.CLIENT.send(watch, HttpResponse.BodyHandlers.ofLines()).body()) {
+                try (Stream<String> lines = Http.CLIENT
+                        .send(watch, HttpResponse.BodyHandlers.ofLines())
+                        .body()) {
                     Iterator<String> events = lines.iterator();
                     for (String value : List.of("first", "second")) {
                         Http.send("PUT", member.url() + "/v2/keys/a", "value=" + value);

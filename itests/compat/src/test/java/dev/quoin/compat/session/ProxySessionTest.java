@@ -37,8 +37,8 @@ final class ProxySessionTest {
         List<String> complaints = new ArrayList<>();
         for (int i = 0; i < quoin.size(); i++) {
             if (!quoin.get(i).equals(direct.get(i)) && !quoin.get(i).equals(etcd.get(i))) {
-                complaints.add(script.steps().get(i) + "\n  member: " + direct.get(i) + "\n  etcd's proxy: " + etcd.get(i)
-                        + "\n  Quoin's proxy: " + quoin.get(i));
+                complaints.add(script.steps().get(i) + "\n  member: " + direct.get(i) + "\n  etcd's proxy: "
+                        + etcd.get(i) + "\n  Quoin's proxy: " + quoin.get(i));
             }
         }
         assertThat(String.join("\n", complaints)).isEmpty();
@@ -51,8 +51,10 @@ final class ProxySessionTest {
                 .filter(option -> script.name().equals("watch") && option.startsWith("--max-request-bytes="))
                 .map(option -> option.replace("request", "send"))
                 .toArray(String[]::new);
-        try (Server server = Server.start(Server.Kind.ETCD, data, script.options().toArray(String[]::new));
-                Program proxy = proxyKind == null ? null : Program.grpcProxy(proxyKind, directory, server.endpoint(), limit)) {
+        try (Server server =
+                        Server.start(Server.Kind.ETCD, data, script.options().toArray(String[]::new));
+                Program proxy =
+                        proxyKind == null ? null : Program.grpcProxy(proxyKind, directory, server.endpoint(), limit)) {
             if (proxy != null) {
                 proxy.awaitLine("started gRPC proxy");
             }

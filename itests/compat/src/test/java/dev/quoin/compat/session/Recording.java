@@ -33,7 +33,9 @@ record Recording(Release release, Script script) {
         for (int i = 0; i < answers.size(); i++) {
             out.append(request(script.steps().get(i))).append('\n');
             for (String line : LOCAL.matcher(answers.get(i)).replaceAll("").split("\n", -1)) {
-                out.append('|').append(line.replace("\\", "\\\\").replace("\r", "\\r")).append('\n');
+                out.append('|')
+                        .append(line.replace("\\", "\\\\").replace("\r", "\\r"))
+                        .append('\n');
             }
         }
         Files.createDirectories(DIRECTORY.resolve(release.toString()));
@@ -54,7 +56,8 @@ record Recording(Release release, Script script) {
             }
         }
         if (!lines.get(0).equals(heading())
-                || !requests.equals(script.steps().stream().map(Recording::request).toList())) {
+                || !requests.equals(
+                        script.steps().stream().map(Recording::request).toList())) {
             throw new IOException(file() + " is out of date. Record it again: itests/compat/record " + script.name());
         }
         return answers.stream().map(answer -> String.join("\n", answer)).toList();

@@ -19,7 +19,20 @@ import org.jspecify.annotations.Nullable;
 record Script(String name, List<String> options, List<Step> steps) {
 
     /** In the order of the coverage table. */
-    static final List<String> NAMES = List.of("kv", "rangestream", "txn", "watch", "lease", "lock", "maintenance", "downgrade", "quota", "edge", "gateway", "ctl", "auth");
+    static final List<String> NAMES = List.of(
+            "kv",
+            "rangestream",
+            "txn",
+            "watch",
+            "lease",
+            "lock",
+            "maintenance",
+            "downgrade",
+            "quota",
+            "edge",
+            "gateway",
+            "ctl",
+            "auth");
 
     private static final Pattern REPETITION = Pattern.compile("\\$\\{([^{}*]+)\\*([0-9]+)}");
 

@@ -102,7 +102,10 @@ final class Session implements AutoCloseable {
     }
 
     private String login(String user, String password) {
-        AuthenticateRequest request = AuthenticateRequest.newBuilder().setName(user).setPassword(password).build();
+        AuthenticateRequest request = AuthenticateRequest.newBuilder()
+                .setName(user)
+                .setPassword(password)
+                .build();
         tokens.put(user, AuthGrpc.newBlockingStub(channel).authenticate(request).getToken());
         return as(user);
     }

@@ -90,8 +90,7 @@ class SessionTest {
         assertThat(String.join("\n", complaints)).as("%s at %s", name, release).isEmpty();
     }
 
-    private static List<String> hold(Script script, Server.Kind kind, Release release, Path data)
-            throws Exception {
+    private static List<String> hold(Script script, Server.Kind kind, Release release, Path data) throws Exception {
         try (Server server = Server.start(kind, release, data, script.options().toArray(String[]::new));
                 Session session = new Session(server)) {
             List<String> answers = session.take(script.steps());

@@ -114,7 +114,8 @@ final class Pair implements AutoCloseable {
                 watches.put(words[1], watch);
                 return head(watch);
             }
-            try (Call call = new Call(client.port(), credentials, words[0], words[1], words.length > 2 ? words[2] : "")) {
+            try (Call call =
+                    new Call(client.port(), credentials, words[0], words[1], words.length > 2 ? words[2] : "")) {
                 index = Math.max(index, call.index());
                 return head(call) + " " + normal(call.body(), line.contains("sorted=true"));
             }

@@ -16,7 +16,8 @@ final class QuoinCommand {
 
     /** Runs a command that must succeed. */
     static void run(Path dataDirectory, String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(Distribution.program("quoin").toString()));
+        List<String> command =
+                new ArrayList<>(List.of(Distribution.program("quoin").toString()));
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("ETCD_DATA_DIR", dataDirectory.toString());

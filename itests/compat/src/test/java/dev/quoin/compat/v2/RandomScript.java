@@ -45,12 +45,13 @@ final class RandomScript {
         String content = maybe(6, "dir=true") + maybe(4, "ttl=" + 1000 * (1 + random.nextInt(5)));
         String value = maybe(10, "refresh=true") + (random.nextInt(5) == 0 ? "" : "&value=" + any(VALUES));
         return switch (random.nextInt(10)) {
-            case 0, 1, 2 -> "GET " + key() + "?" + maybe(2, "recursive=true") + maybe(2, "sorted=true")
-                    + maybe(4, "quorum=true");
+            case 0, 1, 2 ->
+                "GET " + key() + "?" + maybe(2, "recursive=true") + maybe(2, "sorted=true") + maybe(4, "quorum=true");
             case 3 -> "POST " + key() + " " + content + value;
             case 4, 5 -> "DELETE " + key() + "?" + maybe(3, "dir=true") + maybe(3, "recursive=true") + conditions;
-            default -> "PUT " + key() + "?" + conditions + maybe(4, "prevExist=" + random.nextBoolean())
-                    + maybe(10, "noValueOnSuccess=true") + " " + content + value;
+            default ->
+                "PUT " + key() + "?" + conditions + maybe(4, "prevExist=" + random.nextBoolean())
+                        + maybe(10, "noValueOnSuccess=true") + " " + content + value;
         };
     }
 

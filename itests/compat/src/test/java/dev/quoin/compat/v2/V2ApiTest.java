@@ -72,7 +72,10 @@ class V2ApiTest {
                 "next oldest",
                 "GET /v2/keys/history?wait=true&waitIndex=$I-1000"));
         assertThat(pair.differences(script)).isEmpty();
-        assertThat(pair.quoin.client.send("GET", "/v2/keys/history?wait=true&waitIndex=1", "").body())
+        assertThat(pair.quoin
+                        .client
+                        .send("GET", "/v2/keys/history?wait=true&waitIndex=1", "")
+                        .body())
                 .contains("\"errorCode\":401");
     }
 
@@ -97,9 +100,10 @@ class V2ApiTest {
             List.of("getsSuccess", "getsFail", "watchers", "createFail").forEach(store::remove);
             stores.add(store);
             assertThat(side.client.get("/v2/stats/self").body())
-                    .matches("\\{\"name\":\"\\w+\",\"id\":\"(\\w+)\",\"state\":\"StateLeader\",\"startTime\":\"[^\"]+\","
-                            + "\"leaderInfo\":\\{\"leader\":\"\\1\",\"uptime\":\"[\\d.hms]+\",\"startTime\":\"[^\"]+\"},"
-                            + "\"recvAppendRequestCnt\":0,\"sendAppendRequestCnt\":0}");
+                    .matches(
+                            "\\{\"name\":\"\\w+\",\"id\":\"(\\w+)\",\"state\":\"StateLeader\",\"startTime\":\"[^\"]+\","
+                                    + "\"leaderInfo\":\\{\"leader\":\"\\1\",\"uptime\":\"[\\d.hms]+\",\"startTime\":\"[^\"]+\"},"
+                                    + "\"recvAppendRequestCnt\":0,\"sendAppendRequestCnt\":0}");
             assertThat(side.client.get("/metrics").body())
                     .contains(
                             "etcd_http_received_total{method=\"PUT\"} ",
@@ -140,7 +144,8 @@ class V2ApiTest {
             both(command);
         }
         long index = pair.quoin.client.get("/v2/keys/ctl").index();
-        assertThat(both("watch --recursive --after-index=" + (index - 1) + " /ctl")).startsWith("0 [delete] /ctl/b");
+        assertThat(both("watch --recursive --after-index=" + (index - 1) + " /ctl"))
+                .startsWith("0 [delete] /ctl/b");
         Process exec = new V2Etcdctl(pair.quoin.server.endpoint())
                 .start("exec-watch --recursive --after-index " + (index - 1) + " -- printenv ETCD_WATCH_KEY /ctl");
         try {
@@ -164,7 +169,8 @@ class V2ApiTest {
         assertThat(both(root + "user grant --roles=team dev")).isEqualTo("0 User dev updated\n");
 
         assertThat(both("--username=dev:pw set /team/key value")).isEqualTo("0 value\n");
-        assertThat(both("--username=dev:pw set /other value")).contains("110: The request requires user authentication");
+        assertThat(both("--username=dev:pw set /other value"))
+                .contains("110: The request requires user authentication");
         assertThat(both("user list")).contains("Insufficient credentials");
         for (String command : List.of(
                 "user list",

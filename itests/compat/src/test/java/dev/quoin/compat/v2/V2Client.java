@@ -38,7 +38,9 @@ record V2Client(int port, String credentials) {
     /** Sends a request that must succeed. */
     Response ok(String method, String target, String body) throws IOException {
         Response response = send(method, target, body);
-        assertThat(response.status).as("%s %s: %s", method, target, response.body).isBetween(200, 204);
+        assertThat(response.status)
+                .as("%s %s: %s", method, target, response.body)
+                .isBetween(200, 204);
         return response;
     }
 

@@ -49,7 +49,9 @@ class V2ClusterTest {
         assertThat(self.get("state").getAsString()).isEqualTo("StateFollower");
         assertThat(self.get("recvAppendRequestCnt").getAsLong()).isPositive();
 
-        assertThat(etcdServer.etcdctl("move-leader", self.get("id").getAsString()).status())
+        assertThat(etcdServer
+                        .etcdctl("move-leader", self.get("id").getAsString())
+                        .status())
                 .isZero();
         quoin.await("/v2/stats/self", "StateLeader");
         writeThroughBoth(quoin, etcd);
@@ -71,7 +73,8 @@ class V2ClusterTest {
             String[] words = line.replaceAll("\\$I-\\d", Long.toString(from)).split(" ", 3);
             if (Set.of("PUT", "POST", "DELETE").contains(words[0]) && !line.matches("DELETE /v2/keys/seed\\d+\\?.*")) {
                 V2Client through = turn++ % 2 == 0 ? leader : follower;
-                assertThat(through.send(words[0], words[1], words.length > 2 ? words[2] : "").status())
+                assertThat(through.send(words[0], words[1], words.length > 2 ? words[2] : "")
+                                .status())
                         .isLessThan(500);
             }
         }
@@ -79,7 +82,9 @@ class V2ClusterTest {
         try (Call watch = follower.open("/v2/keys/brief?wait=true&stream=true")) {
             long set = leader.ok("PUT", "/v2/keys/brief", "value=x&ttl=0").index();
             assertThat(watch.nextLine()).startsWith("{\"action\":\"set\"");
-            assertThat(watch.nextLine()).startsWith("{\"action\":\"expire\"").contains("\"modifiedIndex\":" + (set + 1));
+            assertThat(watch.nextLine())
+                    .startsWith("{\"action\":\"expire\"")
+                    .contains("\"modifiedIndex\":" + (set + 1));
         }
         assertThat(follower.tree()).doesNotContain("brief").isEqualTo(leader.tree());
     }
@@ -89,11 +94,14 @@ class V2ClusterTest {
                 .json()
                 .getAsJsonObject("followers")
                 .getAsJsonObject(followerId);
-        assertThat(follower.getAsJsonObject("counts").get("success").getAsLong()).isPositive();
+        assertThat(follower.getAsJsonObject("counts").get("success").getAsLong())
+                .isPositive();
         JsonObject latency = follower.getAsJsonObject("latency");
         assertThat(latency.get("average").getAsDouble())
                 .isPositive()
-                .isBetween(latency.get("minimum").getAsDouble(), latency.get("maximum").getAsDouble());
+                .isBetween(
+                        latency.get("minimum").getAsDouble(),
+                        latency.get("maximum").getAsDouble());
     }
 
     private static void changesMembers(Server through, V2Client etcd, V2Client quoin) throws Exception {
@@ -104,7 +112,8 @@ class V2ClusterTest {
         assertThat(etcdctl.run("member update " + id.group(1) + " http://127.0.0.1:" + Ports.free()))
                 .startsWith("0 Updated member");
         etcd.await("/v2/members", quoin.get("/v2/members").body());
-        assertThat(quoin.get("/v2/machines").body()).isEqualTo(etcd.get("/v2/machines").body());
+        assertThat(quoin.get("/v2/machines").body())
+                .isEqualTo(etcd.get("/v2/machines").body());
         assertThat(etcdctl.run("member remove " + id.group(1))).startsWith("0 Removed member");
         for (String gone : List.of(id.group(1), "abc")) {
             assertThat(quoin.send("DELETE", "/v2/members/" + gone, ""))

@@ -54,7 +54,9 @@ class V2OnV3Test {
                 .startsWith("{\"action\":\"set\",\"node\":{\"key\":\"/k\",\"value\":\"second\"");
         assertThat(quoin.server.etcdctl("compact", Long.toString(second + 1)).status())
                 .isZero();
-        assertThat(quoin.client.send("GET", "/v2/keys/k?wait=true&waitIndex=" + first, "").body())
+        assertThat(quoin.client
+                        .send("GET", "/v2/keys/k?wait=true&waitIndex=" + first, "")
+                        .body())
                 .contains("\"errorCode\":401");
     }
 }

@@ -175,9 +175,12 @@ class V2OperationTest {
             assertThat(withCertificate("stranger", "set /other as-guest")).isEqualTo("0 as-guest\n");
 
             // The hash is bcrypt's test vector for the password U*U.
-            String user = "{\"user\":\"root\",\"password\":\"$2a$05$CCCCCCCCCCCCCCCCCCCCC.E5YPO9kmyuRGyh0XouQYb4YMJKvyOeW\"}";
+            String user =
+                    "{\"user\":\"root\",\"password\":\"$2a$05$CCCCCCCCCCCCCCCCCCCCC.E5YPO9kmyuRGyh0XouQYb4YMJKvyOeW\"}";
             client.ok("PUT", "/v2/keys/forged", "value=" + URLEncoder.encode(user, StandardCharsets.UTF_8));
-            assertThat(client.as("../../1/forged:U*U").send("GET", "/v2/auth/users", "").status())
+            assertThat(client.as("../../1/forged:U*U")
+                            .send("GET", "/v2/auth/users", "")
+                            .status())
                     .isEqualTo(401);
         } finally {
             root.ok("DELETE", "/v2/auth/enable", "");
@@ -192,7 +195,8 @@ class V2OperationTest {
     }
 
     private static long threads() throws IOException {
-        try (Stream<Path> tasks = Files.list(Path.of("/proc", Long.toString(server.process().pid()), "task"))) {
+        try (Stream<Path> tasks =
+                Files.list(Path.of("/proc", Long.toString(server.process().pid()), "task"))) {
             return tasks.count();
         }
     }

@@ -26,7 +26,8 @@ class V2PersistenceTest {
         Path data = directory.resolve("data");
         try (Server etcd = Server.start(Kind.ETCD, data, OPTIONS)) {
             V2Client client = V2Client.of(etcd);
-            firstIndex = client.ok("PUT", "/v2/keys/first", "value=%3C%C3%A4%3E").index();
+            firstIndex =
+                    client.ok("PUT", "/v2/keys/first", "value=%3C%C3%A4%3E").index();
             client.ok("PUT", "/v2/auth/users/root", "{\"user\":\"root\",\"password\":\"pw\"}");
             client.ok("PUT", "/v2/auth/roles/guest", "{\"role\":\"guest\"}");
             client.ok("PUT", "/v2/auth/enable", "");
@@ -73,7 +74,9 @@ class V2PersistenceTest {
         V2Client client = V2Client.of(server);
         assertThat(client.as(ROOT).tree()).endsWith(tree.substring(tree.indexOf(' ')));
         assertThat(client.send("GET", "/v2/keys/first", "").status()).isEqualTo(401);
-        assertThat(client.as(ROOT).get("/v2/keys/first?wait=true&waitIndex=" + firstIndex).body())
+        assertThat(client.as(ROOT)
+                        .get("/v2/keys/first?wait=true&waitIndex=" + firstIndex)
+                        .body())
                 .contains("\"value\":\"\\u003cä\\u003e\"");
         return client;
     }

@@ -66,13 +66,20 @@ final class AuthBundleTest {
 
     /** The status codes of reads without a token. */
     private Set<Integer> readUntil(AtomicBoolean finished) {
-        ManagedChannel channel = ManagedChannelBuilder.forAddress("127.0.0.1", member.port()).usePlaintext().build();
-        RangeRequest request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).setSerializable(true).build();
+        ManagedChannel channel = ManagedChannelBuilder.forAddress("127.0.0.1", member.port())
+                .usePlaintext()
+                .build();
+        RangeRequest request = RangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("k"))
+                .setSerializable(true)
+                .build();
         Set<Integer> codes = new HashSet<>();
         try {
             while (!finished.get()) {
                 try {
-                    KVGrpc.newBlockingStub(channel).withDeadlineAfter(30, TimeUnit.SECONDS).range(request);
+                    KVGrpc.newBlockingStub(channel)
+                            .withDeadlineAfter(30, TimeUnit.SECONDS)
+                            .range(request);
                     codes.add(Status.Code.OK.value());
                 } catch (StatusRuntimeException e) {
                     codes.add(e.getStatus().getCode().value());
@@ -86,7 +93,8 @@ final class AuthBundleTest {
     }
 
     private String etcdctl(String... command) throws IOException {
-        List<String> words = new ArrayList<>(List.of("--endpoints=127.0.0.1:" + member.port(), "--dial-timeout=60s", "--command-timeout=60s"));
+        List<String> words = new ArrayList<>(
+                List.of("--endpoints=127.0.0.1:" + member.port(), "--dial-timeout=60s", "--command-timeout=60s"));
         words.addAll(List.of(command));
         return Etcdctl.run("", words.toArray(String[]::new)).text();
     }

@@ -66,7 +66,9 @@ final class GogoTest {
                 Client client = new Client(port)) {
             client.putWhenServed("key", "1");
             awaitHealth(framework, "ready");
-            assertThat(execute(framework, "quoin:status")).containsPattern("state +serving").contains("xodus");
+            assertThat(execute(framework, "quoin:status"))
+                    .containsPattern("state +serving")
+                    .contains("xodus");
             assertThat(execute(framework, "quoin:members")).contains("http://127.0.0.1:" + port);
             assertThat(execute(framework, "quoin:features"))
                     .contains(new Features()

@@ -20,8 +20,23 @@ final class ManifestTest {
     private static final Path GOLDEN = Path.of("testdata/walls");
 
     /** Who may speak gRPC and use the generated messages. */
-    private static final Set<String> EDGES =
-            Set.of("v3", "v3.gateway", "v2", "proxy", "discovery", "client", "tracing", "profiling", "peer", "ctl", "etcdctl", "server", "endpoint", "rpc", "operations", "shell");
+    private static final Set<String> EDGES = Set.of(
+            "v3",
+            "v3.gateway",
+            "v2",
+            "proxy",
+            "discovery",
+            "client",
+            "tracing",
+            "profiling",
+            "peer",
+            "ctl",
+            "etcdctl",
+            "server",
+            "endpoint",
+            "rpc",
+            "operations",
+            "shell");
     /** Who may use the client library. */
     private static final Set<String> CLIENTS = Set.of("proxy", "discovery", "etcdctl", "ctl", "etcdhelper");
     /** Who may use the generated messages alone. */
@@ -130,7 +145,8 @@ final class ManifestTest {
         if (!folder.equals("backend.mvstore")) {
             assertThat(bundle.imports()).noneMatch(name -> name.startsWith("org.h2"));
         }
-        if (!Set.of("endpoint", "peer", "proxy", "client", "operations", "lib.grpc").contains(folder)) {
+        if (!Set.of("endpoint", "peer", "proxy", "client", "operations", "lib.grpc")
+                .contains(folder)) {
             // v3 asks on which event loop it is, to answer there.
             boolean edge = folder.equals("v3");
             assertThat(bundle.imports())

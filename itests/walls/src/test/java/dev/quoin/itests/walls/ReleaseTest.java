@@ -27,8 +27,9 @@ final class ReleaseTest {
     void exportedTypesOnlyGrow(String folder) throws IOException {
         SortedSet<String> released;
         try (InputStream in = new GZIPInputStream(Files.newInputStream(RELEASED.resolve(folder + ".txt.gz")))) {
-            released = new TreeSet<>(
-                    new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList());
+            released = new TreeSet<>(new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList());
         }
         BuiltBundle bundle = bundle(folder);
         Set<String> exported = folder.equals("junit")

@@ -16,7 +16,8 @@ public final class CallLog implements ServerInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(CallLog.class);
 
     @Override
-    public <Q, R> ServerCall.Listener<Q> interceptCall(ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         long started = System.nanoTime();
         ServerCall<Q, R> logged = new ForwardingServerCall.SimpleForwardingServerCall<>(call) {
             @Override

@@ -16,7 +16,8 @@ public record Caller(Identity identity, boolean requireLeader, String apiVersion
     /** The proxy itself, which has no credentials. */
     public static final Caller PROXY = new Caller(Identity.ANONYMOUS, false, "", Context.ROOT);
 
-    private static final Metadata.Key<String> REQUIRE_LEADER = Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> REQUIRE_LEADER =
+            Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> API_VERSION =
             Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER);
 

@@ -13,7 +13,8 @@ public record Identity(String token, String authorization) implements ClientInte
     public static final Identity ANONYMOUS = new Identity("", "");
 
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
-    private static final Metadata.Key<String> AUTHORIZATION = Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
     static Identity of(Metadata headers) {
         return new Identity(first(headers, TOKEN), first(headers, AUTHORIZATION));

@@ -27,14 +27,15 @@ public final class MemoryBudget implements ServerInterceptor {
     private static final int LARGE_BYTES = 4 << 10;
 
     private static final Status REFUSED = Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: too many requests");
-    private static final Status DROPPED =
-            Status.UNAVAILABLE.withDescription("grpc-proxy: the response was dropped because too many responses are unread");
+    private static final Status DROPPED = Status.UNAVAILABLE.withDescription(
+            "grpc-proxy: the response was dropped because too many responses are unread");
 
     private final AtomicLong total = new AtomicLong();
     private final Map<Object, Long> byConnection = new ConcurrentHashMap<>();
 
     @Override
-    public <Q, R> ServerCall.Listener<Q> interceptCall(ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         if (!call.getMethodDescriptor().getType().clientSendsOneMessage()) {
             return next.startCall(call, headers);
         }

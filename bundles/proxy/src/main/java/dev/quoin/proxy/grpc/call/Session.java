@@ -33,7 +33,8 @@ public final class Session implements AutoCloseable {
      *
      * @param setUp runs for each new lease; if it fails, the lease is revoked and another is granted
      */
-    public Session(Client client, ScheduledExecutorService timer, Duration ttl, Function<Lease, CompletableFuture<?>> setUp) {
+    public Session(
+            Client client, ScheduledExecutorService timer, Duration ttl, Function<Lease, CompletableFuture<?>> setUp) {
         this.client = client;
         this.timer = timer;
         this.ttl = ttl;

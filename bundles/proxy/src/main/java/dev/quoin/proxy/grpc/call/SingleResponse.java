@@ -22,7 +22,8 @@ final class SingleResponse<R> extends ClientCall.Listener<R> {
             result.complete(response);
         } else {
             result.completeExceptionally(
-                    (status.isOk() ? Status.INTERNAL.withDescription("the member sent no response") : status).asRuntimeException());
+                    (status.isOk() ? Status.INTERNAL.withDescription("the member sent no response") : status)
+                            .asRuntimeException());
         }
     }
 }

@@ -47,10 +47,13 @@ public final class CachingBackend implements Backend {
     @SuppressWarnings("unchecked") // A RangeRequest is answered by a RangeResponse.
     public <Q, R> CompletableFuture<R> call(Caller caller, MethodDescriptor<Q, R> method, Q request) {
         if (request instanceof RangeRequest range) {
-            return (CompletableFuture<R>) (range.getSerializable() ? serializable(caller, range) : linearizable(caller, range));
+            return (CompletableFuture<R>)
+                    (range.getSerializable() ? serializable(caller, range) : linearizable(caller, range));
         }
         return next.call(caller, method, request).whenComplete((response, failure) -> {
-            if (request instanceof PutRequest || request instanceof DeleteRangeRequest || request instanceof TxnRequest) {
+            if (request instanceof PutRequest
+                    || request instanceof DeleteRangeRequest
+                    || request instanceof TxnRequest) {
                 invalidate(request, response);
             } else if (failure == null) {
                 cache.clear(); // A compaction, a revoked lease, or a change of permissions.
@@ -62,7 +65,8 @@ public final class CachingBackend implements Backend {
     private void invalidate(Object request, @Nullable Object response) {
         KeyRange.writtenBy(request).forEach(cache::invalidate);
         if (request instanceof TxnRequest txn && response instanceof TxnResponse result && !result.getSucceeded()) {
-            txn.getCompareList().forEach(compare -> cache.invalidate(new KeyRange(compare.getKey(), compare.getRangeEnd())));
+            txn.getCompareList()
+                    .forEach(compare -> cache.invalidate(new KeyRange(compare.getKey(), compare.getRangeEnd())));
         }
     }
 
@@ -73,13 +77,18 @@ public final class CachingBackend implements Backend {
             return CompletableFuture.completedFuture(cached);
         }
         RangeCache.Entry entry = cache.reserve(key);
-        return next.call(caller, KVGrpc.getRangeMethod(), request).whenComplete((response, failure) -> cache.fill(entry, response));
+        return next.call(caller, KVGrpc.getRangeMethod(), request)
+                .whenComplete((response, failure) -> cache.fill(entry, response));
     }
 
     private CompletableFuture<RangeResponse> linearizable(Caller caller, RangeRequest request) {
         return next.call(caller, KVGrpc.getRangeMethod(), request).thenApply(response -> {
             if (cache.size() > 0) {
-                cache.revalidate(new RangeCache.Key(caller.identity(), request.toBuilder().setSerializable(true).build()), response);
+                cache.revalidate(
+                        new RangeCache.Key(
+                                caller.identity(),
+                                request.toBuilder().setSerializable(true).build()),
+                        response);
             }
             return response;
         });

@@ -32,7 +32,8 @@ final class LeasedKeys {
         long retryAt;
         boolean acquiring;
 
-        @Nullable RangeResponse value;
+        @Nullable
+        RangeResponse value;
     }
 
     /** A read in progress. {@code acquire} says whether it has to take the lease first. */
@@ -114,7 +115,11 @@ final class LeasedKeys {
         boolean undisturbed = entry.version == ticket.version
                 && writes.stream().flatMap(List::stream).noneMatch(range -> range.contains(key));
         // A key with a lease of its own can expire without a write.
-        if (value != null && entry.revision != 0 && entry.value == null && undisturbed && bytes < BYTES_MAX
+        if (value != null
+                && entry.revision != 0
+                && entry.value == null
+                && undisturbed
+                && bytes < BYTES_MAX
                 && value.getKvsList().stream().allMatch(stored -> stored.getLease() == 0)) {
             entry.value = value;
             bytes += value.getSerializedSize();

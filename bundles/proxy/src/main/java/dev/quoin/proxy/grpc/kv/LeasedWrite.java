@@ -62,24 +62,29 @@ final class LeasedWrite {
     }
 
     private static KeyRange cover(List<KeyRange> ranges) {
-        ByteString first = ranges.stream().map(KeyRange::key).min(KeyRange.ORDER).orElseThrow();
+        ByteString first =
+                ranges.stream().map(KeyRange::key).min(KeyRange.ORDER).orElseThrow();
         if (ranges.stream().anyMatch(range -> range.end().equals(Keys.UNBOUNDED))) {
             return new KeyRange(first, Keys.UNBOUNDED);
         }
-        Stream<ByteString> ends = ranges.stream().map(range -> range.isSingle() ? range.key().concat(Keys.UNBOUNDED) : range.end());
+        Stream<ByteString> ends =
+                ranges.stream().map(range -> range.isSingle() ? range.key().concat(Keys.UNBOUNDED) : range.end());
         return new KeyRange(first, ends.max(KeyRange.ORDER).orElseThrow());
     }
 
     /** @param cleared the revision up to which each leasing key of a range is known to be this proxy's own */
-    private CompletableFuture<Object> attempt(RequestOp operation, List<KeyRange> guarded, ToLongFunction<KeyRange> cleared) {
+    private CompletableFuture<Object> attempt(
+            RequestOp operation, List<KeyRange> guarded, ToLongFunction<KeyRange> cleared) {
         TxnRequest.Builder txn = TxnRequest.newBuilder().addSuccess(operation);
         for (KeyRange range : guarded) {
             ByteString key = prefix.concat(range.key());
             ByteString end = range.isSingle()
                     ? ByteString.EMPTY
                     : range.end().equals(Keys.UNBOUNDED) ? Keys.prefixEnd(prefix) : prefix.concat(range.end());
-            txn.addCompare(Leasing.created(key, Compare.CompareResult.LESS, cleared.applyAsLong(range) + 1).setRangeEnd(end));
-            txn.addFailure(RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key).setRangeEnd(end)));
+            txn.addCompare(Leasing.created(key, Compare.CompareResult.LESS, cleared.applyAsLong(range) + 1)
+                    .setRangeEnd(end));
+            txn.addFailure(RequestOp.newBuilder()
+                    .setRequestRange(RangeRequest.newBuilder().setKey(key).setRangeEnd(end)));
         }
         return next.call(caller, KVGrpc.getTxnMethod(), txn.build()).thenCompose(response -> {
             if (response.getSucceeded()) {
@@ -94,7 +99,8 @@ final class LeasedWrite {
                     }
                 }
             }
-            return revoked.thenCompose(all -> attempt(operation, guarded, range -> response.getHeader().getRevision()));
+            return revoked.thenCompose(all ->
+                    attempt(operation, guarded, range -> response.getHeader().getRevision()));
         });
     }
 
@@ -102,7 +108,10 @@ final class LeasedWrite {
         TxnRequest txn = TxnRequest.newBuilder()
                 .addCompare(Leasing.created(marker.getKey(), Compare.CompareResult.EQUAL, marker.getCreateRevision()))
                 .addSuccess(RequestOp.newBuilder()
-                        .setRequestPut(PutRequest.newBuilder().setKey(marker.getKey()).setValue(Leasing.REVOKE).setIgnoreLease(true)))
+                        .setRequestPut(PutRequest.newBuilder()
+                                .setKey(marker.getKey())
+                                .setValue(Leasing.REVOKE)
+                                .setIgnoreLease(true)))
                 .build();
         return next.call(caller, KVGrpc.getTxnMethod(), txn)
                 .thenCompose(response -> response.getSucceeded()
@@ -124,8 +133,10 @@ final class LeasedWrite {
         });
         Context.CancellationListener cancelled = context -> watch.close();
         caller.context().addListener(cancelled, Runnable::run);
-        Futures.onDone(watch.done(), (closed, failure) ->
-                deleted.completeExceptionally(failure == null ? Status.CANCELLED.asRuntimeException() : failure));
+        Futures.onDone(
+                watch.done(),
+                (closed, failure) -> deleted.completeExceptionally(
+                        failure == null ? Status.CANCELLED.asRuntimeException() : failure));
         return deleted.whenComplete((ignored, failure) -> {
             caller.context().removeListener(cancelled);
             watch.close();
@@ -134,8 +145,10 @@ final class LeasedWrite {
 
     private static Object unwrap(ResponseOp result, ResponseHeader header) {
         return switch (result.getResponseCase()) {
-            case RESPONSE_PUT -> result.getResponsePut().toBuilder().setHeader(header).build();
-            case RESPONSE_DELETE_RANGE -> result.getResponseDeleteRange().toBuilder().setHeader(header).build();
+            case RESPONSE_PUT ->
+                result.getResponsePut().toBuilder().setHeader(header).build();
+            case RESPONSE_DELETE_RANGE ->
+                result.getResponseDeleteRange().toBuilder().setHeader(header).build();
             default -> result.getResponseTxn().toBuilder().setHeader(header).build();
         };
     }

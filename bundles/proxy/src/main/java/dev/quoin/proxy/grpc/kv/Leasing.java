@@ -61,7 +61,8 @@ public final class Leasing implements Backend, AutoCloseable {
     /** Leases are taken only once the watch for revocations exists, and are all forgotten when it or the session ends. */
     private CompletableFuture<?> setUp(Lease granted) {
         Watch revocations = client.watch(
-                Keys.watchOfPrefix(prefix).build(), response -> response.getEventsList().forEach(event -> onEvent(granted, event)));
+                Keys.watchOfPrefix(prefix).build(),
+                response -> response.getEventsList().forEach(event -> onEvent(granted, event)));
         Futures.onDone(revocations.done(), (closed, failure) -> granted.close());
         Futures.onDone(granted.done(), (ended, failure) -> revocations.close());
         return revocations.created().thenRun(() -> {
@@ -85,7 +86,8 @@ public final class Leasing implements Backend, AutoCloseable {
     private void rescind(Lease own, ByteString key, long revision) {
         TxnRequest txn = TxnRequest.newBuilder()
                 .addCompare(created(prefix.concat(key), Compare.CompareResult.EQUAL, revision))
-                .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(prefix.concat(key))))
+                .addSuccess(RequestOp.newBuilder()
+                        .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(prefix.concat(key))))
                 .build();
         Futures.onDone(client.txn(txn), (response, failure) -> {
             if (failure != null && own.isAlive()) {
@@ -95,7 +97,11 @@ public final class Leasing implements Backend, AutoCloseable {
     }
 
     static Compare.Builder created(ByteString key, Compare.CompareResult result, long revision) {
-        return Compare.newBuilder().setKey(key).setTarget(Compare.CompareTarget.CREATE).setResult(result).setCreateRevision(revision);
+        return Compare.newBuilder()
+                .setKey(key)
+                .setTarget(Compare.CompareTarget.CREATE)
+                .setResult(result)
+                .setCreateRevision(revision);
     }
 
     @Override
@@ -136,7 +142,10 @@ public final class Leasing implements Backend, AutoCloseable {
     }
 
     private boolean isLeasable(Caller caller, RangeRequest range) {
-        RangeRequest plain = RangeRequest.newBuilder().setKey(range.getKey()).setLimit(range.getLimit()).build();
+        RangeRequest plain = RangeRequest.newBuilder()
+                .setKey(range.getKey())
+                .setLimit(range.getLimit())
+                .build();
         return caller.identity().equals(Identity.ANONYMOUS)
                 && !range.getKey().isEmpty()
                 && !range.getKey().startsWith(prefix)
@@ -160,15 +169,29 @@ public final class Leasing implements Backend, AutoCloseable {
         RequestOp get = RequestOp.newBuilder().setRequestRange(range).build();
         TxnRequest acquire = TxnRequest.newBuilder()
                 .addCompare(created(prefix.concat(key), Compare.CompareResult.EQUAL, 0))
-                .addCompare(Compare.newBuilder().setKey(key).setTarget(Compare.CompareTarget.LEASE).setLease(0))
+                .addCompare(Compare.newBuilder()
+                        .setKey(key)
+                        .setTarget(Compare.CompareTarget.LEASE)
+                        .setLease(0))
                 .addSuccess(get)
-                .addSuccess(RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(prefix.concat(key)).setLease(own.id())))
+                .addSuccess(RequestOp.newBuilder()
+                        .setRequestPut(PutRequest.newBuilder()
+                                .setKey(prefix.concat(key))
+                                .setLease(own.id())))
                 .addFailure(get)
                 .build();
         return next.call(caller, KVGrpc.getTxnMethod(), acquire)
                 .thenApply(txn -> {
-                    RangeResponse value = txn.getResponses(0).getResponseRange().toBuilder().setHeader(txn.getHeader()).build();
-                    keys.endRead(key, ticket, txn.getSucceeded() && own.isAlive() ? txn.getHeader().getRevision() : 0, value);
+                    RangeResponse value = txn.getResponses(0).getResponseRange().toBuilder()
+                            .setHeader(txn.getHeader())
+                            .build();
+                    keys.endRead(
+                            key,
+                            ticket,
+                            txn.getSucceeded() && own.isAlive()
+                                    ? txn.getHeader().getRevision()
+                                    : 0,
+                            value);
                     return value;
                 })
                 .exceptionallyCompose(failure -> {

@@ -42,12 +42,21 @@ public final class Ordering implements Backend {
     public <Q, R> CompletableFuture<R> call(Caller caller, MethodDescriptor<Q, R> method, Q request) {
         long floor = floor();
         // After a restart the proxy does not know what it returned before, so its first read is linearizable.
-        Q sent = floor == 0 && request instanceof RangeRequest range ? (Q) range.toBuilder().setSerializable(false).build() : request;
-        boolean read = request instanceof RangeRequest || (request instanceof TxnRequest && KeyRange.writtenBy(request).isEmpty());
-        return attempt(caller, method, sent, read ? floor : 0, ATTEMPTS_PER_ENDPOINT * cluster.endpoints().size());
+        Q sent = floor == 0 && request instanceof RangeRequest range
+                ? (Q) range.toBuilder().setSerializable(false).build()
+                : request;
+        boolean read = request instanceof RangeRequest
+                || (request instanceof TxnRequest && KeyRange.writtenBy(request).isEmpty());
+        return attempt(
+                caller,
+                method,
+                sent,
+                read ? floor : 0,
+                ATTEMPTS_PER_ENDPOINT * cluster.endpoints().size());
     }
 
-    private <Q, R> CompletableFuture<R> attempt(Caller caller, MethodDescriptor<Q, R> method, Q request, long floor, int left) {
+    private <Q, R> CompletableFuture<R> attempt(
+            Caller caller, MethodDescriptor<Q, R> method, Q request, long floor, int left) {
         return next.call(caller, method, request).thenCompose(response -> {
             long revision = revisionOf(response);
             if (revision >= floor) {
@@ -56,11 +65,13 @@ public final class Ordering implements Backend {
             }
             if (left == 0) {
                 throw Status.UNKNOWN
-                        .withDescription("etcdclient: no cluster members have a revision higher than the previously received revision")
+                        .withDescription(
+                                "etcdclient: no cluster members have a revision higher than the previously received revision")
                         .asRuntimeException();
             }
             cluster.switchEndpoint();
-            return Futures.after(timer, RETRY_MILLIS).thenCompose(elapsed -> attempt(caller, method, request, floor, left - 1));
+            return Futures.after(timer, RETRY_MILLIS)
+                    .thenCompose(elapsed -> attempt(caller, method, request, floor, left - 1));
         });
     }
 

@@ -68,7 +68,8 @@ public final class RangeCache {
     synchronized @Nullable RangeResponse get(Key key, long revisionMin) {
         Entry entry = entries.get(key);
         if (entry != null && entry.response != null) {
-            if (clock.getAsLong() - entry.reserved < AGE_NANOS_MAX && entry.response.getHeader().getRevision() >= revisionMin) {
+            if (clock.getAsLong() - entry.reserved < AGE_NANOS_MAX
+                    && entry.response.getHeader().getRevision() >= revisionMin) {
                 hits.increment();
                 return entry.response;
             }
@@ -84,11 +85,16 @@ public final class RangeCache {
             entry = new Entry(key, clock.getAsLong());
             entries.put(key, entry);
             if (key.request().getRangeEnd().isEmpty()) {
-                singles.computeIfAbsent(key.request().getKey(), single -> new HashSet<>()).add(entry);
+                singles.computeIfAbsent(key.request().getKey(), single -> new HashSet<>())
+                        .add(entry);
             } else {
                 ranges.add(entry);
             }
-            charge(entry, key.request().getSerializedSize() + key.identity().token().length() + key.identity().authorization().length());
+            charge(
+                    entry,
+                    key.request().getSerializedSize()
+                            + key.identity().token().length()
+                            + key.identity().authorization().length());
         }
         return entry;
     }
@@ -150,7 +156,8 @@ public final class RangeCache {
         entries.remove(entry.key);
         bytes -= entry.bytes;
         if (!ranges.remove(entry)) {
-            singles.computeIfPresent(entry.key.request().getKey(), (key, same) -> same.remove(entry) && same.isEmpty() ? null : same);
+            singles.computeIfPresent(
+                    entry.key.request().getKey(), (key, same) -> same.remove(entry) && same.isEmpty() ? null : same);
         }
     }
 }

@@ -51,7 +51,8 @@ public final class KeepAliveProxy implements ServerCallHandler<LeaseKeepAliveReq
 
     private CompletableFuture<LeaseKeepAliveResponse> renew(Caller caller, LeaseKeepAliveRequest request) {
         Key key = new Key(caller.identity(), caller.requireLeader(), request.getID());
-        CompletableFuture<LeaseKeepAliveResponse> result = queued.computeIfAbsent(key, absent -> new CompletableFuture<>());
+        CompletableFuture<LeaseKeepAliveResponse> result =
+                queued.computeIfAbsent(key, absent -> new CompletableFuture<>());
         if (inFlight.add(key)) {
             send(key, caller, request);
         }
@@ -64,14 +65,15 @@ public final class KeepAliveProxy implements ServerCallHandler<LeaseKeepAliveReq
             inFlight.remove(key);
             return;
         }
-        Futures.onDone(cluster.call(caller, LeaseGrpc.getLeaseKeepAliveMethod(), request), loop, (response, failure) -> {
-            send(key, caller, request);
-            if (failure == null) {
-                result.complete(response);
-            } else {
-                result.completeExceptionally(failure);
-            }
-        });
+        Futures.onDone(
+                cluster.call(caller, LeaseGrpc.getLeaseKeepAliveMethod(), request), loop, (response, failure) -> {
+                    send(key, caller, request);
+                    if (failure == null) {
+                        result.complete(response);
+                    } else {
+                        result.completeExceptionally(failure);
+                    }
+                });
     }
 
     @Override
@@ -129,9 +131,10 @@ public final class KeepAliveProxy implements ServerCallHandler<LeaseKeepAliveReq
                 } catch (CompletionException e) {
                     Status status = Status.fromThrowable(e);
                     // Clients open a new stream after UNAVAILABLE, but give up after other codes.
-                    close(status.getCode() == Status.Code.DEADLINE_EXCEEDED
-                            ? Status.UNAVAILABLE.withDescription("etcdserver: request timed out")
-                            : status);
+                    close(
+                            status.getCode() == Status.Code.DEADLINE_EXCEEDED
+                                    ? Status.UNAVAILABLE.withDescription("etcdserver: request timed out")
+                                    : status);
                 }
             }
             if (!closed && halfClosed && pending.isEmpty()) {

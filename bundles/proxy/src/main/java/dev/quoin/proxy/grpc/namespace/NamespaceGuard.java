@@ -36,18 +36,23 @@ public final class NamespaceGuard implements Backend {
         if (!(request instanceof LeaseRevokeRequest revoke)) {
             return next.call(caller, method, request);
         }
-        LeaseTimeToLiveRequest attached = LeaseTimeToLiveRequest.newBuilder().setID(revoke.getID()).setKeys(true).build();
-        return cluster.call(caller, LeaseGrpc.getLeaseTimeToLiveMethod(), attached).thenCompose(lease -> {
-            if (!lease.getKeysList().stream().allMatch(namespace::contains)) {
-                throw Status.PERMISSION_DENIED
-                        .withDescription("grpc-proxy: the lease has keys outside the namespace")
-                        .asRuntimeException();
-            }
-            return next.call(caller, method, request);
-        });
+        LeaseTimeToLiveRequest attached = LeaseTimeToLiveRequest.newBuilder()
+                .setID(revoke.getID())
+                .setKeys(true)
+                .build();
+        return cluster.call(caller, LeaseGrpc.getLeaseTimeToLiveMethod(), attached)
+                .thenCompose(lease -> {
+                    if (!lease.getKeysList().stream().allMatch(namespace::contains)) {
+                        throw Status.PERMISSION_DENIED
+                                .withDescription("grpc-proxy: the lease has keys outside the namespace")
+                                .asRuntimeException();
+                    }
+                    return next.call(caller, method, request);
+                });
     }
 
-    public ServerCall.Listener<SnapshotRequest> refuseSnapshot(ServerCall<SnapshotRequest, SnapshotResponse> call, Metadata headers) {
+    public ServerCall.Listener<SnapshotRequest> refuseSnapshot(
+            ServerCall<SnapshotRequest, SnapshotResponse> call, Metadata headers) {
         call.close(
                 Status.PERMISSION_DENIED.withDescription(
                         "grpc-proxy: a snapshot holds keys outside the namespace; take it from a member"),

@@ -53,7 +53,9 @@ final class PrefixedRequests {
         } else if (request instanceof UnlockRequest unlock) {
             return unlock.toBuilder().setKey(key(unlock.getKey())).build();
         } else if (request instanceof CampaignRequest campaign) {
-            return campaign.toBuilder().setName(prefix.concat(campaign.getName())).build();
+            return campaign.toBuilder()
+                    .setName(prefix.concat(campaign.getName()))
+                    .build();
         } else if (request instanceof LeaderRequest leader) {
             return leader.toBuilder().setName(prefix.concat(leader.getName())).build();
         } else if (request instanceof ProclaimRequest proclaim && proclaim.hasLeader()) {
@@ -69,7 +71,10 @@ final class PrefixedRequests {
     }
 
     private RangeRequest range(RangeRequest range) {
-        return range.toBuilder().setKey(key(range.getKey())).setRangeEnd(end(range.getKey(), range.getRangeEnd())).build();
+        return range.toBuilder()
+                .setKey(key(range.getKey()))
+                .setRangeEnd(end(range.getKey(), range.getRangeEnd()))
+                .build();
     }
 
     private PutRequest put(PutRequest put) {
@@ -77,14 +82,18 @@ final class PrefixedRequests {
     }
 
     private DeleteRangeRequest delete(DeleteRangeRequest delete) {
-        return delete.toBuilder().setKey(key(delete.getKey())).setRangeEnd(end(delete.getKey(), delete.getRangeEnd())).build();
+        return delete.toBuilder()
+                .setKey(key(delete.getKey()))
+                .setRangeEnd(end(delete.getKey(), delete.getRangeEnd()))
+                .build();
     }
 
     private TxnRequest txn(TxnRequest txn) {
         TxnRequest.Builder moved = TxnRequest.newBuilder();
         for (Compare compare : txn.getCompareList()) {
-            moved.addCompare(
-                    compare.toBuilder().setKey(key(compare.getKey())).setRangeEnd(end(compare.getKey(), compare.getRangeEnd())));
+            moved.addCompare(compare.toBuilder()
+                    .setKey(key(compare.getKey()))
+                    .setRangeEnd(end(compare.getKey(), compare.getRangeEnd())));
         }
         txn.getSuccessList().forEach(operation -> moved.addSuccess(operation(operation)));
         txn.getFailureList().forEach(operation -> moved.addFailure(operation(operation)));

@@ -35,11 +35,20 @@ final class StrippedResponses {
         } else if (response instanceof TxnResponse txn) {
             return txn(txn);
         } else if (response instanceof WatchResponse watch) {
-            return watch.toBuilder().clearEvents().addAllEvents(watch.getEventsList().stream().map(this::event).toList()).build();
+            return watch.toBuilder()
+                    .clearEvents()
+                    .addAllEvents(
+                            watch.getEventsList().stream().map(this::event).toList())
+                    .build();
         } else if (response instanceof RangeStreamResponse part) {
-            return part.toBuilder().setRangeResponse(range(part.getRangeResponse())).build();
+            return part.toBuilder()
+                    .setRangeResponse(range(part.getRangeResponse()))
+                    .build();
         } else if (response instanceof LeaseTimeToLiveResponse lease) {
-            List<ByteString> own = lease.getKeysList().stream().filter(key -> key.startsWith(prefix)).map(this::key).toList();
+            List<ByteString> own = lease.getKeysList().stream()
+                    .filter(key -> key.startsWith(prefix))
+                    .map(this::key)
+                    .toList();
             return lease.toBuilder().clearKeys().addAllKeys(own).build();
         }
         return rewriteConcurrency(response);
@@ -60,19 +69,31 @@ final class StrippedResponses {
     }
 
     private RangeResponse range(RangeResponse range) {
-        return range.toBuilder().clearKvs().addAllKvs(entries(range.getKvsList())).build();
+        return range.toBuilder()
+                .clearKvs()
+                .addAllKvs(entries(range.getKvsList()))
+                .build();
     }
 
     private PutResponse put(PutResponse put) {
-        return put.hasPrevKv() ? put.toBuilder().setPrevKv(entry(put.getPrevKv())).build() : put;
+        return put.hasPrevKv()
+                ? put.toBuilder().setPrevKv(entry(put.getPrevKv())).build()
+                : put;
     }
 
     private DeleteRangeResponse delete(DeleteRangeResponse delete) {
-        return delete.toBuilder().clearPrevKvs().addAllPrevKvs(entries(delete.getPrevKvsList())).build();
+        return delete.toBuilder()
+                .clearPrevKvs()
+                .addAllPrevKvs(entries(delete.getPrevKvsList()))
+                .build();
     }
 
     private TxnResponse txn(TxnResponse txn) {
-        return txn.toBuilder().clearResponses().addAllResponses(txn.getResponsesList().stream().map(this::operation).toList()).build();
+        return txn.toBuilder()
+                .clearResponses()
+                .addAllResponses(
+                        txn.getResponsesList().stream().map(this::operation).toList())
+                .build();
     }
 
     private ResponseOp operation(ResponseOp operation) {

@@ -43,7 +43,8 @@ final class Batch {
             if (filtered || event.getKv().getModRevision() < selection.from()) {
                 continue;
             }
-            Event wanted = view.prevKv() ? event : event.toBuilder().clearPrevKv().build();
+            Event wanted =
+                    view.prevKv() ? event : event.toBuilder().clearPrevKv().build();
             if (view.fragment() && bytes > 0 && bytes + wanted.getSerializedSize() >= fragmentBytes) {
                 bodies.add(part.setFragment(true).build().toByteString());
                 part.clearEvents().clearFragment();

@@ -42,7 +42,10 @@ final class Feed {
         watch = cluster.intercept(key.identity()).watch(request, this::receive);
         Futures.onDone(watch.done(), loop, (ignored, failure) -> {
             if (!closed) {
-                fail(failure == null ? Status.UNAVAILABLE.withDescription("the proxy is stopping") : Status.fromThrowable(failure));
+                fail(
+                        failure == null
+                                ? Status.UNAVAILABLE.withDescription("the proxy is stopping")
+                                : Status.fromThrowable(failure));
             }
         });
     }

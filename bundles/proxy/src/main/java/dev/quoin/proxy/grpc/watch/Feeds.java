@@ -26,8 +26,12 @@ final class Feeds {
     Feeds(Client cluster, Executor loop, Meters meters) {
         this.cluster = cluster;
         this.loop = loop;
-        coalescedEvents = meters.counter("etcd_grpc_proxy_events_coalescing_total", "Watch responses that the cluster did not have to send.");
-        meters.gauge("etcd_grpc_proxy_watchers_coalescing_total", "Watchers that share another's watch.", coalescedWatchers::get);
+        coalescedEvents = meters.counter(
+                "etcd_grpc_proxy_events_coalescing_total", "Watch responses that the cluster did not have to send.");
+        meters.gauge(
+                "etcd_grpc_proxy_watchers_coalescing_total",
+                "Watchers that share another's watch.",
+                coalescedWatchers::get);
     }
 
     /** Where a watch from "now" starts: after the given revision, or after a newer one that a feed has already delivered. */

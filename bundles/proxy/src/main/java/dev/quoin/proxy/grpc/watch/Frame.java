@@ -19,9 +19,13 @@ record Frame(ByteString body, long watchId) {
     static final MethodDescriptor.Marshaller<Frame> MARSHALLER = new MethodDescriptor.Marshaller<>() {
         @Override
         public InputStream stream(Frame frame) {
-            return new Encoded(frame.watchId == 0
-                    ? frame.body
-                    : frame.body.concat(WatchResponse.newBuilder().setWatchId(frame.watchId).build().toByteString()));
+            return new Encoded(
+                    frame.watchId == 0
+                            ? frame.body
+                            : frame.body.concat(WatchResponse.newBuilder()
+                                    .setWatchId(frame.watchId)
+                                    .build()
+                                    .toByteString()));
         }
 
         @Override

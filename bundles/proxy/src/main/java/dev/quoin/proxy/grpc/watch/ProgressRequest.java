@@ -26,12 +26,16 @@ final class ProgressRequest {
         }
         lowest = null;
         awaited.addAll(watchers);
-        watchers.stream().map(watcher -> requireNonNull(watcher.feed)).distinct().forEach(Feed::requestProgress);
+        watchers.stream()
+                .map(watcher -> requireNonNull(watcher.feed))
+                .distinct()
+                .forEach(Feed::requestProgress);
         return true;
     }
 
     /** Returns the lowest header once every watcher has reported. */
-    @Nullable ResponseHeader report(Watcher watcher, ResponseHeader header) {
+    @Nullable
+    ResponseHeader report(Watcher watcher, ResponseHeader header) {
         if (!awaited.remove(watcher)) {
             return null;
         }

@@ -32,12 +32,14 @@ public final class WatchProxy {
     /** The bytes in the queues of all streams. */
     long queuedBytes;
 
-    public WatchProxy(Client cluster, ScheduledExecutorService loop, Meters meters, int requestBytesMax, boolean before35) {
+    public WatchProxy(
+            Client cluster, ScheduledExecutorService loop, Meters meters, int requestBytesMax, boolean before35) {
         refusesNegativeStart = !before35;
         this.loop = loop;
         Client onLoop = cluster.intercept(new ClientInterceptor() {
             @Override
-            public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
                 return next.newCall(method, options.withExecutor(WatchProxy.this::execute));
             }
         });
@@ -57,7 +59,8 @@ public final class WatchProxy {
     public ServerMethodDefinition<WatchRequest, ?> definition() {
         MethodDescriptor<WatchRequest, WatchResponse> method = WatchGrpc.getWatchMethod();
         return ServerMethodDefinition.create(
-                method.toBuilder(method.getRequestMarshaller(), Frame.MARSHALLER).build(),
+                method.toBuilder(method.getRequestMarshaller(), Frame.MARSHALLER)
+                        .build(),
                 (call, headers) -> new WatchStream(this, call, Caller.of(headers)).start());
     }
 }

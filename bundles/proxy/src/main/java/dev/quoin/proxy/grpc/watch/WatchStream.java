@@ -92,7 +92,9 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         if (closed || !outbox.isEmpty()) {
             return;
         }
-        paused.stream().sorted(Comparator.comparingLong(watcher -> watcher.next)).forEach(proxy.feeds::attach);
+        paused.stream()
+                .sorted(Comparator.comparingLong(watcher -> watcher.next))
+                .forEach(proxy.feeds::attach);
         paused.clear();
         if (wantsRequest) {
             wantsRequest = false;
@@ -102,8 +104,13 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
 
     /** Reads the range with the caller's credentials, which checks the permission and yields the current revision. */
     private void probe(ByteString key, ByteString end, Runnable allowed, Consumer<Status> denied) {
-        RangeRequest range =
-                RangeRequest.newBuilder().setKey(key).setRangeEnd(end).setSerializable(true).setCountOnly(true).setLimit(1).build();
+        RangeRequest range = RangeRequest.newBuilder()
+                .setKey(key)
+                .setRangeEnd(end)
+                .setSerializable(true)
+                .setCountOnly(true)
+                .setLimit(1)
+                .build();
         Futures.onDone(proxy.probes.call(caller, KVGrpc.getRangeMethod(), range), proxy.loop, (response, failure) -> {
             Status status = failure == null ? Status.OK : Status.fromThrowable(failure);
             if (closed || call.isCancelled()) {
@@ -115,8 +122,10 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
                 readNext();
             } else if (caller.requireLeader() && Futures.isNoLeader(status)) {
                 close(status);
-            } else if (status.getCode() == Status.Code.UNAVAILABLE || status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-                Futures.onDone(Futures.after(proxy.loop, RETRY_MILLIS), (elapsed, never) -> probe(key, end, allowed, denied));
+            } else if (status.getCode() == Status.Code.UNAVAILABLE
+                    || status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+                Futures.onDone(
+                        Futures.after(proxy.loop, RETRY_MILLIS), (elapsed, never) -> probe(key, end, allowed, denied));
             } else {
                 denied.accept(status);
                 readNext();
@@ -141,7 +150,8 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         } else if (watchers.size() + compactedIds.size() >= WATCHERS_MAX) {
             refuse("grpc-proxy: a stream may have at most " + WATCHERS_MAX + " watches");
         } else {
-            Watcher watcher = new Watcher(this, request.getWatchId() == 0 ? freeId() : request.getWatchId(), range, request);
+            Watcher watcher =
+                    new Watcher(this, request.getWatchId() == 0 ? freeId() : request.getWatchId(), range, request);
             if (watcher.next == 0) {
                 watcher.next = proxy.feeds.now(range, header.getRevision());
                 header = header.toBuilder().setRevision(watcher.next - 1).build();
@@ -165,7 +175,11 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
     }
 
     private void refuse(String reason) {
-        send(WatchResponse.newBuilder().setWatchId(Feed.ALL_WATCHES).setCreated(true).setCanceled(true).setCancelReason(reason));
+        send(WatchResponse.newBuilder()
+                .setWatchId(Feed.ALL_WATCHES)
+                .setCreated(true)
+                .setCanceled(true)
+                .setCancelReason(reason));
     }
 
     private void cancel(long id) {
@@ -220,7 +234,11 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
 
     private void requestProgress() {
         if (watchers.isEmpty()) {
-            probe(Keys.UNBOUNDED, ByteString.EMPTY, () -> send(WatchResponse.newBuilder().setWatchId(Feed.ALL_WATCHES)), denied -> {});
+            probe(
+                    Keys.UNBOUNDED,
+                    ByteString.EMPTY,
+                    () -> send(WatchResponse.newBuilder().setWatchId(Feed.ALL_WATCHES)),
+                    denied -> {});
             return;
         }
         ProgressRequest request = new ProgressRequest();
@@ -234,7 +252,9 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         }
         if (response.getWatchId() != Feed.ALL_WATCHES) {
             if (watcher.progressNotify && response.getHeader().getRevision() + 1 >= watcher.next) {
-                outbox.add(Frame.of(WatchResponse.newBuilder().setHeader(response.getHeader()).setWatchId(watcher.id)));
+                outbox.add(Frame.of(WatchResponse.newBuilder()
+                        .setHeader(response.getHeader())
+                        .setWatchId(watcher.id)));
             }
             return;
         }

@@ -13,7 +13,8 @@ final class Watcher {
     /** The first revision that has not been queued for the client. */
     long next;
     /** Null while the watcher is paused. */
-    @Nullable Feed feed;
+    @Nullable
+    Feed feed;
 
     Watcher(WatchStream stream, long id, Feeds.Key key, WatchCreateRequest request) {
         this.stream = stream;

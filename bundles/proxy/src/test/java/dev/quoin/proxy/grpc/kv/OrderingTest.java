@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 
 final class OrderingTest {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    private final Client cluster = Client.builder().endpoints("127.0.0.1:" + Ports.free()).build();
+    private final Client cluster =
+            Client.builder().endpoints("127.0.0.1:" + Ports.free()).build();
     private final Deque<Long> revisions = new ConcurrentLinkedDeque<>();
     private final List<RangeRequest> sent = new CopyOnWriteArrayList<>();
     private final Ordering ordering = new Ordering(
@@ -34,8 +35,9 @@ final class OrderingTest {
                 public <Q, R> CompletableFuture<R> call(Caller caller, MethodDescriptor<Q, R> method, Q request) {
                     sent.add((RangeRequest) request);
                     long revision = revisions.size() > 1 ? revisions.remove() : revisions.element();
-                    return CompletableFuture.completedFuture(
-                            (R) RangeResponse.newBuilder().setHeader(ResponseHeader.newBuilder().setRevision(revision)).build());
+                    return CompletableFuture.completedFuture((R) RangeResponse.newBuilder()
+                            .setHeader(ResponseHeader.newBuilder().setRevision(revision))
+                            .build());
                 }
             },
             cluster,
@@ -49,7 +51,10 @@ final class OrderingTest {
 
     private long read() {
         RangeRequest request = RangeRequest.newBuilder().setSerializable(true).build();
-        return ordering.call(Caller.PROXY, KVGrpc.getRangeMethod(), request).join().getHeader().getRevision();
+        return ordering.call(Caller.PROXY, KVGrpc.getRangeMethod(), request)
+                .join()
+                .getHeader()
+                .getRevision();
     }
 
     @Test

@@ -22,7 +22,12 @@ final class RangeCacheTest {
     private final RangeCache cache = new RangeCache(Meters.NONE, now::get);
 
     private static RangeCache.Key key(String key, String end) {
-        return new RangeCache.Key(Identity.ANONYMOUS, RangeRequest.newBuilder().setKey(Keys.of(key)).setRangeEnd(Keys.of(end)).build());
+        return new RangeCache.Key(
+                Identity.ANONYMOUS,
+                RangeRequest.newBuilder()
+                        .setKey(Keys.of(key))
+                        .setRangeEnd(Keys.of(end))
+                        .build());
     }
 
     private static RangeResponse response(long revision, int bytes) {
@@ -86,6 +91,7 @@ final class RangeCacheTest {
     private static List<String> letters(String[] range) {
         List<String> all = List.of("a", "b", "c", "d", "e");
         int from = all.indexOf(range[0]);
-        return all.subList(from, range[1].isEmpty() ? from + 1 : range[1].equals("\0") ? all.size() : all.indexOf(range[1]));
+        return all.subList(
+                from, range[1].isEmpty() ? from + 1 : range[1].equals("\0") ? all.size() : all.indexOf(range[1]));
     }
 }

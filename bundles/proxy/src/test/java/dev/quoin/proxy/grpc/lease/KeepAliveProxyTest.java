@@ -33,7 +33,8 @@ final class KeepAliveProxyTest {
     private void keepAlive(String token) {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
-        proxy.startCall(new Answers(), headers).onMessage(LeaseKeepAliveRequest.newBuilder().setID(1).build());
+        proxy.startCall(new Answers(), headers)
+                .onMessage(LeaseKeepAliveRequest.newBuilder().setID(1).build());
     }
 
     @Test

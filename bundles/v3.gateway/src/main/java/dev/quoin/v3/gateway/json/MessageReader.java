@@ -92,7 +92,8 @@ public final class MessageReader {
     private void expect(char opening, String goType) throws JsonException {
         if (tokens.kind() != opening) {
             throw strict
-                    ? new JsonException("proto: syntax error " + tokens.position() + ": unexpected token " + tokens.raw())
+                    ? new JsonException(
+                            "proto: syntax error " + tokens.position() + ": unexpected token " + tokens.raw())
                     : Scalars.cannotUnmarshal(tokens.goType(), goType);
         }
     }
