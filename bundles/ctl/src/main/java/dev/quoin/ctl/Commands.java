@@ -36,12 +36,16 @@ public final class Commands {
         if (!(failure instanceof CommandException || failure instanceof IOException)) {
             throw failure;
         }
-        String message = failure instanceof AccessDeniedException denied
+        line.getErr().println(line.getCommandSpec().root().name() + ": " + message(failure));
+        return CommandLine.ExitCode.SOFTWARE;
+    }
+
+    /** What to tell the user of a failure. */
+    public static String message(Exception failure) {
+        return failure instanceof AccessDeniedException denied
                 ? denied.getFile() + ": permission denied; run this command as the member's user"
                 : failure instanceof NoSuchFileException missing
                         ? missing.getFile() + ": no such file or directory"
-                        : failure.getMessage();
-        line.getErr().println(line.getCommandSpec().root().name() + ": " + message);
-        return CommandLine.ExitCode.SOFTWARE;
+                        : String.valueOf(failure.getMessage());
     }
 }

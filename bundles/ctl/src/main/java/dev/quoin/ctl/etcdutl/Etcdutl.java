@@ -1,9 +1,13 @@
 package dev.quoin.ctl.etcdutl;
 
+import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.Commands;
 import dev.quoin.ctl.rebuild.RebuildCommand;
+import java.util.List;
+import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
@@ -12,30 +16,72 @@ import picocli.CommandLine.Spec;
 /** The command line of {@code bin/etcdutl}. */
 @Command(
         name = "etcdutl",
-        description = "Works on the data directory of one member.",
+        description = "Works on snapshots, and on the data directory of one member, etcd's or Quoin's.",
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {WriteBackCommand.class, RebuildCommand.class})
+        subcommands = {
+            Etcdutl.Snapshots.class,
+            DefragCommand.class,
+            HashKvCommand.class,
+            BackupCommand.class,
+            MigrateCommand.class,
+            MigrateV2Command.class,
+            WriteBackCommand.class,
+            RebuildCommand.class,
+            Etcdutl.Version.class,
+            HelpCommand.class
+        })
 public final class Etcdutl implements Runnable {
+    final Map<String, String> environment;
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            scope = ScopeType.INHERIT,
-            description = "Show this help and exit.")
+    @Option(names = {"-h", "--help"}, usageHelp = true, scope = ScopeType.INHERIT, description = "Show this help and exit.")
     boolean help;
 
-    public static void main(String[] arguments) {
-        System.exit(commandLine().execute(arguments));
+    @Option(
+            names = {"-w", "--write-out"},
+            scope = ScopeType.INHERIT,
+            paramLabel = "FORMAT",
+            description = "Output of snapshot status and hashkv: simple (default), json, table or fields.")
+    String format = "simple";
+
+    private Etcdutl(Map<String, String> environment) {
+        this.environment = environment;
     }
 
-    static CommandLine commandLine() {
-        return Commands.parser(new Etcdutl());
+    public static void main(String[] arguments) {
+        System.exit(commandLine(System.getenv()).execute(arguments));
+    }
+
+    static CommandLine commandLine(Map<String, String> environment) {
+        return Commands.parser(new Etcdutl(environment));
     }
 
     @Override
     public void run() {
         spec.commandLine().usage(spec.commandLine().getOut());
+    }
+
+    @Command(
+            name = "snapshot",
+            description = "Inspects and restores snapshots.",
+            exitCodeOnInvalidInput = 1,
+            subcommands = {StatusCommand.class, RestoreCommand.class})
+    static final class Snapshots extends OfflineCommand {
+        @Override
+        void run() {
+            spec.commandLine().usage(out());
+        }
+    }
+
+    @Command(name = "version", description = "Prints the etcd version whose output is used.")
+    static final class Version extends OfflineCommand {
+        @Override
+        void run() throws CommandException {
+            int level = Math.max(5, level());
+            out().println("etcdutl version: " + List.of("3.5.33", "3.6.14", "3.7.1").get(level - 5));
+            out().println("API version: 3." + level);
+        }
     }
 }

@@ -5,14 +5,17 @@ import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
+import dev.quoin.api.raft.Entry;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.SnapshotFiles;
+import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.backend.OfflineBackend;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.env.SystemClock;
 import dev.quoin.rpc.etcdserverpb.Metadata;
+import dev.quoin.server.apply.V2Operations;
 import dev.quoin.snapshot.BboltImages;
 import dev.quoin.snapshot.DurableSnapshotFiles;
 import dev.quoin.v2store.ReplicatedTrees;
@@ -95,6 +98,11 @@ public final class OfflineMember {
     /** The v2 store, which is the payload of a {@code .snap} file. */
     public V2Stores v2Stores() {
         return new ReplicatedTrees(clock);
+    }
+
+    /** Applies the v2 requests for keys, users and roles among the entries. */
+    public void replay(V2Store tree, List<Entry> entries) throws IOException {
+        V2Operations.replay(tree, entries);
     }
 
     /** The backend, on whichever installed engine the directory's marker names. */

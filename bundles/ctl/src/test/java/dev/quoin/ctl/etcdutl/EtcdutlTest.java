@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,6 +17,20 @@ class EtcdutlTest {
         "write-back --help, 0, --target-version",
         "rebuild -h, 0, --endpoints",
         "nonsense, 2, nonsense",
+        "version, 0, 'API version: 3.5'",
+        "snapshot status, 128, exactly one argument",
+        "snapshot status -w protobuf DIR/x, 4, not supported",
+        "-w yaml snapshot status DIR/x, 4, unsupported output format",
+        "snapshot status -- DIR/x, 1, no such file",
+        "snapshot restore --nonsense, 1, nonsense",
+        "snapshot restore --bump-revision=5 DIR/x, 128, --mark-compacted",
+        "snapshot restore --mark-compacted DIR/x, 128, --mark-compacted",
+        "snapshot restore --name=other DIR/x, 1, find local name",
+        "snapshot restore --initial-advertise-peer-urls=nowhere DIR/x, 1, scheme://host:port",
+        "defrag, 1, --data-dir",
+        "defrag --data-dir=DIR --, 1, Failed to defragment",
+        "migrate --data-dir=DIR --target-version=3.4, 128, not supported",
+        "backup --data-dir=DIR --backup-dir=DIR/b, 1, no WAL",
         "write-back, 1, --data-dir",
         "write-back --data-dir=DIR --target-version=x, 1, is not a version",
         "write-back --data-dir DIR, 1, 'etcdutl: '",
@@ -24,7 +39,7 @@ class EtcdutlTest {
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output, true);
         String[] arguments = line.replace("DIR", directory.toString()).split(" ");
-        assertThat(Etcdutl.commandLine().setOut(writer).setErr(writer).execute(arguments))
+        assertThat(Etcdutl.commandLine(Map.of()).setOut(writer).setErr(writer).execute(arguments))
                 .isEqualTo(status);
         assertThat(output.toString()).contains(text).doesNotContain("\tat ");
     }

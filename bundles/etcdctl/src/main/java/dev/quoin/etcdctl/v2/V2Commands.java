@@ -31,7 +31,7 @@ public final class V2Commands {
                 "backup",
                 "",
                 "Copy a data directory for a new cluster.",
-                client -> Etcdutl.run(terminal, List.of("backup"), client.arguments, backup),
+                client -> Etcdutl.run(terminal, List.of("backup", "--with-v3=false"), client.arguments, backup),
                 backup));
         if (line.equals(List.of("--version")) || line.equals(List.of("-v"))) {
             terminal.println("etcdctl version: " + terminal.version() + "\nAPI version: 2");

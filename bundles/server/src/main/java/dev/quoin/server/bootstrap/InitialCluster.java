@@ -20,14 +20,14 @@ import java.util.stream.Collectors;
  *
  * @param members ordered by id
  */
-record InitialCluster(long memberId, long clusterId, List<ClusterMember> members) {
+public record InitialCluster(long memberId, long clusterId, List<ClusterMember> members) {
 
     /**
      * Reads the list.
      *
      * @param list {@code name=peerURL,...}; empty for this member alone at its advertised URLs
      */
-    static InitialCluster of(String name, String list, Collection<String> advertised, String token)
+    public static InitialCluster of(String name, String list, Collection<String> advertised, String token)
             throws BootException {
         Map<String, List<String>> urlsByName = list.isEmpty() ? Map.of(name, List.copyOf(advertised)) : parse(list);
         List<String> own = urlsByName.get(name);

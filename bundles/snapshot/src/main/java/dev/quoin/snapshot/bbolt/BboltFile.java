@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ public final class BboltFile implements StoredImage {
     private final PageFile file;
     private final Map<Bucket, Page> roots = new EnumMap<>(Bucket.class);
     private final List<String> unknown = new ArrayList<>();
+    private final Map<String, byte[]> descriptions = new LinkedHashMap<>();
 
     private BboltFile(PageFile file) {
         this.file = file;
@@ -61,6 +63,7 @@ public final class BboltFile implements StoredImage {
                 } else {
                     roots.put(bucket, root(name, names.value()));
                 }
+                descriptions.put(name, names.value());
             }
         }
     }
@@ -69,6 +72,24 @@ public final class BboltFile implements StoredImage {
         ByteBuffer value = ByteBuffer.wrap(description).order(ByteOrder.LITTLE_ENDIAN);
         long page = value.getLong(0);
         return page == 0 ? file.inline(name, value.position(PageFormat.BUCKET_BYTES)) : file.read(page, null, null);
+    }
+
+    /** Bytes below the high-water mark, which bbolt reports as the size of the database. */
+    public long allocatedBytes() {
+        return file.allocatedBytes();
+    }
+
+    /** Every bucket that the file has, known or not, in order. */
+    public List<String> bucketNames() {
+        return List.copyOf(descriptions.keySet());
+    }
+
+    /** All pairs of one of {@link #bucketNames}. */
+    public Cursor scan(String name) throws BackendException {
+        byte[] description = descriptions.get(name);
+        return description == null
+                ? new EmptyCursor()
+                : new PairCursor(name, file, new TreeCursor(file, root(name, description), START, null));
     }
 
     @Override
@@ -86,7 +107,7 @@ public final class BboltFile implements StoredImage {
     @Override
     public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) throws BackendException {
         Page root = roots.get(bucket);
-        return root == null ? new EmptyCursor() : new PairCursor(bucket, file, new TreeCursor(file, root, from, to));
+        return root == null ? new EmptyCursor() : new PairCursor(bucket.etcdName(), file, new TreeCursor(file, root, from, to));
     }
 
     @Override
@@ -111,7 +132,7 @@ public final class BboltFile implements StoredImage {
     }
 
     /** Refuses buckets within etcd's buckets: leaving them out in silence would lose data. */
-    private record PairCursor(Bucket bucket, PageFile file, TreeCursor cursor) implements Cursor {
+    private record PairCursor(String bucket, PageFile file, TreeCursor cursor) implements Cursor {
 
         @Override
         public boolean next() throws BackendException {
@@ -119,7 +140,7 @@ public final class BboltFile implements StoredImage {
                 return false;
             }
             if (cursor.isBucket()) {
-                throw file.damaged("bucket %s holds a bucket, which no etcd writes".formatted(bucket.etcdName()));
+                throw file.damaged("bucket %s holds a bucket, which no etcd writes".formatted(bucket));
             }
             return true;
         }

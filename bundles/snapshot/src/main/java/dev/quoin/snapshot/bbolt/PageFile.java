@@ -60,6 +60,11 @@ final class PageFile implements AutoCloseable {
         return meta.root();
     }
 
+    /** Bytes below the high-water mark. */
+    long allocatedBytes() {
+        return meta.highWater() * meta.pageBytes();
+    }
+
     /** Reads a leaf or branch with its overflow pages; keys must lie in [lower, upper), null meaning no bound. */
     Page read(long id, byte @Nullable [] lower, byte @Nullable [] upper) throws BackendException {
         String label = name + ": page " + id;

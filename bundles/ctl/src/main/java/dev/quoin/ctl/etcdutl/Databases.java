@@ -1,0 +1,82 @@
+package dev.quoin.ctl.etcdutl;
+
+import dev.quoin.api.backend.BackendSnapshot;
+import dev.quoin.api.env.Disk;
+import dev.quoin.api.snapshot.StoredImage;
+import dev.quoin.ctl.CommandException;
+import dev.quoin.ctl.offline.OfflineMember;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Finds, opens and replaces a member's database without its WAL. */
+final class Databases {
+    private static final Path IN_DATA_DIRECTORY = Path.of("member", "snap", "db");
+
+    private Databases() {}
+
+    static boolean isQuoin(OfflineMember member) {
+        return member.disk().exists(member.snapDirectory().resolve("backend").resolve("active"));
+    }
+
+    static Path etcdFile(OfflineMember member) {
+        return member.dataDirectory().resolve(IN_DATA_DIRECTORY);
+    }
+
+    /**
+     * Opens a bbolt file or a data directory. In a directory of Quoin's, {@code member/snap/db} stands for the backend, so
+     * that scripts which name that file work. The result has a database.
+     */
+    static StoredState open(Path path, Consumer<String> warnings) throws IOException, CommandException {
+        Path absolute = path.toAbsolutePath().normalize();
+        boolean directory = Files.isDirectory(path);
+        OfflineMember member =
+                OfflineMember.at(directory ? path : absolute.resolve("../../..").normalize(), null);
+        if (!(directory || absolute.endsWith(IN_DATA_DIRECTORY)) || !isQuoin(member)) {
+            return new StoredState(member.images().read(directory ? etcdFile(member) : path), null);
+        }
+        StoppedMember.requireStopped(member);
+        Path snap = member.snapDirectory();
+        if (member.backend().durable(snap)) {
+            return StoredState.ofStore(member.backend(), snap, Optional.empty());
+        }
+        String advice = "; for the latest data, start the member and use 'etcdctl snapshot save'";
+        String checkpoint = member.disk().list(snap).stream()
+                .filter(name -> name.matches("[0-9a-f]{16}\\.checkpoint"))
+                .max(Comparator.naturalOrder())
+                .orElseThrow(() -> new CommandException("the backend is in memory and has no checkpoint" + advice));
+        warnings.accept("Warning: the backend is in memory, so this is its last checkpoint, " + checkpoint + advice);
+        return new StoredState(member.images().read(snap.resolve(checkpoint)), null);
+    }
+
+    /** The buckets that a copy would lack. */
+    static List<String> unknownBuckets(@Nullable BackendSnapshot database) {
+        return database instanceof StoredImage image ? image.unknownBuckets() : List.of();
+    }
+
+    /** Replaces a bbolt file atomically. */
+    static void replace(
+            OfflineMember member, Path file, @Nullable BackendSnapshot old, EditedDatabase edited, Progress progress)
+            throws IOException, CommandException {
+        if (!unknownBuckets(old).isEmpty()) {
+            throw new CommandException(file + " has buckets that etcd does not write, " + unknownBuckets(old)
+                    + ", which would be lost; nothing was changed");
+        }
+        Disk disk = member.disk();
+        // etcd deletes files of this name when it starts.
+        Path part = file.resolveSibling("db.tmp.etcdutl");
+        disk.delete(part);
+        try {
+            edited.write(member, part, progress);
+            disk.rename(part, file);
+        } finally {
+            disk.delete(part);
+        }
+        disk.syncDirectory(member.snapDirectory());
+    }
+}

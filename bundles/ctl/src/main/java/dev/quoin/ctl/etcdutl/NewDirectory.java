@@ -1,0 +1,109 @@
+package dev.quoin.ctl.etcdutl;
+
+import dev.quoin.api.env.Disk;
+import dev.quoin.api.raft.HardState;
+import dev.quoin.api.raft.Snapshot;
+import dev.quoin.api.wal.LogContent;
+import dev.quoin.api.wal.SnapshotMark;
+import dev.quoin.api.wal.WriteAheadLog;
+import dev.quoin.ctl.offline.OfflineMember;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * A member's directory in the making, in etcd's format. It is built as {@code member.part} within the data directory, which
+ * may be a mount point, and renamed when it is durable. A WAL directory elsewhere is renamed first: no member starts on a
+ * WAL without its snapshot, but one would bootstrap a new cluster on a database without a WAL.
+ */
+final class NewDirectory implements AutoCloseable {
+    static final String PART = "member.part";
+
+    private final OfflineMember member;
+    private final Disk disk;
+    private final Path part;
+    private final Path wal;
+    private final boolean walInside;
+    private final Path walPart;
+    private final boolean existed;
+    private boolean walRenamed;
+    private boolean done;
+
+    NewDirectory(OfflineMember member) {
+        this.member = member;
+        this.disk = member.disk();
+        this.part = member.dataDirectory().resolve(PART);
+        this.wal = member.walDirectory().toAbsolutePath().normalize();
+        Path memberDirectory = member.memberDirectory().toAbsolutePath().normalize();
+        this.walInside = wal.startsWith(memberDirectory);
+        this.walPart = walInside ? part.resolve(memberDirectory.relativize(wal)) : Path.of(wal + ".part");
+        this.existed = disk.exists(member.dataDirectory());
+    }
+
+    /** Removes what an interrupted run has left. */
+    void begin() throws IOException {
+        disk.delete(part);
+        disk.delete(walPart);
+        disk.createDirectories(snapDirectory());
+    }
+
+    /** A place for temporary files; to be deleted before {@link #commit}. */
+    Path scratch() {
+        return part.resolve("scratch");
+    }
+
+    void writeDatabase(EditedDatabase database, Progress progress) throws IOException {
+        database.write(member, snapDirectory().resolve("db"), progress);
+    }
+
+    /** Writes the WAL and the snapshot; the entries either end at the snapshot or follow it. */
+    void writeLog(LogContent content, Optional<Snapshot> snapshot) throws IOException {
+        disk.createDirectories(parent(walPart));
+        try (WriteAheadLog log = member.logs().create(walPart, content.metadata())) {
+            long index = snapshot.map(Snapshot::index).orElse(0L);
+            log.save(HardState.EMPTY, content.entries().stream().filter(entry -> entry.index() <= index).toList());
+            if (snapshot.isPresent()) {
+                member.snapshots().save(snapDirectory(), snapshot.get());
+                log.saveMark(new SnapshotMark(index, snapshot.get().term(), snapshot.get().metadata().confState()));
+            }
+            log.save(content.hardState(), content.entries().stream().filter(entry -> entry.index() > index).toList());
+            log.sync();
+        }
+    }
+
+    void commit() throws IOException {
+        disk.syncDirectory(snapDirectory());
+        disk.syncDirectory(part);
+        if (!walInside) {
+            disk.rename(walPart, wal);
+            walRenamed = true;
+            disk.syncDirectory(parent(wal));
+        }
+        disk.rename(part, member.memberDirectory());
+        done = true;
+        disk.syncDirectory(member.dataDirectory());
+        if (!existed) {
+            disk.syncDirectory(parent(member.dataDirectory()));
+        }
+    }
+
+    /** Without a {@link #commit}, removes all that was written. */
+    @Override
+    public void close() throws IOException {
+        if (!done) {
+            disk.delete(walRenamed ? wal : walPart);
+            disk.delete(part);
+            if (!existed && disk.list(member.dataDirectory()).isEmpty()) {
+                disk.delete(member.dataDirectory());
+            }
+        }
+    }
+
+    private Path snapDirectory() {
+        return part.resolve("snap");
+    }
+
+    private static Path parent(Path path) {
+        return path.toAbsolutePath().resolve("..").normalize();
+    }
+}

@@ -1,0 +1,57 @@
+package dev.quoin.ctl.etcdutl;
+
+import java.io.PrintWriter;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** One line on a terminal that shows how far a command is. */
+final class Progress {
+    private static final long INTERVAL_NANOS = 100_000_000;
+    private static final int WIDTH = 30;
+    private static final String ERASE = "\r\033[K";
+
+    private final @Nullable PrintWriter terminal;
+    private long shownAt;
+    private boolean shown;
+
+    Progress(@Nullable PrintWriter terminal) {
+        this.terminal = terminal;
+    }
+
+    static Progress hidden() {
+        return new Progress(null);
+    }
+
+    /**
+     * Begins a step; the result is told how much is done.
+     *
+     * @param total 0 where it is not known: then a count is shown in place of a bar
+     */
+    LongConsumer step(String name, long total) {
+        clear();
+        show(name, 0, total);
+        return done -> show(name, done, total);
+    }
+
+    synchronized void clear() {
+        if (terminal != null && shown) {
+            terminal.append(ERASE).flush();
+        }
+        shown = false;
+    }
+
+    private synchronized void show(String name, long done, long total) {
+        if (terminal == null || (shown && System.nanoTime() - shownAt < INTERVAL_NANOS)) {
+            return;
+        }
+        String amount = done == 0 ? "" : Long.toString(done);
+        if (total > 0) {
+            int percent = (int) Math.min(100, done * 100 / total);
+            int filled = percent * WIDTH / 100;
+            amount = "[" + "#".repeat(filled) + " ".repeat(WIDTH - filled) + "] " + percent + " %";
+        }
+        terminal.append(ERASE + name + " " + amount).flush();
+        shownAt = System.nanoTime();
+        shown = true;
+    }
+}

@@ -1,0 +1,132 @@
+package dev.quoin.ctl.etcdutl;
+
+import dev.quoin.api.backend.Bucket;
+import dev.quoin.api.raft.Entry;
+import dev.quoin.api.raft.HardState;
+import dev.quoin.api.raft.Snapshot;
+import dev.quoin.api.raft.SnapshotMetadata;
+import dev.quoin.api.v2store.V2Store;
+import dev.quoin.api.wal.LogContent;
+import dev.quoin.ctl.CommandException;
+import dev.quoin.ctl.offline.NewCluster;
+import dev.quoin.ctl.offline.OfflineMember;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "restore",
+        description = {
+            "Creates the data directory of one member of a new cluster from a snapshot.",
+            "Both Quoin and etcd can start on it. Keys, leases, users and roles are kept; the members are replaced."
+        })
+final class RestoreCommand extends OfflineCommand {
+    @Parameters(paramLabel = "FILE", description = "The snapshot.")
+    private List<Path> files = new ArrayList<>();
+
+    @Option(names = "--data-dir", paramLabel = "DIR", description = "Must be empty or missing (default: NAME.etcd).")
+    private String dataDirectory = "";
+
+    @Option(names = "--wal-dir", paramLabel = "DIR", description = "A separate WAL directory; must not exist.")
+    private String walDirectory = "";
+
+    @Option(names = "--name", description = "The member's name (default: ${DEFAULT-VALUE}).")
+    private String name = "default";
+
+    @Option(names = "--initial-cluster", paramLabel = "NAME=URL,...", description = "All members (default: ${DEFAULT-VALUE}).")
+    private String initialCluster = "default=http://localhost:2380";
+
+    @Option(names = "--initial-cluster-token", description = "The new cluster's token (default: ${DEFAULT-VALUE}).")
+    private String token = "etcd-cluster";
+
+    @Option(names = "--initial-advertise-peer-urls", paramLabel = "URL,...", description = "This member's peer URLs (default: ${DEFAULT-VALUE}).")
+    private String peerUrls = "http://localhost:2380";
+
+    @Option(names = "--skip-hash-check", arity = "0..1", fallbackValue = "true", paramLabel = "BOOL",
+            description = "Do not verify the SHA-256; needed for a database from a data directory.")
+    private boolean skipHashCheck;
+
+    @Option(names = "--bump-revision", paramLabel = "N", description = "Raise the revision by N; needs --mark-compacted.")
+    private long bump;
+
+    @Option(names = "--mark-compacted", arity = "0..1", fallbackValue = "true", paramLabel = "BOOL",
+            description = "Compact at the raised revision, so that watchers and caches reload.")
+    private boolean markCompacted;
+
+    /** etcd's setting for bbolt's memory map, which is not used here. */
+    @Option(names = "--initial-memory-map-size", hidden = true)
+    String memoryMapSize = "";
+
+    @Override
+    void run() throws IOException, CommandException {
+        Path file = file(files);
+        if (bump < 0) {
+            throw new CommandException("--bump-revision must not be negative");
+        }
+        if (markCompacted != (bump > 0)) {
+            throw failure(BAD_ARGUMENTS, "--mark-compacted required if --revision-bump > 0");
+        }
+        NewCluster cluster = NewCluster.of(name, initialCluster, peerUrls, token);
+        Path data = Path.of(dataDirectory.isEmpty() ? name + ".etcd" : dataDirectory);
+        OfflineMember member = OfflineMember.at(data, optional(walDirectory));
+        if (Files.isRegularFile(data) || !List.of(NewDirectory.PART).containsAll(member.disk().list(data))) {
+            throw new CommandException("data-dir \"" + data + "\" not empty or could not be read");
+        }
+        if (member.disk().exists(member.walDirectory())) {
+            throw new CommandException("wal-dir \"" + walDirectory + "\" exists");
+        }
+        try (StoredState state = Databases.open(file, err()::println)) {
+            progress().step("Verifying the snapshot", 0);
+            if (!skipHashCheck && !(Files.isRegularFile(file) && member.images().verifyDigest(file))) {
+                throw new CommandException("snapshot missing hash but --skip-hash-check=false");
+            }
+            for (String bucket : Databases.unknownBuckets(state.database())) {
+                err().println("Warning: the bucket \"" + bucket + "\" is not etcd's, and is not restored");
+            }
+            EditedDatabase database = new EditedDatabase(state.database());
+            if (bump > 0) {
+                bumpRevision(database);
+            }
+            if (level() >= 5 || Schema.number(database, Schema.TERM) != 0) {
+                database.putMeta(Schema.TERM, Schema.number(1));
+            }
+            restore(database, cluster, member, progress());
+        }
+        err().println("Restored " + file + " to " + data);
+    }
+
+    private void bumpRevision(EditedDatabase database) throws IOException, CommandException {
+        long latest = Schema.latestRevision(database);
+        if (bump > Schema.REVISION_MAX - latest) {
+            throw new CommandException("--bump-revision would raise the revision above " + Schema.REVISION_MAX);
+        }
+        byte[] revision = Schema.revisionKey(latest + bump);
+        database.put(Bucket.KEY, revision, new byte[0]);
+        database.putMeta(Schema.SCHEDULED_COMPACTION, revision);
+    }
+
+    /** The log begins with the entries that add the members, and a snapshot of them. */
+    static void restore(EditedDatabase database, NewCluster cluster, OfflineMember member, Progress progress)
+            throws IOException {
+        List<Entry> entries = cluster.bootstrapEntries();
+        long index = entries.size();
+        database.replaceMembers(cluster);
+        database.putMeta(Schema.CONSISTENT_INDEX, Schema.number(index));
+        V2Store tree = member.v2Stores().create();
+        cluster.writeTo(tree);
+        HardState hardState = new HardState(1, cluster.confState().voters().get(0), index);
+        Snapshot snapshot = new Snapshot(new SnapshotMetadata(cluster.confState(), index, 1), tree.save());
+        try (NewDirectory directory = new NewDirectory(member)) {
+            directory.begin();
+            directory.writeDatabase(database, progress);
+            directory.writeLog(new LogContent(cluster.metadata(), hardState, entries), Optional.of(snapshot));
+            directory.commit();
+        }
+    }
+}

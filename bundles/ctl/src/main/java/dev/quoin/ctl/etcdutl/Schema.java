@@ -1,0 +1,81 @@
+package dev.quoin.ctl.etcdutl;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.api.backend.BackendSnapshot;
+import dev.quoin.api.backend.Bucket;
+import dev.quoin.rpc.mvccpb.KeyValue;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/** The keys and encodings of etcd's buckets {@code key} and {@code meta}. */
+final class Schema {
+    static final String CONSISTENT_INDEX = "consistent_index";
+    static final String TERM = "term";
+    static final String CONF_STATE = "confState";
+    static final String STORAGE_VERSION = "storageVersion";
+    static final String SCHEDULED_COMPACTION = "scheduledCompactRev";
+    static final String FINISHED_COMPACTION = "finishedCompactRev";
+
+    /** The highest revision that a command writes: half of what the key index can hold, to leave room for writes. */
+    static final long REVISION_MAX = 1L << 44;
+
+    /** The main revision, an underscore and the sub revision; a tombstone has a {@code t} after them. */
+    private static final int REVISION_BYTES = 17;
+
+    private Schema() {}
+
+    static byte[] revisionKey(long main) {
+        return ByteBuffer.allocate(REVISION_BYTES).putLong(main).put((byte) '_').array();
+    }
+
+    static long revision(byte[] key) throws IOException {
+        if (key.length < REVISION_BYTES || key.length > REVISION_BYTES + 1 || key[Long.BYTES] != '_') {
+            throw new IOException("the database is damaged: " + Arrays.toString(key) + " is not a revision");
+        }
+        return ByteBuffer.wrap(key).getLong();
+    }
+
+    static boolean tombstone(byte[] key) {
+        return key.length > REVISION_BYTES;
+    }
+
+    /** The user's key in a record of the bucket {@code key}. */
+    static ByteString userKey(byte[] record) throws IOException {
+        return KeyValue.parseFrom(record).getKey();
+    }
+
+    static byte[] number(long value) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
+    }
+
+    /** A number or revision in {@code meta}; 0 where it is missing. */
+    static long number(BackendSnapshot database, String name) throws IOException {
+        byte[] value = database.get(Bucket.META, name.getBytes(UTF_8));
+        return value == null || value.length < Long.BYTES ? 0 : ByteBuffer.wrap(value).getLong();
+    }
+
+    /** A text in {@code meta}; empty where it is missing. */
+    static String text(BackendSnapshot database, String name) throws IOException {
+        byte[] value = database.get(Bucket.META, name.getBytes(UTF_8));
+        return value == null ? "" : new String(value, UTF_8);
+    }
+
+    /** The compacted revision of a member that starts on the database; 0 for none. */
+    static long compacted(BackendSnapshot database) throws IOException {
+        return Math.max(number(database, SCHEDULED_COMPACTION), number(database, FINISHED_COMPACTION));
+    }
+
+    /** The revision of the last record, or the compacted one if that is higher; 0 for none. */
+    static long latestRevision(BackendSnapshot database) throws IOException {
+        long latest = compacted(database);
+        try (BackendSnapshot.Lengths records = database.lengths(Bucket.KEY)) {
+            while (records.next()) {
+                latest = Math.max(latest, revision(records.key()));
+            }
+        }
+        return latest;
+    }
+}

@@ -1,0 +1,123 @@
+package dev.quoin.ctl.etcdutl;
+
+import dev.quoin.api.backend.BackendSnapshot;
+import dev.quoin.api.backend.Durability;
+import dev.quoin.api.backend.StateStore;
+import dev.quoin.api.backend.StoreTxn;
+import dev.quoin.api.raft.Snapshot;
+import dev.quoin.api.wal.LogContent;
+import dev.quoin.api.wal.SnapshotMark;
+import dev.quoin.api.wal.WriteAheadLog;
+import dev.quoin.ctl.CommandException;
+import dev.quoin.ctl.offline.OfflineMember;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The log and database of a member that is not running, etcd's or Quoin's. The WAL is locked until it is closed. */
+final class StoppedMember implements AutoCloseable {
+    private final OfflineMember member;
+    private final Optional<Snapshot> snapshot;
+    private final WriteAheadLog log;
+    private final StoredState state;
+
+    private StoppedMember(OfflineMember member, Optional<Snapshot> snapshot, WriteAheadLog log, StoredState state) {
+        this.member = member;
+        this.snapshot = snapshot;
+        this.log = log;
+        this.state = state;
+    }
+
+    static StoppedMember open(OfflineMember member) throws IOException, CommandException {
+        requireLog(member);
+        requireStopped(member);
+        Path snap = member.snapDirectory();
+        List<SnapshotMark> marks = member.logs().marks(member.walDirectory());
+        boolean quoin = Databases.isQuoin(member);
+        boolean inMemory = quoin && !member.backend().durable(snap);
+        Optional<Snapshot> start = inMemory
+                ? StoredState.newestWithCheckpoint(member.disk(), member.snapshots(), snap, marks)
+                : member.snapshots().newest(snap, marks);
+        WriteAheadLog log = member.logs().open(member.walDirectory(), mark(start));
+        try {
+            StoredState state;
+            if (inMemory) {
+                state = StoredState.ofCheckpoint(member.images(), snap, start);
+            } else if (quoin) {
+                state = StoredState.ofStore(member.backend(), snap, start);
+            } else {
+                // etcd 2 has no database, and write-back writes none where the WAL is complete.
+                boolean none = !member.disk().exists(Databases.etcdFile(member));
+                state = new StoredState(none ? null : member.images().read(Databases.etcdFile(member)), null);
+            }
+            return new StoppedMember(member, start, log, state);
+        } catch (IOException | CommandException | RuntimeException e) {
+            log.close();
+            throw e;
+        }
+    }
+
+    static void requireLog(OfflineMember member) throws IOException, CommandException {
+        if (!member.logs().exists(member.walDirectory())) {
+            throw new CommandException("no WAL found in " + member.walDirectory() + ": check --data-dir and --wal-dir");
+        }
+    }
+
+    static void requireStopped(OfflineMember member) throws IOException, CommandException {
+        if (member.running()) {
+            throw inUse(member);
+        }
+    }
+
+    static CommandException inUse(OfflineMember member) {
+        return new CommandException(member.dataDirectory() + " is in use by a running member: stop it first");
+    }
+
+    static SnapshotMark mark(Optional<Snapshot> snapshot) {
+        return snapshot.map(at -> new SnapshotMark(at.index(), at.term(), null)).orElse(SnapshotMark.NONE);
+    }
+
+    /** The snapshot that the log is read from. */
+    Optional<Snapshot> snapshot() {
+        return snapshot;
+    }
+
+    /** May be called once. */
+    LogContent takeLog() {
+        return log.takeContent();
+    }
+
+    /** Null where only the WAL holds the data. */
+    @Nullable
+    BackendSnapshot database() {
+        return state.database();
+    }
+
+    /** Stores changes to {@link #database}: all of them, or none if it is interrupted. */
+    void commit(EditedDatabase edited, Progress progress) throws IOException, CommandException {
+        StateStore store = state.store();
+        if (store != null) {
+            StoreTxn txn = store.begin();
+            edited.applyTo(txn);
+            txn.end();
+            store.commit(Durability.SYNCED);
+        } else if (!Databases.isQuoin(member)) {
+            Databases.replace(member, Databases.etcdFile(member), state.database(), edited, progress);
+        } else if (snapshot.isPresent()) {
+            Path checkpoint = member.snapDirectory().resolve("%016x.checkpoint".formatted(snapshot.get().index()));
+            Databases.replace(member, checkpoint, state.database(), edited, progress);
+        } else {
+            throw new CommandException("the backend is in memory and has no checkpoint to change yet; nothing was"
+                    + " changed. Switch the running member to another engine with 'quoin backend' first");
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (log) {
+            state.close();
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package dev.quoin.ctl.offline;
+
+import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.backend.BackendSnapshot;
+import dev.quoin.api.backend.Bucket;
+import dev.quoin.snapshot.bbolt.BboltFile;
+import dev.quoin.snapshot.bbolt.LaidOutImage;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A database as a bbolt file shows it: a file may lack some of etcd's buckets or have others, and has free pages.
+ *
+ * @param database stays the caller's to close
+ */
+public record ImageFile(BackendSnapshot database) {
+    /** The names of the buckets, in order. */
+    public List<String> buckets() {
+        return database instanceof BboltFile file
+                ? file.bucketNames()
+                : Stream.of(Bucket.values()).filter(Bucket::inImages).map(Bucket::etcdName).toList();
+    }
+
+    /** All pairs of one of {@link #buckets}. */
+    public BackendSnapshot.Cursor scan(String name) throws BackendException {
+        if (database instanceof BboltFile file) {
+            return file.scan(name);
+        }
+        Bucket bucket = Stream.of(Bucket.values()).filter(one -> one.etcdName().equals(name)).findAny().orElseThrow();
+        return database.scan(bucket, new byte[0], null);
+    }
+
+    /** The size that bbolt reports; for a backend, that of its snapshot. */
+    public long size() throws IOException {
+        return database instanceof BboltFile file ? file.allocatedBytes() : LaidOutImage.over(database).size();
+    }
+}
