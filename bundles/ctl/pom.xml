@@ -21,6 +21,11 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>client</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>rpc</artifactId>
       <scope>provided</scope>
     </dependency>

@@ -1,9 +1,13 @@
 package dev.quoin.ctl;
 
+import io.netty.util.internal.logging.InternalLoggerFactory;
+import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.logging.LogManager;
+import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.TypeConversionException;
 
@@ -38,6 +42,19 @@ public final class Commands {
         }
         line.getErr().println(line.getCommandSpec().root().name() + ": " + message(failure));
         return CommandLine.ExitCode.SOFTWARE;
+    }
+
+    /** Keeps the libraries' log lines about sockets off the terminal. */
+    public static void silenceLibraries() {
+        LogManager.getLogManager().reset();
+        InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
+    }
+
+    /** A key with its control characters escaped. */
+    public static String printable(String key) {
+        return Pattern.compile("\\p{Cc}")
+                .matcher(key)
+                .replaceAll(found -> "\\\\x%02x".formatted((int) found.group().charAt(0)));
     }
 
     /** What to tell the user of a failure. */

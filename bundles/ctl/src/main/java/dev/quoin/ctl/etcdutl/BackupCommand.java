@@ -47,7 +47,11 @@ final class BackupCommand extends OfflineCommand {
     @Option(names = "--backup-wal-dir", paramLabel = "DIR", description = "A separate WAL directory to create.")
     private String backupWalDirectory = "";
 
-    @Option(names = "--with-v3", arity = "0..1", fallbackValue = "true", paramLabel = "BOOL",
+    @Option(
+            names = "--with-v3",
+            arity = "0..1",
+            fallbackValue = "true",
+            paramLabel = "BOOL",
             description = "Include the v3 data (default: true). With false, the member may be running.")
     private boolean withV3 = true;
 
@@ -86,7 +90,8 @@ final class BackupCommand extends OfflineCommand {
             Files.copy(source.walDirectory().resolve(segments.get(i)), copy.resolve(segments.get(i)));
             copied.accept(i + 1L);
         }
-        Optional<Snapshot> snapshot = source.snapshots().newest(source.snapDirectory(), source.logs().marks(copy));
+        Optional<Snapshot> snapshot =
+                source.snapshots().newest(source.snapDirectory(), source.logs().marks(copy));
         try (WriteAheadLog log = source.logs().open(copy, StoppedMember.mark(snapshot))) {
             write(source, directory, snapshot, log.takeContent(), null);
         }
@@ -94,16 +99,22 @@ final class BackupCommand extends OfflineCommand {
     }
 
     private void write(
-            OfflineMember source, NewDirectory directory, Optional<Snapshot> start, LogContent log, @Nullable BackendSnapshot stored)
+            OfflineMember source,
+            NewDirectory directory,
+            Optional<Snapshot> start,
+            LogContent log,
+            @Nullable BackendSnapshot stored)
             throws IOException, CommandException {
-        NewCluster cluster = NewCluster.of(NAME, NAME + "=" + PEER_URL, PEER_URL, UUID.randomUUID().toString());
+        NewCluster cluster = NewCluster.of(
+                NAME, NAME + "=" + PEER_URL, PEER_URL, UUID.randomUUID().toString());
         EditedDatabase database = new EditedDatabase(stored);
         Optional<Snapshot> snapshot = Optional.empty();
         if (start.isPresent()) {
             V2Store tree = source.v2Stores().recover(start.get().data());
             cluster.writeTo(tree);
             database.replaceMembers(cluster);
-            SnapshotMetadata at = new SnapshotMetadata(cluster.confState(), start.get().index(), start.get().term());
+            SnapshotMetadata at = new SnapshotMetadata(
+                    cluster.confState(), start.get().index(), start.get().term());
             snapshot = Optional.of(new Snapshot(at, tree.save()));
         } else {
             database.clearMembers();
@@ -111,7 +122,9 @@ final class BackupCommand extends OfflineCommand {
         // The commit index is not synced, so the database may be ahead of it.
         long applied = Schema.number(database, Schema.CONSISTENT_INDEX);
         long base = StoppedMember.mark(start).index();
-        long commit = Math.max(log.hardState().commit(), Math.max(base, Math.min(applied, base + log.entries().size())));
+        long commit = Math.max(
+                log.hardState().commit(),
+                Math.max(base, Math.min(applied, base + log.entries().size())));
         if (!withV3) {
             database.putMeta(Schema.CONSISTENT_INDEX, Schema.number(commit));
             database.putMeta(Schema.TERM, Schema.number(log.hardState().term()));

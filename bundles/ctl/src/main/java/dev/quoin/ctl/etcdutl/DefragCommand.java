@@ -70,7 +70,10 @@ final class DefragCommand extends OfflineCommand {
     /** With the WAL elsewhere, only bbolt's flock(2) shows that etcd is running, and Java cannot test that kind of lock. */
     private static void requireUnlocked(OfflineMember member, Path file) throws CommandException {
         try {
-            Process probe = new ProcessBuilder("flock", "-n", file.toAbsolutePath().toString(), "true").inheritIO().start();
+            Process probe = new ProcessBuilder(
+                            "flock", "-n", file.toAbsolutePath().toString(), "true")
+                    .inheritIO()
+                    .start();
             if (probe.onExit().join().exitValue() != 0) {
                 throw StoppedMember.inUse(member);
             }

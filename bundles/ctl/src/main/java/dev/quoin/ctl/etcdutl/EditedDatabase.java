@@ -136,7 +136,10 @@ final class EditedDatabase implements BackendSnapshot {
                 }
                 int order = 1;
                 if (more && stored != null) {
-                    order = changed.isEmpty() ? -1 : Arrays.compareUnsigned(stored.key(), changed.getFirst().getKey());
+                    order = changed.isEmpty()
+                            ? -1
+                            : Arrays.compareUnsigned(
+                                    stored.key(), changed.getFirst().getKey());
                 }
                 advance = order <= 0;
                 if (order < 0 && stored != null) {

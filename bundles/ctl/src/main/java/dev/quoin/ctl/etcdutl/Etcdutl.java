@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
@@ -27,8 +26,7 @@ import picocli.CommandLine.Spec;
             MigrateV2Command.class,
             WriteBackCommand.class,
             RebuildCommand.class,
-            Etcdutl.Version.class,
-            HelpCommand.class
+            Etcdutl.Version.class
         })
 public final class Etcdutl implements Runnable {
     final Map<String, String> environment;
@@ -36,7 +34,11 @@ public final class Etcdutl implements Runnable {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = {"-h", "--help"}, usageHelp = true, scope = ScopeType.INHERIT, description = "Show this help and exit.")
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            scope = ScopeType.INHERIT,
+            description = "Show this help and exit.")
     boolean help;
 
     @Option(
@@ -80,7 +82,8 @@ public final class Etcdutl implements Runnable {
         @Override
         void run() throws CommandException {
             int level = Math.max(5, level());
-            out().println("etcdutl version: " + List.of("3.5.33", "3.6.14", "3.7.1").get(level - 5));
+            out().println("etcdutl version: "
+                    + List.of("3.5.33", "3.6.14", "3.7.1").get(level - 5));
             out().println("API version: 3." + level);
         }
     }

@@ -25,14 +25,19 @@ final class MigrateCommand extends OfflineCommand {
     @Option(names = "--target-version", required = true, paramLabel = "X.Y", description = "3.5, 3.6 or 3.7.")
     private String targetVersion = "";
 
-    @Option(names = "--force", arity = "0..1", fallbackValue = "true", paramLabel = "BOOL",
+    @Option(
+            names = "--force",
+            arity = "0..1",
+            fallbackValue = "true",
+            paramLabel = "BOOL",
             description = "Set the version even if that etcd may not be able to read the data.")
     private boolean force;
 
     @Override
     void run() throws IOException, CommandException {
         if (!targetVersion.matches("\\d{1,4}\\.\\d{1,4}")) {
-            throw failure(BAD_ARGUMENTS, "wrong target version format, expected \"X.Y\", got \"" + targetVersion + "\"");
+            throw failure(
+                    BAD_ARGUMENTS, "wrong target version format, expected \"X.Y\", got \"" + targetVersion + "\"");
         }
         ClusterVersion target = ClusterVersion.parse(targetVersion);
         if (target.compareTo(OLDEST) < 0) {

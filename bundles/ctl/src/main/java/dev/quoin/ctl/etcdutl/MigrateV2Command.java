@@ -33,11 +33,18 @@ final class MigrateV2Command extends OfflineCommand {
     @Mixin
     private DirectoryOptions directories = new DirectoryOptions();
 
-    @Option(names = "--transformer", paramLabel = "PROGRAM",
-            description = "Reads v2 nodes as JSON, and writes KeyValue messages, each after its length (8 bytes, little-endian).")
+    @Option(
+            names = "--transformer",
+            paramLabel = "PROGRAM",
+            description =
+                    "Reads v2 nodes as JSON, and writes KeyValue messages, each after its length (8 bytes, little-endian).")
     private String transformer = "";
 
-    @Option(names = "--no-ttl", arity = "0..1", fallbackValue = "true", paramLabel = "BOOL",
+    @Option(
+            names = "--no-ttl",
+            arity = "0..1",
+            fallbackValue = "true",
+            paramLabel = "BOOL",
             description = "Leave out keys that have a TTL. Otherwise they are copied, and do not expire.")
     private boolean noTtl;
 
@@ -63,7 +70,9 @@ final class MigrateV2Command extends OfflineCommand {
                 add(database, pair);
             }
             // etcd up to 3.4 does not advance this index for v2 entries, but refuses a database behind the snapshot.
-            long index = Math.max(Schema.number(database, Schema.CONSISTENT_INDEX), StoppedMember.mark(snapshot).index());
+            long index = Math.max(
+                    Schema.number(database, Schema.CONSISTENT_INDEX),
+                    StoppedMember.mark(snapshot).index());
             database.putMeta(Schema.CONSISTENT_INDEX, Schema.number(index));
             stopped.commit(database, progress());
         }
@@ -108,7 +117,8 @@ final class MigrateV2Command extends OfflineCommand {
         long revision = pair.getModRevision();
         String key = pair.getKey().toStringUtf8();
         if (key.isEmpty() || revision < 1 || revision > Schema.REVISION_MAX) {
-            throw new CommandException("the key \"" + key + "\" with mod_revision " + revision + " is not valid; nothing was changed");
+            throw new CommandException(
+                    "the key \"" + key + "\" with mod_revision " + revision + " is not valid; nothing was changed");
         }
         byte[] record = pair.toByteArray();
         try (BackendSnapshot.Cursor taken =

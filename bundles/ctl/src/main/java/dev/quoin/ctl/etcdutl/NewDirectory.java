@@ -61,12 +61,21 @@ final class NewDirectory implements AutoCloseable {
         disk.createDirectories(parent(walPart));
         try (WriteAheadLog log = member.logs().create(walPart, content.metadata())) {
             long index = snapshot.map(Snapshot::index).orElse(0L);
-            log.save(HardState.EMPTY, content.entries().stream().filter(entry -> entry.index() <= index).toList());
+            log.save(
+                    HardState.EMPTY,
+                    content.entries().stream()
+                            .filter(entry -> entry.index() <= index)
+                            .toList());
             if (snapshot.isPresent()) {
                 member.snapshots().save(snapDirectory(), snapshot.get());
-                log.saveMark(new SnapshotMark(index, snapshot.get().term(), snapshot.get().metadata().confState()));
+                log.saveMark(new SnapshotMark(
+                        index, snapshot.get().term(), snapshot.get().metadata().confState()));
             }
-            log.save(content.hardState(), content.entries().stream().filter(entry -> entry.index() > index).toList());
+            log.save(
+                    content.hardState(),
+                    content.entries().stream()
+                            .filter(entry -> entry.index() > index)
+                            .toList());
             log.sync();
         }
     }

@@ -83,7 +83,9 @@ abstract class OfflineCommand implements Callable<Integer> {
         if (!Report.FORMATS.contains(format)) {
             throw failure(
                     BAD_FEATURE,
-                    format.equals("protobuf") ? "protobuf not supported as output format" : "unsupported output format");
+                    format.equals("protobuf")
+                            ? "protobuf not supported as output format"
+                            : "unsupported output format");
         }
         return new Report(format, level());
     }

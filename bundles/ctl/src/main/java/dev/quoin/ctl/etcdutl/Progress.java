@@ -5,7 +5,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** One line on a terminal that shows how far a command is. */
-final class Progress {
+public final class Progress {
     private static final long INTERVAL_NANOS = 100_000_000;
     private static final int WIDTH = 30;
     private static final String ERASE = "\r\033[K";
@@ -14,7 +14,7 @@ final class Progress {
     private long shownAt;
     private boolean shown;
 
-    Progress(@Nullable PrintWriter terminal) {
+    public Progress(@Nullable PrintWriter terminal) {
         this.terminal = terminal;
     }
 
@@ -27,13 +27,13 @@ final class Progress {
      *
      * @param total 0 where it is not known: then a count is shown in place of a bar
      */
-    LongConsumer step(String name, long total) {
+    public LongConsumer step(String name, long total) {
         clear();
         show(name, 0, total);
         return done -> show(name, done, total);
     }
 
-    synchronized void clear() {
+    public synchronized void clear() {
         if (terminal != null && shown) {
             terminal.append(ERASE).flush();
         }

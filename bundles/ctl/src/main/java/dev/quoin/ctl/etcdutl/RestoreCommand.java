@@ -39,23 +39,40 @@ final class RestoreCommand extends OfflineCommand {
     @Option(names = "--name", description = "The member's name (default: ${DEFAULT-VALUE}).")
     private String name = "default";
 
-    @Option(names = "--initial-cluster", paramLabel = "NAME=URL,...", description = "All members (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--initial-cluster",
+            paramLabel = "NAME=URL,...",
+            description = "All members (default: ${DEFAULT-VALUE}).")
     private String initialCluster = "default=http://localhost:2380";
 
     @Option(names = "--initial-cluster-token", description = "The new cluster's token (default: ${DEFAULT-VALUE}).")
     private String token = "etcd-cluster";
 
-    @Option(names = "--initial-advertise-peer-urls", paramLabel = "URL,...", description = "This member's peer URLs (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--initial-advertise-peer-urls",
+            paramLabel = "URL,...",
+            description = "This member's peer URLs (default: ${DEFAULT-VALUE}).")
     private String peerUrls = "http://localhost:2380";
 
-    @Option(names = "--skip-hash-check", arity = "0..1", fallbackValue = "true", paramLabel = "BOOL",
+    @Option(
+            names = "--skip-hash-check",
+            arity = "0..1",
+            fallbackValue = "true",
+            paramLabel = "BOOL",
             description = "Do not verify the SHA-256; needed for a database from a data directory.")
     private boolean skipHashCheck;
 
-    @Option(names = "--bump-revision", paramLabel = "N", description = "Raise the revision by N; needs --mark-compacted.")
+    @Option(
+            names = "--bump-revision",
+            paramLabel = "N",
+            description = "Raise the revision by N; needs --mark-compacted.")
     private long bump;
 
-    @Option(names = "--mark-compacted", arity = "0..1", fallbackValue = "true", paramLabel = "BOOL",
+    @Option(
+            names = "--mark-compacted",
+            arity = "0..1",
+            fallbackValue = "true",
+            paramLabel = "BOOL",
             description = "Compact at the raised revision, so that watchers and caches reload.")
     private boolean markCompacted;
 
@@ -75,7 +92,8 @@ final class RestoreCommand extends OfflineCommand {
         NewCluster cluster = NewCluster.of(name, initialCluster, peerUrls, token);
         Path data = Path.of(dataDirectory.isEmpty() ? name + ".etcd" : dataDirectory);
         OfflineMember member = OfflineMember.at(data, optional(walDirectory));
-        if (Files.isRegularFile(data) || !List.of(NewDirectory.PART).containsAll(member.disk().list(data))) {
+        if (Files.isRegularFile(data)
+                || !List.of(NewDirectory.PART).containsAll(member.disk().list(data))) {
             throw new CommandException("data-dir \"" + data + "\" not empty or could not be read");
         }
         if (member.disk().exists(member.walDirectory())) {

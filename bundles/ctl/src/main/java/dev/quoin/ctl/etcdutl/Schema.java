@@ -54,7 +54,9 @@ final class Schema {
     /** A number or revision in {@code meta}; 0 where it is missing. */
     static long number(BackendSnapshot database, String name) throws IOException {
         byte[] value = database.get(Bucket.META, name.getBytes(UTF_8));
-        return value == null || value.length < Long.BYTES ? 0 : ByteBuffer.wrap(value).getLong();
+        return value == null || value.length < Long.BYTES
+                ? 0
+                : ByteBuffer.wrap(value).getLong();
     }
 
     /** A text in {@code meta}; empty where it is missing. */

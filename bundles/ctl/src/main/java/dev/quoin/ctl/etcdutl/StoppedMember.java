@@ -106,7 +106,8 @@ final class StoppedMember implements AutoCloseable {
         } else if (!Databases.isQuoin(member)) {
             Databases.replace(member, Databases.etcdFile(member), state.database(), edited, progress);
         } else if (snapshot.isPresent()) {
-            Path checkpoint = member.snapDirectory().resolve("%016x.checkpoint".formatted(snapshot.get().index()));
+            Path checkpoint = member.snapDirectory()
+                    .resolve("%016x.checkpoint".formatted(snapshot.get().index()));
             Databases.replace(member, checkpoint, state.database(), edited, progress);
         } else {
             throw new CommandException("the backend is in memory and has no checkpoint to change yet; nothing was"

@@ -43,8 +43,7 @@ record StoredState(
         boolean good = false;
         try {
             if (store.get(Bucket.LOCAL, IMPORTING) != null) {
-                throw new CommandException(
-                        "the backend is incomplete: start the member once to finish its import");
+                throw new CommandException("the backend is incomplete: start the member once to finish its import");
             }
             long index = index(store.get(Bucket.META, INDEX_KEY));
             long needed = newest.map(Snapshot::index).orElse(0L);

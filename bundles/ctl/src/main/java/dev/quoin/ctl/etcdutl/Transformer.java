@@ -39,7 +39,9 @@ final class Transformer {
     }
 
     static List<KeyValue> run(String program, List<V2Node> nodes) throws IOException, CommandException {
-        Process process = new ProcessBuilder(program).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        Process process = new ProcessBuilder(program)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
         try (InputStream output = process.getInputStream()) {
             CompletableFuture<Boolean> fed = CompletableFuture.supplyAsync(
                     () -> feed(process, nodes), task -> new Thread(task, "transformer-input").start());
@@ -71,7 +73,9 @@ final class Transformer {
     private static List<KeyValue> read(InputStream output) throws IOException {
         List<KeyValue> pairs = new ArrayList<>();
         for (byte[] head = output.readNBytes(Long.BYTES); head.length > 0; head = output.readNBytes(Long.BYTES)) {
-            long length = head.length < Long.BYTES ? -1 : ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN).getLong();
+            long length = head.length < Long.BYTES
+                    ? -1
+                    : ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN).getLong();
             byte[] message = length < 0 || length > MESSAGE_BYTES_MAX ? null : output.readNBytes((int) length);
             if (message == null || message.length != length) {
                 throw new IOException("the transformer must write KeyValue messages of at most 256 MiB, each after"
@@ -91,7 +95,9 @@ final class Transformer {
             json.addProperty("value", node.value());
         }
         if (node.expirationNanos() != 0) {
-            json.addProperty("expiration", Instant.EPOCH.plusNanos(node.expirationNanos()).toString());
+            json.addProperty(
+                    "expiration",
+                    Instant.EPOCH.plusNanos(node.expirationNanos()).toString());
             json.addProperty("ttl", node.ttlSeconds());
         }
         if (node.modifiedIndex() != 0) {

@@ -1,8 +1,8 @@
 /**
- * {@code bin/etcdutl}: commands on the data directory of one member.
+ * {@code bin/etcdutl}: commands on snapshots, and on the data directory of one member.
  *
- * <p>{@link dev.quoin.ctl.etcdutl.Etcdutl} reads the command line; {@link dev.quoin.ctl.etcdutl.WriteBack} makes a member's
- * directory etcd's again.
+ * <p>A command reads a database through {@code Databases} or {@code StoppedMember}, collects its changes in an
+ * {@code EditedDatabase}, and stores them atomically: in place, or in a {@code NewDirectory}.
  */
 @NullMarked
 package dev.quoin.ctl.etcdutl;

@@ -66,8 +66,7 @@ final class LocalCluster {
                 return now;
             }
             if (System.nanoTime() - begun > READY_MAX.toNanos()) {
-                throw new CommandException(
-                        "the cluster is not healthy after " + READY_MAX.toSeconds() + " s:\n" + now);
+                throw new CommandException("the cluster is not healthy after " + READY_MAX.toSeconds() + " s:\n" + now);
             }
             TimeUnit.MILLISECONDS.sleep(POLL_WHILE_STARTING_MILLIS);
         }

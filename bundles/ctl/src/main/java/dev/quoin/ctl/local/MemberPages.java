@@ -31,7 +31,8 @@ final class MemberPages {
             return new StateTable.Row(
                     member.name(), "", member.clientUrl(), member.peerUrl(), "", "", "exited with " + ended);
         }
-        boolean serving = field(parsed(text(member.clientUrl() + "/health")), "health").equals("true");
+        boolean serving =
+                field(parsed(text(member.clientUrl() + "/health")), "health").equals("true");
         return new StateTable.Row(
                 member.name(),
                 id(text(member.peerUrl() + "/members"), member.peerUrl()),

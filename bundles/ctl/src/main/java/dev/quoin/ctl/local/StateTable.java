@@ -22,8 +22,8 @@ record StateTable(List<Row> rows) {
     @Override
     public String toString() {
         TextTable table = new TextTable("NAME", "ID", "CLIENT URL", "PEER URL", "VERSION", "LEADER", "STATE");
-        rows.forEach(row ->
-                table.row(row.name(), row.id(), row.clientUrl(), row.peerUrl(), row.version(), row.leader(), row.state()));
+        rows.forEach(row -> table.row(
+                row.name(), row.id(), row.clientUrl(), row.peerUrl(), row.version(), row.leader(), row.state()));
         return table.toString();
     }
 }

@@ -19,7 +19,10 @@ public record ImageFile(BackendSnapshot database) {
     public List<String> buckets() {
         return database instanceof BboltFile file
                 ? file.bucketNames()
-                : Stream.of(Bucket.values()).filter(Bucket::inImages).map(Bucket::etcdName).toList();
+                : Stream.of(Bucket.values())
+                        .filter(Bucket::inImages)
+                        .map(Bucket::etcdName)
+                        .toList();
     }
 
     /** All pairs of one of {@link #buckets}. */
@@ -27,12 +30,17 @@ public record ImageFile(BackendSnapshot database) {
         if (database instanceof BboltFile file) {
             return file.scan(name);
         }
-        Bucket bucket = Stream.of(Bucket.values()).filter(one -> one.etcdName().equals(name)).findAny().orElseThrow();
+        Bucket bucket = Stream.of(Bucket.values())
+                .filter(one -> one.etcdName().equals(name))
+                .findAny()
+                .orElseThrow();
         return database.scan(bucket, new byte[0], null);
     }
 
     /** The size that bbolt reports; for a backend, that of its snapshot. */
     public long size() throws IOException {
-        return database instanceof BboltFile file ? file.allocatedBytes() : LaidOutImage.over(database).size();
+        return database instanceof BboltFile file
+                ? file.allocatedBytes()
+                : LaidOutImage.over(database).size();
     }
 }

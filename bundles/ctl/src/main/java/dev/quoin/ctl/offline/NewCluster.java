@@ -37,7 +37,8 @@ public final class NewCluster {
     /** From the flags that a new member is started with; the IDs are those that it would compute. */
     public static NewCluster of(String name, String initialCluster, String peerUrls, String token)
             throws CommandException {
-        List<String> advertised = Stream.of(peerUrls.split(",", -1)).map(String::strip).toList();
+        List<String> advertised =
+                Stream.of(peerUrls.split(",", -1)).map(String::strip).toList();
         check("--initial-advertise-peer-urls", advertised);
         try {
             InitialCluster cluster = InitialCluster.of(name, initialCluster, advertised, token);
@@ -58,7 +59,11 @@ public final class NewCluster {
 
     /** The WAL's metadata record. */
     public byte[] metadata() {
-        return Metadata.newBuilder().setNodeID(cluster.memberId()).setClusterID(cluster.clusterId()).build().toByteArray();
+        return Metadata.newBuilder()
+                .setNodeID(cluster.memberId())
+                .setClusterID(cluster.clusterId())
+                .build()
+                .toByteArray();
     }
 
     public ConfState confState() {

@@ -130,7 +130,8 @@ public final class OfflineMember {
     /** An engine that cannot be loaded is skipped with a warning: it matters only if the directory is on it. */
     static List<BackendFactory> engines() {
         List<BackendFactory> engines = new ArrayList<>();
-        Iterator<BackendFactory> found = ServiceLoader.load(BackendFactory.class).iterator();
+        Iterator<BackendFactory> found =
+                ServiceLoader.load(BackendFactory.class).iterator();
         int failures = 0;
         while (failures < ENGINE_FAILURES_MAX) {
             try {

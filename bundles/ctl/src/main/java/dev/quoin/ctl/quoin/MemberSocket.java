@@ -32,8 +32,9 @@ final class MemberSocket {
         checkAccess(socket);
         checkLength(socket);
         if (!isListening(socket)) {
-            throw new CommandException("the member on " + socket.toAbsolutePath().getParent() + " is not running"
-                    + " (stale " + NAME + ")\nStart it, or pass another --data-dir.");
+            throw new CommandException(
+                    "the member on " + socket.toAbsolutePath().getParent() + " is not running" + " (stale " + NAME
+                            + ")\nStart it, or pass another --data-dir.");
         }
         return socket;
     }

@@ -8,9 +8,6 @@ import dev.quoin.rpc.admin.Feature;
 import dev.quoin.rpc.admin.FollowRequest;
 import dev.quoin.rpc.admin.ListFeaturesRequest;
 import dev.quoin.rpc.admin.ListFeaturesResponse;
-import io.netty.util.internal.logging.InternalLoggerFactory;
-import io.netty.util.internal.logging.JdkLoggerFactory;
-import java.util.logging.LogManager;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,7 +24,13 @@ import picocli.CommandLine.Spec;
         },
         synopsisSubcommandLabel = "COMMAND",
         mixinStandardHelpOptions = true,
-        subcommands = {StatusCommand.class, BundlesCommand.class, BundleCommand.class, BackendCommand.class},
+        subcommands = {
+            StatusCommand.class,
+            BundlesCommand.class,
+            BundleCommand.class,
+            BackendCommand.class,
+            UsageCommand.class
+        },
         footer = {
             "",
             "Begin with 'quoin status' and 'quoin bundles'; see 'quoin COMMAND --help' for details.",
@@ -42,9 +45,7 @@ public final class Quoin implements Runnable {
     final Target target = new Target();
 
     public static void main(String[] arguments) {
-        // Nobody wants to read what libraries have to say about sockets.
-        LogManager.getLogManager().reset();
-        InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
+        Commands.silenceLibraries();
         System.exit(commandLine().execute(arguments));
     }
 
@@ -67,7 +68,9 @@ public final class Quoin implements Runnable {
         return target.carryOutOrCancel(stub -> stub.defragment(DefragmentRequest.getDefaultInstance()));
     }
 
-    @Command(description = "Shows the running operation, or the result of the last one.", mixinStandardHelpOptions = true)
+    @Command(
+            description = "Shows the running operation, or the result of the last one.",
+            mixinStandardHelpOptions = true)
     int follow() throws Exception {
         return target.carryOut(stub -> stub.follow(FollowRequest.getDefaultInstance()));
     }

@@ -17,8 +17,7 @@ final class Refusals {
                         "cannot connect to the member's socket (" + text + ")\nCheck that the process is still"
                                 + " running.",
                         failure);
-            case DEADLINE_EXCEEDED ->
-                new CommandException("the request timed out\nCheck the member's log.", failure);
+            case DEADLINE_EXCEEDED -> new CommandException("the request timed out\nCheck the member's log.", failure);
             case UNIMPLEMENTED ->
                 new CommandException(
                         "the member does not support this command: " + text + "\nUse bin/quoin from the"

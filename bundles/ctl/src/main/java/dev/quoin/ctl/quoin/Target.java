@@ -48,6 +48,11 @@ final class Target {
         return form == Form.JSON;
     }
 
+    /** Empty if none is given. */
+    String dataDirectory() {
+        return dataDirectory;
+    }
+
     Path socket() throws CommandException {
         return MemberSocket.find(dataDirectory, Path.of(""));
     }

@@ -53,7 +53,10 @@ final class MemberDirectory {
 
     /** The index that a database must have reached. */
     long newestSnapshot() throws IOException {
-        return offline.snapshots().newest(snap, offline.logs().marks(wal)).map(Snapshot::index).orElse(0L);
+        return offline.snapshots()
+                .newest(snap, offline.logs().marks(wal))
+                .map(Snapshot::index)
+                .orElse(0L);
     }
 
     /** Where a database is put together. */

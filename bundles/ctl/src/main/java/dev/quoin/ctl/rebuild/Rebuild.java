@@ -42,7 +42,8 @@ final class Rebuild {
         try (RunningCluster cluster = new RunningCluster(options, progress)) {
             if (identity.isPresent() && identity.get().getClusterID() != cluster.id()) {
                 throw new CommandException("--endpoints belong to cluster " + Long.toHexString(cluster.id())
-                        + ", but the directory belongs to cluster " + Long.toHexString(identity.get().getClusterID()));
+                        + ", but the directory belongs to cluster "
+                        + Long.toHexString(identity.get().getClusterID()));
             }
             Optional<Member> self = identity.flatMap(own -> cluster.member(own.getNodeID()));
             if (self.isEmpty()) {
@@ -76,8 +77,8 @@ final class Rebuild {
             progress.accept("downloading the database of " + source.member().getName() + " from "
                     + source.access().url());
             if (download.fetch(source.access(), directory.part()) < needed) {
-                progress.accept(source.member().getName() + " is behind this member, whose WAL starts at index "
-                        + needed);
+                progress.accept(
+                        source.member().getName() + " is behind this member, whose WAL starts at index " + needed);
                 directory.discard();
                 continue;
             }

@@ -44,7 +44,10 @@ public final class RebuildCommand implements Callable<Integer> {
     @Option(names = "--from", paramLabel = "URL", description = "Copy from this member; needed if the others disagree.")
     private @Nullable String from;
 
-    @Option(names = "--member", paramLabel = "NAME", description = "The member's name or ID; needed if its WAL is lost.")
+    @Option(
+            names = "--member",
+            paramLabel = "NAME",
+            description = "The member's name or ID; needed if its WAL is lost.")
     private @Nullable String member;
 
     @Option(

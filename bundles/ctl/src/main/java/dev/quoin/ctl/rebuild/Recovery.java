@@ -44,7 +44,8 @@ final class Recovery {
             History right = RunningCluster.history(other.access(), revision);
             if (own != null && own.equals(right)) {
                 return "Member " + self.getName() + " is serving again; hash " + Integer.toHexString(own.hash())
-                        + " at revision " + revision + " matches " + other.member().getName() + ".";
+                        + " at revision " + revision + " matches "
+                        + other.member().getName() + ".";
             }
             if (own != null && right != null && own.compacted() == right.compacted()) {
                 throw new CommandException("member " + self.getName() + " still differs from "

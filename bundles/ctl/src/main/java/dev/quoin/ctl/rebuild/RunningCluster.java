@@ -102,7 +102,8 @@ final class RunningCluster implements AutoCloseable {
                     return new Source(member, at(url), status);
                 }
             } catch (StatusRuntimeException e) {
-                progress.accept(member.getName() + " at " + url + " is unreachable: " + e.getStatus().getCode());
+                progress.accept(member.getName() + " at " + url + " is unreachable: "
+                        + e.getStatus().getCode());
             }
         }
         return null;

@@ -48,18 +48,22 @@ class BesideEtcdTest {
         data = shared.resolve("data");
         snapshot = shared.resolve("snapshot.db");
         try (EtcdProcess etcd = start(data, "--snapshot-count=5")) {
-            for (String line : List.of("put a 1", "put b 2", "put a 3", "del b", "put c 4", "put a 5", "del c", "put d 6")) {
+            for (String line :
+                    List.of("put a 1", "put b 2", "put a 3", "del b", "put c 4", "put a 5", "del c", "put d 6")) {
                 ctl(etcd, line);
             }
             ctl(etcd, "compaction 5 --physical");
             ctl(etcd, "role add readers");
             for (int revision : List.of(0, 6, 7)) {
-                HASHES.add(ctl(etcd, "endpoint hashkv --rev=" + revision).split(", ", -1)[1].strip());
+                HASHES.add(ctl(etcd, "endpoint hashkv --rev=" + revision)
+                        .split(", ", -1)[1]
+                        .strip());
             }
             keys = ctl(etcd, "get a z");
             ctl(etcd, "snapshot save " + snapshot);
             assertThat(utl("defrag --data-dir=" + data).text()).contains("in use");
-            assertThat(utl("defrag --data-dir=" + data + " --wal-dir=" + shared).text()).contains("in use");
+            assertThat(utl("defrag --data-dir=" + data + " --wal-dir=" + shared).text())
+                    .contains("in use");
         }
     }
 
@@ -85,7 +89,8 @@ class BesideEtcdTest {
     void restoresWithEtcdctlsIdsAndARaisedRevision() throws IOException {
         Path ours = directory.resolve("ours");
         Path wal = directory.resolve("wal");
-        String flags = " --name=m --initial-cluster=m=" + PEER + " --initial-advertise-peer-urls=" + PEER + " " + snapshot;
+        String flags =
+                " --name=m --initial-cluster=m=" + PEER + " --initial-advertise-peer-urls=" + PEER + " " + snapshot;
         Etcdctl.print(("snapshot restore --data-dir=" + directory.resolve("theirs") + flags).split(" ", -1));
         done("snapshot restore --bump-revision=1000 --mark-compacted --data-dir=" + ours + " --wal-dir=" + wal + flags);
         assertThat(OfflineMember.at(ours, wal).identity())
@@ -95,9 +100,14 @@ class BesideEtcdTest {
         try (EtcdProcess etcd = start(ours, "--wal-dir=" + wal)) {
             assertThat(ctl(etcd, "get a z")).isEqualTo(keys);
             assertThat(ctl(etcd, "role list")).isEqualTo("readers\n");
-            assertThat(ctl(etcd, "member list").lines()).singleElement().asString().contains(PEER);
+            assertThat(ctl(etcd, "member list").lines())
+                    .singleElement()
+                    .asString()
+                    .contains(PEER);
             assertThat(ctl(etcd, "put e 7 -w fields")).contains("\"Revision\" : 1010");
-            assertThat(Etcdctl.run("", "--endpoints=" + etcd.url(), "get", "a", "--rev=9").text()).contains("compacted");
+            assertThat(Etcdctl.run("", "--endpoints=" + etcd.url(), "get", "a", "--rev=9")
+                            .text())
+                    .contains("compacted");
         }
     }
 
@@ -108,7 +118,9 @@ class BesideEtcdTest {
         Path damaged = Files.write(directory.resolve("damaged.db"), bytes);
         String restore = "snapshot restore --data-dir=" + directory.resolve("new") + " ";
         assertThat(utl(restore + damaged).text()).contains("SHA-256");
-        assertThat(utl(restore + "--skip-hash-check=false " + data.resolve("member/snap/db")).text()).contains("missing hash");
+        assertThat(utl(restore + "--skip-hash-check=false " + data.resolve("member/snap/db"))
+                        .text())
+                .contains("missing hash");
         assertThat(directory.resolve("new")).doesNotExist();
         done(restore + "--skip-hash-check=true -- " + damaged);
     }
@@ -120,7 +132,8 @@ class BesideEtcdTest {
             Path target = directory.resolve("data-" + operation);
             FaultyDisk disk = FaultyDisk.failingFrom(new LocalDisk(), operation);
             try (BackendSnapshot image = OfflineMember.at(target, null).images().read(snapshot)) {
-                RestoreCommand.restore(new EditedDatabase(image), cluster, new OfflineMember(disk, target, null), Progress.hidden());
+                RestoreCommand.restore(
+                        new EditedDatabase(image), cluster, new OfflineMember(disk, target, null), Progress.hidden());
             } catch (IOException e) {
                 assertThat(e).hasStackTraceContaining("injected fault");
             }
@@ -174,7 +187,9 @@ class BesideEtcdTest {
         done("snapshot restore --data-dir=" + target + " " + snapshot);
         String migrate = "migrate --data-dir=" + target + " --target-version=";
         done(migrate + "3.6");
-        assertThat(utl(recent, "snapshot status " + target).text()).contains(", 9, 2, ").endsWith(", 3.6.0\n");
+        assertThat(utl(recent, "snapshot status " + target).text())
+                .contains(", 9, 2, ")
+                .endsWith(", 3.6.0\n");
         assertThat(utl(migrate + "3.9").text()).contains("not supported");
         done(migrate + "3.5");
         assertThat(utl(recent, "snapshot status " + target).text()).endsWith("kB, \n");
@@ -218,7 +233,8 @@ class BesideEtcdTest {
     }
 
     private static String v2(EtcdProcess etcd, String line) throws IOException {
-        ProcessBuilder builder = Etcdctl.process(("--total-timeout=60s --endpoints=" + etcd.url() + " " + line).split(" ", -1));
+        ProcessBuilder builder =
+                Etcdctl.process(("--total-timeout=60s --endpoints=" + etcd.url() + " " + line).split(" ", -1));
         builder.environment().put("ETCDCTL_API", "2");
         return new String(builder.start().getInputStream().readAllBytes(), UTF_8);
     }
@@ -237,7 +253,8 @@ class BesideEtcdTest {
     private static Etcdctl.Output utl(Map<String, String> environment, String line) {
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output, true);
-        int status = Etcdutl.commandLine(environment).setOut(writer).setErr(writer).execute(line.split(" ", -1));
+        int status =
+                Etcdutl.commandLine(environment).setOut(writer).setErr(writer).execute(line.split(" ", -1));
         return new Etcdctl.Output(status, output.toString());
     }
 }

@@ -26,8 +26,7 @@ final class LocalOptionsTest {
 
     @Test
     void valuesStandApartOrBehindAnEqualsSign() throws CommandException {
-        LocalOptions options =
-                parse("--members", "5", "--data-dir=/d", "--", "--log-level=debug");
+        LocalOptions options = parse("--members", "5", "--data-dir=/d", "--", "--log-level=debug");
         assertThat(options.members()).isEqualTo(5);
         assertThat(options.data()).isEqualTo(Path.of("/d"));
         assertThat(options.further()).containsExactly("--log-level=debug");

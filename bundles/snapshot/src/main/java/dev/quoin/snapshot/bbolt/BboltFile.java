@@ -107,7 +107,9 @@ public final class BboltFile implements StoredImage {
     @Override
     public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) throws BackendException {
         Page root = roots.get(bucket);
-        return root == null ? new EmptyCursor() : new PairCursor(bucket.etcdName(), file, new TreeCursor(file, root, from, to));
+        return root == null
+                ? new EmptyCursor()
+                : new PairCursor(bucket.etcdName(), file, new TreeCursor(file, root, from, to));
     }
 
     @Override

@@ -55,15 +55,26 @@ class EtcdutlTest {
             for (String line : List.of("put a b", "user add root:secret", "user grant-role root root", "auth enable")) {
                 assertThat(etcd.etcdctl(line.split(" ", -1)).status()).isZero();
             }
-            assertThat(etcd.etcdctl("--user=root:secret", "snapshot", "save", snapshot.toString()).status()).isZero();
+            assertThat(etcd.etcdctl("--user=root:secret", "snapshot", "save", snapshot.toString())
+                            .status())
+                    .isZero();
         }
-        done("snapshot", "restore", snapshot.toString(), "--data-dir=" + restored, "--bump-revision=1000000000", "--mark-compacted");
+        done(
+                "snapshot",
+                "restore",
+                snapshot.toString(),
+                "--data-dir=" + restored,
+                "--bump-revision=1000000000",
+                "--mark-compacted");
         try (Server quoin = Server.launch(Server.Kind.QUOIN, restored, Map.of())) {
             quoin.awaitAnswer("/version", "etcdserver");
             String[] root = {"--user=root:secret", "--dial-timeout=60s", "--command-timeout=60s"};
-            assertThat(quoin.etcdctl(root[0], root[1], root[2], "get", "", "--prefix", "-w", "fields").text())
+            assertThat(quoin.etcdctl(root[0], root[1], root[2], "get", "", "--prefix", "-w", "fields")
+                            .text())
                     .contains("\"Revision\" : 1000000002", "\"Value\" : \"b\"", "\"Count\" : 1");
-            assertThat(quoin.etcdctl(root[0], root[1], root[2], "get", "a", "--rev=2").text()).contains("compacted");
+            assertThat(quoin.etcdctl(root[0], root[1], root[2], "get", "a", "--rev=2")
+                            .text())
+                    .contains("compacted");
             assertThat(quoin.etcdctl("get", "a").text()).contains("user name is empty");
         }
     }

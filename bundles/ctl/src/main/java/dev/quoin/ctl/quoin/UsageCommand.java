@@ -1,0 +1,175 @@
+package dev.quoin.ctl.quoin;
+
+import com.google.gson.Gson;
+import com.google.protobuf.ByteString;
+import dev.quoin.client.Client;
+import dev.quoin.ctl.Clients;
+import dev.quoin.ctl.CommandException;
+import dev.quoin.ctl.Commands;
+import dev.quoin.ctl.TextTable;
+import dev.quoin.ctl.etcdutl.KeyUsage;
+import dev.quoin.ctl.etcdutl.KeyUsage.Row;
+import dev.quoin.ctl.etcdutl.Progress;
+import dev.quoin.ctl.offline.OfflineMember;
+import dev.quoin.rpc.etcdserverpb.SnapshotRequest;
+import dev.quoin.rpc.etcdserverpb.SnapshotResponse;
+import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "usage",
+        description = {
+            "Shows keys, bytes and revisions by prefix, largest history first.",
+            "It reads FILE or a stopped member's --data-dir. Otherwise it downloads a snapshot from --endpoints, Quoin's or"
+                    + " etcd's, to a temporary file."
+        },
+        mixinStandardHelpOptions = true)
+final class UsageCommand implements Callable<Integer> {
+    @ParentCommand
+    private Quoin quoin = new Quoin();
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(arity = "0..1", paramLabel = "FILE", description = "A snapshot.")
+    private @Nullable Path file;
+
+    @Option(names = "--prefix", description = "Count only the keys below this prefix.")
+    private String prefix = "";
+
+    @Option(
+            names = "--depth",
+            paramLabel = "N",
+            description = "Path segments after the prefix that make a row (default: 2).")
+    private int depth = 2;
+
+    @Option(names = "--top", paramLabel = "N", description = "Rows to show; 0 for all (default: 50).")
+    private int top = 50;
+
+    @Option(
+            names = "--endpoints",
+            paramLabel = "URL,...",
+            description = "Default: ETCDCTL_ENDPOINTS, else 127.0.0.1:2379.")
+    private String endpoints = "";
+
+    @Option(
+            names = "--cacert",
+            paramLabel = "FILE",
+            defaultValue = "${env:ETCDCTL_CACERT}",
+            description = "The CA bundle.")
+    private @Nullable Path authority;
+
+    @Option(
+            names = "--cert",
+            paramLabel = "FILE",
+            defaultValue = "${env:ETCDCTL_CERT}",
+            description = "The client certificate.")
+    private @Nullable Path certificate;
+
+    @Option(names = "--key", paramLabel = "FILE", defaultValue = "${env:ETCDCTL_KEY}", description = "Its private key.")
+    private @Nullable Path key;
+
+    @Option(
+            names = "--user",
+            paramLabel = "NAME:PASSWORD",
+            description = "A user with the root role (default: ETCDCTL_USER).")
+    private String user = System.getenv().getOrDefault("ETCDCTL_USER", "");
+
+    @Override
+    public Integer call() throws IOException, CommandException {
+        if (depth < 1 || top < 0) {
+            throw new ParameterException(spec.commandLine(), "--depth must be at least 1, and --top at least 0");
+        }
+        List<Row> rows = read();
+        Row total = rows.stream().reduce(new Row("total", 0, 0, 0, 0), Row::plus);
+        List<Row> shown = rows.subList(0, top == 0 ? rows.size() : Math.min(top, rows.size()));
+        PrintWriter out = spec.commandLine().getOut();
+        if (quoin.target.isJson()) {
+            out.println(new Gson().toJson(new TreeMap<>(Map.of("prefixes", shown, "total", total))));
+        } else {
+            TextTable table = new TextTable("PREFIX", "KEYS", "SIZE", "REVISIONS", "SIZE WITH HISTORY");
+            shown.forEach(row -> add(table, row));
+            if (shown.size() < rows.size()) {
+                Row rest = new Row("(" + (rows.size() - shown.size()) + " more)", 0, 0, 0, 0);
+                add(table, rows.stream().skip(shown.size()).reduce(rest, Row::plus));
+            }
+            add(table, total);
+            out.print(table);
+        }
+        out.flush();
+        return 0;
+    }
+
+    private static void add(TextTable table, Row row) {
+        table.row(
+                Commands.printable(row.prefix()),
+                Long.toString(row.keys()),
+                Sizes.bytes(row.bytes()),
+                Long.toString(row.revisions()),
+                Sizes.bytes(row.historyBytes()));
+    }
+
+    private List<Row> read() throws IOException, CommandException {
+        Consumer<String> warnings = spec.commandLine().getErr()::println;
+        if (file != null) {
+            return KeyUsage.of(file, prefix, depth, warnings);
+        }
+        if (endpoints.isEmpty() && !quoin.target.dataDirectory().isEmpty()) {
+            Path data = Path.of(quoin.target.dataDirectory());
+            if (OfflineMember.at(data, null).running()) {
+                throw new CommandException("the member in " + data + " is running: pass its client URL as --endpoints");
+            }
+            return KeyUsage.of(data, prefix, depth, warnings);
+        }
+        Path snapshot = Files.createTempFile("quoin-usage-", ".db");
+        snapshot.toFile().deleteOnExit();
+        try {
+            download(snapshot);
+            return KeyUsage.of(snapshot, prefix, depth, warnings);
+        } finally {
+            Files.deleteIfExists(snapshot);
+        }
+    }
+
+    private void download(Path snapshot) throws IOException, CommandException {
+        String urls =
+                endpoints.isEmpty() ? System.getenv().getOrDefault("ETCDCTL_ENDPOINTS", "127.0.0.1:2379") : endpoints;
+        Progress progress =
+                new Progress(Target.isTerminal() ? spec.commandLine().getErr() : null);
+        try (Client client = Clients.connect(urls, authority, certificate, key, user);
+                OutputStream target = Files.newOutputStream(snapshot)) {
+            Iterator<SnapshotResponse> pieces =
+                    MaintenanceGrpc.newBlockingStub(client.channel()).snapshot(SnapshotRequest.getDefaultInstance());
+            LongConsumer received = progress.step("MiB downloaded:", 0);
+            for (long bytes = 0; pieces.hasNext(); received.accept(bytes >> 20)) {
+                ByteString piece = pieces.next().getBlob();
+                piece.writeTo(target);
+                bytes += piece.size();
+            }
+        } catch (StatusRuntimeException e) {
+            throw new CommandException("cannot download a snapshot from " + urls + ": " + Clients.reason(e), e);
+        } finally {
+            progress.clear();
+        }
+    }
+}
