@@ -197,7 +197,7 @@ final class Decoder {
         if (bytes(stored).isEmpty()) {
             return JsonNull.INSTANCE;
         }
-        Instant time = Instant.ofEpochSecond(number(inner(stored, 1))).plusNanos((int) number(inner(stored, 2)));
+        Instant time = Instant.ofEpochSecond(number(inner(stored, 1))).plusNanos(number(inner(stored, 2)));
         return new JsonPrimitive(format.format(time));
     }
 

@@ -60,8 +60,8 @@ public final class KeyUsage {
                 int size = key.size() + pair.getValue().size();
                 boolean live = !Schema.tombstone(cursor.key());
                 Integer before = live ? liveBytes.put(key, size) : liveBytes.remove(key);
-                long keys = (live ? 1 : 0) - (before == null ? 0 : 1);
-                long bytes = (live ? size : 0) - (before == null ? 0 : before);
+                long keys = (live ? 1L : 0) - (before == null ? 0 : 1);
+                long bytes = (live ? size : 0L) - (before == null ? 0 : before);
                 String group = group(key, wanted.size(), depth);
                 rows.merge(group, new Row(group, keys, bytes, 1, size), Row::plus);
             }

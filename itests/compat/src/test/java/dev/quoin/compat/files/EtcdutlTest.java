@@ -9,7 +9,6 @@ import dev.quoin.env.fixture.Etcdctl;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,8 +65,7 @@ class EtcdutlTest {
                 "--data-dir=" + restored,
                 "--bump-revision=1000000000",
                 "--mark-compacted");
-        try (Server quoin = Server.launch(Server.Kind.QUOIN, restored, Map.of())) {
-            quoin.awaitAnswer("/version", "etcdserver");
+        try (Server quoin = Server.start(Server.Kind.QUOIN, restored)) {
             String[] root = {"--user=root:secret", "--dial-timeout=60s", "--command-timeout=60s"};
             assertThat(quoin.etcdctl(root[0], root[1], root[2], "get", "", "--prefix", "-w", "fields")
                             .text())
