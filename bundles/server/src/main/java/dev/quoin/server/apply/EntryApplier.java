@@ -113,7 +113,8 @@ public final class EntryApplier implements Applier {
             RequestApplier requests,
             Proposed proposed,
             ApplyEvents events,
-            SlowRequests slow) {
+            SlowRequests slow)
+            throws IOException {
         this.store = state.store();
         this.restorer = state.restorer();
         this.rafts = rafts;
@@ -123,6 +124,7 @@ public final class EntryApplier implements Applier {
         this.membership = state.membership();
         this.requests = requests;
         this.v2 = new V2Applier(state.tree(), state.membership());
+        v2.load(store.get());
         this.confChanges = new ConfChangeApplier(
                 state.membership(),
                 new ConfChangeRules(state.membership(), state.peers().learnersMax()),
@@ -152,6 +154,7 @@ public final class EntryApplier implements Applier {
     public void restore(Snapshot snapshot) throws IOException {
         restorer.restore(snapshot);
         consistentIndex.reload(store.get());
+        v2.load(store.get());
         membersAligned = false;
         confChanges.restored(snapshot.metadata().confState());
         appliedIndex.reached(snapshot.index());
@@ -185,6 +188,9 @@ public final class EntryApplier implements Applier {
                     hashes.applied(entry.index());
                 }
             }
+            if (last.index() > consistentIndex.get()) {
+                v2.savePosition(txn);
+            }
             consistentIndex.advance(txn, last.index(), last.term(), confChanges.confState());
         } finally {
             txn.end();
@@ -211,7 +217,7 @@ public final class EntryApplier implements Applier {
         } else if (EntryForm.isV2(entry.data())) {
             membership.versions().appliedV2Entry();
             Request request = Request.parseFrom(entry.data());
-            V2Outcome outcome = v2.apply(txn, request);
+            V2Outcome outcome = v2.apply(txn, request, entry.index());
             slow.entryBegins();
             answers.add(() -> proposed.answerV2(request.getID(), outcome));
         } else {

@@ -1,5 +1,6 @@
 package dev.quoin.server.apply;
 
+import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Store;
@@ -15,6 +16,8 @@ final class V2Applier {
 
     private final Supplier<V2Store> tree;
     private final Membership membership;
+    private long lastClientWrite;
+    private long savedTreeIndex = -1;
 
     V2Applier(Supplier<V2Store> tree, Membership membership) {
         this.tree = tree;
@@ -22,14 +25,34 @@ final class V2Applier {
     }
 
     /** Applies a request. A refusal is part of the outcome, and the same on every member. */
-    V2Outcome apply(StoreTxn txn, Request request) throws IOException, UnknownEntryException {
+    V2Outcome apply(StoreTxn txn, Request request, long entryIndex) throws IOException, UnknownEntryException {
+        long before = tree.get().index();
         try {
             return appliesMembership(txn, request)
                     ? V2Outcome.NOTHING
                     : new V2Outcome(V2Operations.apply(tree.get(), request), null);
         } catch (V2Exception e) {
             return new V2Outcome(null, e);
+        } finally {
+            if (tree.get().index() != before && !V2Operations.isInternal(request)) {
+                lastClientWrite = entryIndex;
+            }
         }
+    }
+
+    /** Saves the tree's position if it has changed. The tree must be at the index that the transaction makes consistent. */
+    void savePosition(StoreTxn txn) {
+        long treeIndex = tree.get().index();
+        if (treeIndex != savedTreeIndex) {
+            new V2Position(treeIndex, lastClientWrite).write(txn);
+            savedTreeIndex = treeIndex;
+        }
+    }
+
+    /** Continues with this store: at the start, and after a snapshot. */
+    void load(StateStore store) throws IOException {
+        lastClientWrite = V2Position.read(store).map(V2Position::lastClientWrite).orElse(0L);
+        savedTreeIndex = -1;
     }
 
     private boolean appliesMembership(StoreTxn txn, Request request) throws V2Exception, IOException {

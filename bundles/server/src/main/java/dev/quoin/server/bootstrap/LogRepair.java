@@ -16,6 +16,7 @@ import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WalException;
 import dev.quoin.rpc.etcdserverpb.Metadata;
 import dev.quoin.server.apply.ConsistentIndex;
+import dev.quoin.server.apply.V2Position;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.MemberParts;
 import dev.quoin.server.snapshot.Checkpoints;
@@ -90,7 +91,7 @@ final class LogRepair {
             V2Store tree = start.isPresent()
                     ? parts.v2stores().recover(start.get().data())
                     : parts.v2stores().create();
-            members.overlay(tree);
+            members.overlay(tree, point.index(), V2Position.read(store));
             keep(store, new Snapshot(new SnapshotMetadata(members.confState(), index, mark.term()), tree.save()));
             if (owes) {
                 beginOwing(from, mark, found);

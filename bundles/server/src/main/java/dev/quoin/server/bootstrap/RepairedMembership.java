@@ -11,6 +11,7 @@ import dev.quoin.api.raft.Rafts;
 import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Store;
+import dev.quoin.server.apply.V2Position;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.Membership;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 
 /**
@@ -89,19 +91,22 @@ record RepairedMembership(List<ClusterMember> members, List<Long> removed, Strin
         return LogRepair.configuration(List.copyOf(voters), List.copyOf(learners));
     }
 
-    /** Brings the tree of an older snapshot to this membership. Keys of the v2 API are in no backend. */
-    void overlay(V2Store tree) throws IOException, BootException {
-        if (!children(tree).isEmpty()) {
+    /**
+     * Brings the tree of an older snapshot to this membership, and to the index that it has on the other members. Keys of the v2
+     * API are in no backend, so a tree that may have had some is refused.
+     */
+    void overlay(V2Store tree, long snapshotIndex, Optional<V2Position> position) throws IOException, BootException {
+        if (!children(tree).isEmpty() || position.map(V2Position::lastClientWrite).orElse(0L) > snapshotIndex) {
             throw LogRepair.refused("there are keys of the v2 API, and one of them may be among the lost entries");
         }
         Membership before = new Membership(() -> tree);
         try {
             for (ClusterMember member : members) {
                 String path = "/0/members/" + MemberIds.hex(member.id());
-                tree.set(path + "/raftAttributes", false, MembershipJson.raftAttributes(member), 0, false);
+                setIfChanged(tree, path + "/raftAttributes", MembershipJson.raftAttributes(member));
                 if (!member.name().isEmpty() || !member.clientUrls().isEmpty()) {
                     String attributes = MembershipJson.attributes(member.name(), member.clientUrls());
-                    tree.set(Membership.attributesPath(member.id()), false, attributes, 0, false);
+                    setIfChanged(tree, Membership.attributesPath(member.id()), attributes);
                 }
             }
             for (ClusterMember member : before.members()) {
@@ -111,14 +116,32 @@ record RepairedMembership(List<ClusterMember> members, List<Long> removed, Strin
             }
             for (long id : removed) {
                 if (!before.removed(id)) {
-                    tree.set("/0/removed_members/" + MemberIds.hex(id), false, "", 0, false);
+                    setIfChanged(tree, "/0/removed_members/" + MemberIds.hex(id), "");
                 }
             }
             if (!version.isEmpty()) {
-                tree.set(Membership.versionPath(), false, version, 0, false);
+                setIfChanged(tree, Membership.versionPath(), version);
+            }
+            // The lost entries may have changed a value several times, and each change counted.
+            ClusterMember any = members.get(0);
+            String anyPath = "/0/members/" + MemberIds.hex(any.id()) + "/raftAttributes";
+            while (tree.index() < position.map(V2Position::treeIndex).orElse(0L)) {
+                tree.set(anyPath, false, MembershipJson.raftAttributes(any), 0, false);
             }
         } catch (V2Exception e) {
             throw new IOException("the v2 tree does not take the membership: " + e.getMessage(), e);
+        }
+    }
+
+    private static void setIfChanged(V2Store tree, String path, String value) throws V2Exception {
+        String present;
+        try {
+            present = tree.get(path, false, false).node().value();
+        } catch (V2Exception absent) {
+            present = null;
+        }
+        if (!value.equals(present)) {
+            tree.set(path, false, value, 0, false);
         }
     }
 
