@@ -19,9 +19,6 @@
     <!-- -Dfull runs the larger counts. -->
     <full>no</full>
     <jetcd.version>0.8.7</jetcd.version>
-    <!-- It runs for many minutes and makes the load of all these servers: code that is only compiled quickly would take three
-         times as much of the processors that they share. -->
-    <test.compiler>-XX:+TieredCompilation</test.compiler>
     <!-- The collector's pauses in the client count for a server's: with so much room for new objects there is one in some ten
          seconds instead of one in each, and none to make the heap larger. -->
     <test.heap>-Xms1g -Xmx1g -Xmn640m</test.heap>

@@ -104,7 +104,8 @@ record RepairedMembership(List<ClusterMember> members, List<Long> removed, Strin
             for (ClusterMember member : members) {
                 String path = "/0/members/" + MemberIds.hex(member.id());
                 setIfChanged(tree, path + "/raftAttributes", MembershipJson.raftAttributes(member));
-                if (!member.name().isEmpty() || !member.clientUrls().isEmpty()) {
+                // The backend has the names of --initial-cluster, the tree only what a member has published.
+                if (!member.clientUrls().isEmpty()) {
                     String attributes = MembershipJson.attributes(member.name(), member.clientUrls());
                     setIfChanged(tree, Membership.attributesPath(member.id()), attributes);
                 }
@@ -127,6 +128,9 @@ record RepairedMembership(List<ClusterMember> members, List<Long> removed, Strin
             String anyPath = "/0/members/" + MemberIds.hex(any.id()) + "/raftAttributes";
             while (tree.index() < position.map(V2Position::treeIndex).orElse(0L)) {
                 tree.set(anyPath, false, MembershipJson.raftAttributes(any), 0, false);
+            }
+            if (position.isPresent() && tree.index() != position.get().treeIndex()) {
+                throw LogRepair.refused("the v2 tree cannot be brought to the index that it had");
             }
         } catch (V2Exception e) {
             throw new IOException("the v2 tree does not take the membership: " + e.getMessage(), e);

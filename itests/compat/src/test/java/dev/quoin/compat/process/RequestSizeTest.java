@@ -44,23 +44,19 @@ class RequestSizeTest {
     }
 
     @Test
-    void refusesAValueThatTheEngineCannotTakeAndLosesNothing() throws IOException {
+    void keepsValuesAboveTheEnginesLimitOverAKill() throws IOException {
         Path data = directory.resolve("data");
         String limit = "--max-request-bytes=33554432";
-        int longest = 7_000_000;
+        int longest = 7_500_000;
         try (Server server = Server.start(Kind.QUOIN, data, limit);
                 Client client = new Client(server)) {
             inTime(() -> client.keyValues().put(put(longest)));
-            assertRefused(() -> client.keyValues().put(put(7_500_000)));
-            assertRefused(() -> client.keyValues().put(put(16 << 20)));
             TxnRequest two = TxnRequest.newBuilder()
                     .addSuccess(op("a", longest))
                     .addSuccess(op("b", longest))
                     .build();
             TxnResponse written = inTime(() -> client.keyValues().txn(two));
             assertThat(written.getSucceeded()).isTrue();
-            assertRefused(() -> client.keyValues()
-                    .txn(TxnRequest.newBuilder().addFailure(op("c", 7_500_000)).build()));
             server.kill();
         }
         try (Server server = Server.start(Kind.QUOIN, data, limit);

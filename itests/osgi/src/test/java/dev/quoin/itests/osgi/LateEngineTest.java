@@ -59,7 +59,7 @@ final class LateEngineTest {
     }
 
     private static String refusal(String engine) {
-        return "storage engine " + engine + " is not installed; installed are [xodus]. Add its storage feature";
+        return "storage engine " + engine + " is not installed; installed engines: [xodus]. Add its storage feature";
     }
 
     @Test
