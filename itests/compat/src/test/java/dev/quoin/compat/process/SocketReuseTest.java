@@ -75,11 +75,11 @@ class SocketReuseTest {
 
     /** Whether it says so, within a minute. */
     private static boolean serves(Server server) throws Exception {
-        for (int i = 0; i < 3_000 && !server.log().contains("serving client traffic"); i++) {
+        for (int i = 0; i < 3_000 && !server.log().contains("ready to serve client requests"); i++) {
             if (server.process().waitFor(20, TimeUnit.MILLISECONDS)) {
                 return false;
             }
         }
-        return server.log().contains("serving client traffic");
+        return server.log().contains("ready to serve client requests");
     }
 }
