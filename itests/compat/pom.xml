@@ -18,6 +18,8 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- -Dfull runs the larger counts. -->
     <full>no</full>
+    <!-- Scenarios that start many members each: with -Dfull, or by -Dtest=Name. -->
+    <long.tests>%regex[.*/(Rebuild|CorruptMember|RaisedVersion|PeerListeners|HandOver|Learner|LostQuorum|Migration|RefilledLog|RemovedMember|StalledDisk|StoreTransfer|LeaseForwarding|ConnectionLimits|RequestWarnings|SocketReuse|ClientTls|RequestSize|SwapKill|Defragment|LostLog|RepairedLog)Test.*]</long.tests>
     <jetcd.version>0.8.7</jetcd.version>
     <!-- The collector's pauses in the client count for a server's: with so much room for new objects there is one in some ten
          seconds instead of one in each, and none to make the heap larger. -->
@@ -179,6 +181,10 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <excludes>
+            <exclude>${long.tests}</exclude>
+            <exclude>**/*$*</exclude>
+          </excludes>
           <!-- A member lives for seconds here, in which its compiler and collector would cost more than they save. -->
           <environmentVariables>
             <QUOIN_JAVA_OPTS>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</QUOIN_JAVA_OPTS>
@@ -200,4 +206,18 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>full</id>
+      <activation>
+        <property>
+          <name>full</name>
+        </property>
+      </activation>
+      <properties>
+        <long.tests>none</long.tests>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -18,7 +18,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- -Dfull runs the larger counts. -->
     <full>no</full>
-    <long.tests>%regex[.*(ClusterUpdateTest|CollectionTest|PausesTest|UpdateTest).*]</long.tests>
+    <long.tests>%regex[.*(LeaderPortsTest|RevertTest|ClusterUpdateTest|CollectionTest|PausesTest|UpdateTest).*]</long.tests>
     <quoin.home>${project.basedir}/../../distribution/target/quoin</quoin.home>
   </properties>
 

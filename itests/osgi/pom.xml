@@ -13,7 +13,7 @@
   <description>The bundles of the features in a running framework: started in any order, stopped, started anew</description>
 
   <properties>
-    <whole.containers>%regex[.*(KarafTest|GuideTest|ContainerTest).*]</whole.containers>
+    <whole.containers>%regex[.*(CustomDistributionTest|LeakTest|KarafTest|GuideTest|ContainerTest).*]</whole.containers>
     <equinox.tests>ContainerTest#servesAndKeepsItsDataWhenTheContainerIsStartedAnew</equinox.tests>
     <without.equinox>false</without.equinox>
     <without.short.karaf>false</without.short.karaf>

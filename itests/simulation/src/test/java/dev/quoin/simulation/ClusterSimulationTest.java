@@ -23,7 +23,7 @@ class ClusterSimulationTest {
 
     @Test
     void staysWholeWhateverHappens() throws Exception {
-        Seeds.of(Seeds.full() ? 20_000 : 600).forEach(seeds::add);
+        Seeds.of(Seeds.full() ? 20_000 : 400).forEach(seeds::add);
         int count = seeds.size();
         long begun = System.nanoTime();
         List<Thread> threads = new ArrayList<>();

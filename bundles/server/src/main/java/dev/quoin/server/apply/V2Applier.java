@@ -51,7 +51,8 @@ final class V2Applier {
 
     /** Continues with this store: at the start, and after a snapshot. */
     void load(StateStore store) throws IOException {
-        lastClientWrite = V2Position.read(store).map(V2Position::lastClientWrite).orElse(0L);
+        lastClientWrite =
+                V2Position.read(store).map(V2Position::lastClientWrite).orElse(0L);
         savedTreeIndex = -1;
     }
 

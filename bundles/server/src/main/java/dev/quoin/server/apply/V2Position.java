@@ -32,6 +32,9 @@ public record V2Position(long treeIndex, long lastClientWrite) {
         txn.put(
                 Bucket.LOCAL,
                 KEY,
-                ByteBuffer.allocate(BYTES).putLong(treeIndex).putLong(lastClientWrite).array());
+                ByteBuffer.allocate(BYTES)
+                        .putLong(treeIndex)
+                        .putLong(lastClientWrite)
+                        .array());
     }
 }

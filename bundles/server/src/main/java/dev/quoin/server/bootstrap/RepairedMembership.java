@@ -96,7 +96,8 @@ record RepairedMembership(List<ClusterMember> members, List<Long> removed, Strin
      * API are in no backend, so a tree that may have had some is refused.
      */
     void overlay(V2Store tree, long snapshotIndex, Optional<V2Position> position) throws IOException, BootException {
-        if (!children(tree).isEmpty() || position.map(V2Position::lastClientWrite).orElse(0L) > snapshotIndex) {
+        if (!children(tree).isEmpty()
+                || position.map(V2Position::lastClientWrite).orElse(0L) > snapshotIndex) {
             throw LogRepair.refused("there are keys of the v2 API, and one of them may be among the lost entries");
         }
         Membership before = new Membership(() -> tree);

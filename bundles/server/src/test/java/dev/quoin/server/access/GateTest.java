@@ -39,7 +39,11 @@ class GateTest {
     void open() throws Exception {
         auth = new BucketAuthStores(new ManualClock()).open(store, AuthOptions.DEFAULTS);
         gate = new Gate(
-                new Authorizer(auth, () -> null, true, level -> true), null, () -> 0, new ThreadExecutors(), Meters.NONE);
+                new Authorizer(auth, () -> null, true, level -> true),
+                null,
+                () -> 0,
+                new ThreadExecutors(),
+                Meters.NONE);
         for (String name : List.of("root", "alice")) {
             apply("auth_user_add { name: '" + name + "' options { no_password: true } }");
             apply("auth_user_grant_role { user: '" + name + "' role: 'root' }");
