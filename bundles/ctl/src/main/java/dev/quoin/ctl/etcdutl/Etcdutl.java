@@ -26,7 +26,8 @@ import picocli.CommandLine.Spec;
             MigrateV2Command.class,
             WriteBackCommand.class,
             RebuildCommand.class,
-            Etcdutl.Version.class
+            Etcdutl.Version.class,
+            CommandLine.HelpCommand.class
         })
 public final class Etcdutl implements Runnable {
     final Map<String, String> environment;
