@@ -41,6 +41,7 @@
     <module>bundles/v3</module>
     <module>bundles/v3.gateway</module>
     <module>bundles/v2</module>
+    <module>bundles/console</module>
     <module>bundles/profiling</module>
     <module>bundles/tracing</module>
     <module>bundles/client</module>
@@ -86,6 +87,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <guava.version>33.8.0-jre</guava.version>
     <gson.version>2.14.0</gson.version>
+    <uplot.version>1.6.30</uplot.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <bytes.version>1.5.0</bytes.version>
     <nimbus.version>10.10</nimbus.version>

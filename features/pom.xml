@@ -167,6 +167,12 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>console</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>profiling</artifactId>
       <version>${project.version}</version>
       <scope>provided</scope>
@@ -307,6 +313,7 @@
                     <feature>client</feature>
                     <feature>discovery</feature>
                     <feature>proxy</feature>
+                    <feature>console</feature>
                     <feature>quoin</feature>
                   </features>
                 </configuration>

@@ -125,6 +125,12 @@
     <bundle start-level="40">mvn:dev.quoin/endpoint/${project.version}</bundle>
   </feature>
 
+  <!-- The web console under /console/, where enable-console is set. -->
+  <feature name="console" version="${project.version}">
+    <feature>gateway</feature>
+    <bundle start-level="30">mvn:dev.quoin/console/${project.version}</bundle>
+  </feature>
+
   <!-- Profiles of the JVM under /debug/pprof/, where enable-pprof is set. -->
   <feature name="profiling" version="${project.version}">
     <feature>runtime</feature>
@@ -153,6 +159,7 @@
     <feature>api-v3</feature>
     <feature>api-v2</feature>
     <feature>gateway</feature>
+    <feature>console</feature>
     <feature>profiling</feature>
     <feature>tracing</feature>
     <feature>commands</feature>

@@ -29,6 +29,7 @@ final class ManifestTest {
             "client",
             "tracing",
             "profiling",
+            "console",
             "peer",
             "ctl",
             "etcdctl",

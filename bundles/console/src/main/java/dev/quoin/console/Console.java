@@ -1,0 +1,166 @@
+package dev.quoin.console;
+
+import dev.quoin.api.endpoint.HttpRequest;
+import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.operations.Operations;
+import dev.quoin.api.server.Caller;
+import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.Member;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.api.server.Reply;
+import dev.quoin.rpc.etcdserverpb.MemberListRequest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Checks, authorizes and routes the requests under {@code /console/}. They arrive on event loops. */
+final class Console implements AutoCloseable {
+
+    static final String PATH = "/console/";
+
+    private static final int THREADS = 4;
+    private static final int WAITING_MAX = 256;
+    private static final Pattern FILE = Pattern.compile("(?:uplot/)?[A-Za-z0-9]+(?:\\.[a-z]+)?\\.(html|js|css|svg)");
+    private static final Map<String, String> TYPES =
+            Map.of("html", "text/html", "js", "text/javascript", "css", "text/css", "svg", "image/svg+xml");
+    private static final Set<String> ACTIONS = Set.of("api/backend", "api/defragment");
+
+    private final MemberProbe probe = new MemberProbe();
+    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
+            THREADS, THREADS, 30, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), task -> {
+                Thread thread = new Thread(task, "console");
+                thread.setDaemon(true);
+                return thread;
+            });
+
+    Console() {
+        threads.allowCoreThreadTimeOut(true);
+    }
+
+    void handle(HttpRequest request, HttpResponder responder, @Nullable Member member, @Nullable Operations operations) {
+        if (!request.path().startsWith(PATH)) {
+            responder.respond(301, Map.of("Location", "console/"), new byte[0]);
+            return;
+        }
+        String name = request.path().substring(PATH.length());
+        String method = ACTIONS.contains(name) ? "POST" : "GET";
+        if (!isSameOrigin(request, responder.secure(), name.isEmpty())) {
+            Response.error(403, "the console accepts no requests from another origin").send(responder);
+        } else if (!request.method().equals(method)) {
+            Response.error(405, "use " + method).send(responder);
+        } else if (!name.startsWith("api/")) {
+            later(responder, () -> file(name.isEmpty() ? "index.html" : name));
+        } else if (member == null) {
+            Response.error(503, EtcdError.STOPPED.text()).send(responder);
+        } else {
+            call(name, request, responder, member, operations);
+        }
+    }
+
+    /** A link from another site may open the page; nothing else may come from there. */
+    private static boolean isSameOrigin(HttpRequest request, boolean secure, boolean page) {
+        String origin = request.header("origin");
+        String host = request.header("host");
+        // A proxy in front may have ended TLS.
+        if (!origin.isEmpty() && !origin.equals("https://" + host) && (secure || !origin.equals("http://" + host))) {
+            return false;
+        }
+        return request.header("sec-fetch-site").matches("|same-origin|none")
+                || (page && request.header("sec-fetch-dest").equals("document"));
+    }
+
+    private void call(
+            String name, HttpRequest request, HttpResponder responder, Member member, @Nullable Operations operations) {
+        Caller caller = new Caller(request.header("authorization").replaceFirst("^Bearer +", ""), request.commonName());
+        Consumer<Function<String, Response>> asRoot = work -> member.auth()
+                .requireRoot(caller, PATH + name, reply(responder, user -> later(responder, () -> work.apply(user))));
+        switch (name) {
+            case "api/session" -> session(member, caller, responder);
+            case "api/members" ->
+                member.cluster()
+                        .list(
+                                caller,
+                                MemberListRequest.getDefaultInstance(),
+                                reply(responder, list -> later(responder, () -> probe.members(list))));
+            case "api/parts" -> asRoot.accept(user -> Parts.state(operations, user));
+            case "api/backend" -> asRoot.accept(user -> Parts.switchBackend(operations, user, request.parameter("name")));
+            case "api/defragment" -> asRoot.accept(user -> Parts.defragment(operations));
+            default -> Response.error(404, "not found").send(responder);
+        }
+    }
+
+    /** Tells the page which controls to offer. Each call is still authorized by itself. */
+    private static void session(Member member, Caller caller, HttpResponder responder) {
+        member.auth().requireRoot(caller, PATH + "api/session", new Reply<>() {
+            @Override
+            public void done(String user) {
+                Response.json(200, Map.of("auth", !user.isEmpty(), "root", true, "user", user))
+                        .send(responder);
+            }
+
+            @Override
+            public void failed(MemberException refusal) {
+                Response response = refusal.code() == EtcdError.Code.PERMISSION_DENIED
+                        ? Response.json(200, Map.of("auth", true, "root", false, "user", caller.commonName()))
+                        : Response.error(refusal);
+                response.send(responder);
+            }
+        });
+    }
+
+    private static <T> Reply<T> reply(HttpResponder responder, Consumer<T> next) {
+        return new Reply<>() {
+            @Override
+            public void done(T response) {
+                next.accept(response);
+            }
+
+            @Override
+            public void failed(MemberException refusal) {
+                Response.error(refusal).send(responder);
+            }
+        };
+    }
+
+    private void later(HttpResponder responder, Callable<Response> work) {
+        try {
+            threads.execute(() -> {
+                Response response;
+                try {
+                    response = work.call();
+                } catch (Exception e) {
+                    response = Response.error(500, "the console failed: " + e);
+                }
+                response.send(responder);
+            });
+        } catch (RejectedExecutionException e) {
+            Response.error(503, "the console is busy or stopping; try again").send(responder);
+        }
+    }
+
+    private static Response file(String name) throws IOException {
+        Matcher parts = FILE.matcher(name);
+        try (InputStream file = parts.matches() ? Console.class.getResourceAsStream("/web/" + name) : null) {
+            return file == null
+                    ? Response.error(404, "not found")
+                    : new Response(200, TYPES.get(parts.group(1)) + "; charset=utf-8", file.readAllBytes());
+        }
+    }
+
+    /** Requests that were accepted are still answered. */
+    @Override
+    public void close() {
+        threads.shutdown();
+    }
+}

@@ -1,0 +1,66 @@
+package dev.quoin.console;
+
+import dev.quoin.api.endpoint.HttpHandler;
+import dev.quoin.api.endpoint.HttpRequest;
+import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.operations.Operations;
+import dev.quoin.api.server.Member;
+import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.osgi.service.metatype.annotations.AttributeDefinition;
+import org.osgi.service.metatype.annotations.Designate;
+import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+
+/** Puts the console on the client listeners. */
+@Component(
+        service = HttpHandler.class,
+        configurationPid = "dev.quoin.endpoint",
+        property = {
+            HttpHandler.PATHS + "=/console",
+            HttpHandler.PATHS + "=" + Console.PATH,
+            HttpHandler.LISTENERS + "=client"
+        })
+@Designate(ocd = ConsoleComponent.Config.class)
+public final class ConsoleComponent implements HttpHandler {
+
+    @ObjectClassDefinition(name = "Quoin console")
+    @interface Config {
+        @AttributeDefinition(description = "Serve the web console under /console/")
+        boolean enable$_$console() default false;
+    }
+
+    private final Console console = new Console();
+    private volatile boolean enabled;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+    private volatile @Nullable Member member;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+    private volatile @Nullable Operations operations;
+
+    @Activate
+    @Modified
+    void configure(Config config) {
+        enabled = config.enable$_$console();
+    }
+
+    @Deactivate
+    void deactivate() {
+        console.close();
+    }
+
+    @Override
+    public void handle(HttpRequest request, HttpResponder responder) {
+        if (enabled) {
+            console.handle(request, responder, member, operations);
+        } else {
+            responder.respond(404, "text/plain; charset=utf-8", "404 page not found\n");
+        }
+    }
+}

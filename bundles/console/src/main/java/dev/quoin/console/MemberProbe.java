@@ -1,0 +1,103 @@
+package dev.quoin.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.quoin.rpc.etcdserverpb.MemberListResponse;
+import java.io.ByteArrayOutputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads each member's {@code /metrics} at its advertised client URL, because the page may only talk to its own origin. No
+ * credentials are sent.
+ */
+final class MemberProbe {
+
+    private static final int TIMEOUT_MILLIS = 1500;
+    private static final int METRICS_BYTES_MAX = 4 << 20;
+    private static final Map<String, String> FIELDS = Map.of(
+            "etcd_server_proposals_applied_total", "applied",
+            "etcd_server_proposals_committed_total", "committed",
+            "etcd_mvcc_db_total_size_in_bytes", "size",
+            "etcd_server_quota_backend_bytes", "quota");
+
+    private @Nullable HttpClient http;
+
+    /** Blocks until every member has answered or timed out. */
+    Response members(MemberListResponse list) {
+        List<CompletableFuture<Map<String, Object>>> answers = new ArrayList<>();
+        for (var member : list.getMembersList()) {
+            String id = Long.toHexString(member.getID());
+            String url = member.getClientURLsList().stream()
+                    .filter(candidate -> candidate.startsWith("http"))
+                    .findFirst()
+                    .orElse("");
+            answers.add(metrics(url).handle((text, failure) -> {
+                Map<String, Object> fields =
+                        new HashMap<>(Map.of("id", id, "name", member.getName(), "learner", member.getIsLearner()));
+                fields.put("urls", List.copyOf(member.getClientURLsList()));
+                fields.putAll(failure == null ? figures(id, text) : Map.of("error", reason(failure)));
+                return fields;
+            }));
+        }
+        return Response.json(200, answers.stream().map(CompletableFuture::join).toList());
+    }
+
+    private CompletableFuture<String> metrics(String url) {
+        HttpRequest request;
+        try {
+            request = HttpRequest.newBuilder(URI.create(url + "/metrics")).build();
+        } catch (IllegalArgumentException e) {
+            return CompletableFuture.failedFuture(new IllegalArgumentException("it has no HTTP client URL"));
+        }
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        var exchange = http().sendAsync(
+                        request,
+                        HttpResponse.BodyHandlers.ofByteArrayConsumer(part ->
+                                part.filter(bytes -> body.size() < METRICS_BYTES_MAX).ifPresent(body::writeBytes)));
+        return exchange.thenApply(response -> body.toString(UTF_8))
+                .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .whenComplete((text, failure) -> exchange.cancel(true));
+    }
+
+    private static Map<String, Object> figures(String id, String metrics) {
+        if (!metrics.contains("etcd_server_id{server_id=\"" + id + "\"")) {
+            return Map.of("error", "its client URL does not serve its metrics");
+        }
+        Map<String, Object> figures = new HashMap<>();
+        metrics.lines().forEach(line -> {
+            int space = line.indexOf(' ');
+            String field = space < 0 ? null : FIELDS.get(line.substring(0, space));
+            if (field != null) {
+                figures.put(field, line.substring(space + 1));
+            }
+        });
+        return figures;
+    }
+
+    private static String reason(Throwable failure) {
+        Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+        String message = cause.getMessage();
+        return message == null ? "no answer" : message;
+    }
+
+    /** Made on first use: it has a thread of its own. */
+    private synchronized HttpClient http() {
+        if (http == null) {
+            http = HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .proxy(HttpClient.Builder.NO_PROXY)
+                    .build();
+        }
+        return http;
+    }
+}

@@ -1,0 +1,85 @@
+package dev.quoin.console;
+
+import dev.quoin.api.operations.OperationException;
+import dev.quoin.api.operations.Operations;
+import dev.quoin.api.operations.Step;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Bundles, backends and long operations, for callers that passed the root check. The user is empty while auth is off. */
+final class Parts {
+
+    private Parts() {}
+
+    static Response state(@Nullable Operations operations, String user) {
+        if (operations == null) {
+            return unavailable();
+        }
+        Map<String, Object> state = new HashMap<>();
+        state.put("writable", !user.isEmpty());
+        state.put(
+                "bundles",
+                operations.bundles(false).stream()
+                        .map(bundle -> Map.of(
+                                "name", bundle.name(),
+                                "version", bundle.version(),
+                                "state", bundle.condition().name(),
+                                "reason", bundle.reason(),
+                                "updated", bundle.updated()))
+                        .toList());
+        state.put(
+                "backends",
+                operations.backends().stream()
+                        .map(backend -> Map.of(
+                                "name", backend.name(),
+                                "active", backend.active(),
+                                "durable", backend.durable(),
+                                "size", backend.sizeOnDisk()))
+                        .toList());
+        operations.latest().ifPresent(operation -> state.put("step", fields(operation.step())));
+        return Response.json(200, state);
+    }
+
+    static Response switchBackend(@Nullable Operations operations, String user, String backend) {
+        if (user.isEmpty()) {
+            return Response.error(403, "parts are read-only while authentication is off; use bin/quoin backend switch");
+        }
+        try {
+            return operations == null
+                    ? unavailable()
+                    : Response.json(200, fields(operations.switchBackend(backend).step()));
+        } catch (OperationException e) {
+            return refused(e);
+        }
+    }
+
+    static Response defragment(@Nullable Operations operations) {
+        try {
+            return operations == null
+                    ? unavailable()
+                    : Response.json(200, fields(operations.defragment().step()));
+        } catch (OperationException e) {
+            return refused(e);
+        }
+    }
+
+    private static Map<String, Object> fields(Step step) {
+        return Map.of(
+                "operation", step.operation(),
+                "text", step.text(),
+                "outcome", step.outcome().name(),
+                "advice", step.advice(),
+                "keys", step.amount().keys(),
+                "keysTotal", step.amount().keysTotal(),
+                "bytes", step.amount().bytes());
+    }
+
+    private static Response refused(OperationException refusal) {
+        return Response.error(409, refusal.reason() + (refusal.advice().isEmpty() ? "" : ". " + refusal.advice()));
+    }
+
+    private static Response unavailable() {
+        return Response.error(503, "the bundle operations is not running");
+    }
+}

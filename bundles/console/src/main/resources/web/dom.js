@@ -1,0 +1,108 @@
+// Elements and common controls. Strings become text nodes, never markup.
+
+const nodes = (children) => children.flat(Infinity).filter((child) => child || child === 0);
+
+export function h(tag, attributes, ...children) {
+  const element = document.createElement(tag);
+  for (const [name, value] of Object.entries(attributes || {})) {
+    if (name.startsWith("on")) element.addEventListener(name.slice(2), value);
+    else if (value !== false && value !== undefined) element.setAttribute(name, value === true ? "" : value);
+  }
+  element.append(...nodes(children));
+  return element;
+}
+
+export const fill = (element, ...children) => element.replaceChildren(...nodes(children));
+export const card = (title, ...children) => h("section", {}, h("h2", {}, title), children);
+export const row = (...children) => h("div", { class: "row" }, children);
+export const muted = (...text) => h("p", { class: "muted" }, text);
+export const good = (...text) => h("p", { class: "note good", role: "status" }, text);
+export const bad = (...text) => h("p", { class: "note bad", role: "alert" }, text);
+export const field = (label, control) => h("label", {}, label, control);
+export const input = (name, more) => h("input", { name, autocomplete: "off", autocapitalize: "off", spellcheck: "false", ...more });
+export const select = (name, options) => h("select", { name }, options.map((option) => h("option", { value: option }, option)));
+export const progress = (text, value, max) =>
+  h("p", {}, h("progress", max ? { value, max, "aria-label": text } : { "aria-label": text }), text);
+export const count = (number) => Number(number || 0).toLocaleString("en");
+export const plural = (number, noun) => `${count(number)} ${noun}${Number(number) === 1 ? "" : "s"}`;
+
+export function size(bytes) {
+  const power = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+  return power ? `${(bytes / 1024 ** power).toFixed(1)} ${" KMGT"[power]}iB` : `${bytes} B`;
+}
+
+export function failure(error) {
+  if (error.name === "AbortError") return "";
+  return bad(error.status === 403 ? `Refused: ${error.message}. Log in as a user who has the permission.` : error.message);
+}
+
+export function table(headings, rows, empty) {
+  if (!rows.length) return muted(empty);
+  return h("div", { class: "scroll" }, h("table", {},
+    h("thead", {}, h("tr", {}, headings.map((heading) => h("th", { scope: "col" }, heading)))),
+    h("tbody", {}, rows.map((cells) => h("tr", {}, cells.map((cell) => h("td", {}, cell)))))));
+}
+
+/** Shows "Loading…" in an element, then what `produce` returns or why it failed. The latest call wins. */
+export async function load(element, produce) {
+  const turn = (element.turn = {});
+  fill(element, muted("Loading…"));
+  const content = await Promise.resolve().then(produce).catch(failure);
+  if (element.turn === turn) fill(element, content);
+}
+
+/** A handler that runs one action at a time, and shows its result or failure in `outcome`. */
+function guarded(outcome, action) {
+  return async (event) => {
+    event.preventDefault();
+    const control = event.currentTarget;
+    if (control.hasAttribute("aria-disabled")) return;
+    control.setAttribute("aria-disabled", "true");
+    fill(outcome, await Promise.resolve().then(action).catch(failure));
+    control.removeAttribute("aria-disabled");
+  };
+}
+
+export const button = (label, onclick, more) => h("button", { type: "button", onclick, ...more }, label);
+export const action = (label, outcome, run, more) => button(label, guarded(outcome, run), more);
+export const form = (label, outcome, run, ...fields) =>
+  h("form", { class: "row", onsubmit: guarded(outcome, run) }, fields, h("button", {}, label));
+export const DANGER = { class: "danger" };
+export const LINK = { class: "link" };
+
+/** Asks before a destructive action. Cancel has the focus. */
+export function ask(verb, ...consequences) {
+  return new Promise((resolve) => {
+    const dialog = h("dialog", { "aria-label": verb }, h("h2", {}, `${verb}?`),
+      consequences.map((part) => (typeof part === "string" ? h("p", {}, part) : part)),
+      row(button("Cancel", () => dialog.close(), { autofocus: true }), button(verb, () => dialog.close("yes"), DANGER)));
+    dialog.onclose = () => {
+      dialog.remove();
+      resolve(dialog.returnValue === "yes");
+    };
+    document.body.append(dialog);
+    dialog.showModal();
+  });
+}
+
+/** A list that loads a page at a time. `page(cursor)` returns `{items, next}`. */
+export async function paged(page, empty) {
+  const list = h("ul");
+  const outcome = h("div");
+  let cursor;
+  const extend = async () => {
+    const { items, next } = await page(cursor);
+    list.append(...items.map((item) => h("li", {}, item)));
+    cursor = next;
+    more.hidden = next === undefined;
+  };
+  const more = action("Show more", outcome, extend);
+  await extend();
+  return list.children.length || !more.hidden ? [list, more, outcome] : muted(empty);
+}
+
+/** A folder that loads its content each time it is opened. */
+export function folder(label, produce) {
+  const content = h("div");
+  return h("details", { ontoggle: (event) => event.target.open && load(content, produce) }, h("summary", {}, label), content);
+}

@@ -1,0 +1,449 @@
+package dev.quoin.compat.cluster;
+
+import static dev.quoin.compat.Server.Kind.QUOIN;
+import static dev.quoin.compat.cluster.Browser.ENTER;
+import static dev.quoin.compat.cluster.Browser.patiently;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.quoin.compat.Server;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The web console in Chromium, on a cluster of three with authentication. Screenshots go to {@code target/screenshots}. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ConsoleTest {
+
+    private static final String MARKUP = "<img src=x onerror=\"document.title='run'\"><b>bold</b>";
+
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private Path directory;
+    private Cluster cluster;
+    private Browser browser;
+    private MemberProcess member;
+    private String token = "";
+    private String user = "";
+    private HttpResponse<String> switchWithoutAuth;
+
+    @BeforeAll
+    void start(@TempDir Path temporary) throws Exception {
+        directory = temporary;
+        cluster = Cluster.start(
+                directory,
+                List.of(QUOIN, QUOIN, QUOIN),
+                "--enable-console",
+                "--enable-v2",
+                "--bcrypt-cost=4",
+                "--auth-token-ttl=3600");
+        browser = new Browser(directory);
+        browser.emulate(1100, 620, "light");
+        MemberProcess leader = cluster.leader();
+        member = cluster.members().stream()
+                .filter(each -> !each.equals(leader))
+                .findFirst()
+                .orElseThrow();
+        cluster.awaitClientUrls(member);
+        switchWithoutAuth = send("POST", "/console/api/backend?name=mvstore", "");
+        for (String name : List.of("root", "reader")) {
+            v3("auth/user/add", Map.of("name", name, "password", "secret"));
+            v3("auth/role/add", Map.of("name", name));
+            v3("auth/user/grant", Map.of("user", name, "role", name));
+        }
+        v3(
+                "auth/role/grant",
+                Map.of("name", "reader", "perm", Map.of("key", base64("/app/"), "range_end", base64("/app0"))));
+        v3("auth/enable", Map.of());
+        token = tokenOf("root");
+        put("/app/config", "{\"replicas\":3,\"id\":12345678901234567890}");
+        put("/private/key", "hidden");
+    }
+
+    @AfterEach
+    void noScriptFailedAndNoPolicyWasViolated() throws Exception {
+        assertThat(browser.errors()).isEmpty();
+    }
+
+    @AfterAll
+    void stop() {
+        if (browser != null) {
+            browser.close();
+        }
+        cluster.close();
+    }
+
+    @Test
+    @Order(1)
+    void logsIn() throws Exception {
+        browser.open(member.endpoint() + "/console");
+        browser.type("user", "root");
+        browser.type("password", "wrong" + ENTER);
+        browser.awaitText("dialog", "invalid user ID or password");
+        browser.type("password", "secret" + ENTER);
+        user = "root";
+        browser.awaitText("main", "Healthy.", "m1", "m2", "m3", "leader", "WAL fsync");
+        patiently().untilAsserted(() -> assertThat(browser.text("#members")).doesNotContain("Unknown"));
+        patiently().untilAsserted(() -> {
+            put("/load", "x");
+            assertThat(browser.text(".columns section:last-child .u-legend")).containsPattern("\\d\\.\\d");
+        });
+        browser.screenshot("cluster");
+    }
+
+    @Test
+    void editsAKeyUnlessSomeoneElseChangedIt() throws Exception {
+        put("/edit", "first");
+        openKey("root", "/edit");
+        browser.click("Edit");
+        browser.type("value", "second");
+        browser.click("Save");
+        browser.awaitText("#detail", "Saved.", "version 2");
+        assertThat(get("/edit")).isEqualTo("second");
+
+        browser.click("Edit");
+        browser.type("value", "mine");
+        put("/edit", "theirs");
+        browser.awaitText("#value", "theirs");
+        browser.click("Save");
+        browser.awaitText("#detail", "someone else has changed this key");
+        assertThat(get("/edit")).isEqualTo("theirs");
+
+        browser.click("History");
+        browser.awaitText("#detail", "version 1 (created)");
+        browser.click(browser.text("#detail summary"));
+        browser.awaitText("#detail del", "- second");
+        browser.awaitText("#detail ins", "+ theirs");
+        browser.screenshot("history");
+
+        browser.click("Delete");
+        browser.awaitText("dialog", "This removes /edit");
+        browser.click("Cancel");
+        assertThat(get("/edit")).isEqualTo("theirs");
+        browser.click("Delete");
+        browser.click("Delete key");
+        browser.awaitText("#detail", "This key does not exist.");
+    }
+
+    @Test
+    void showsMarkupAsText() throws Exception {
+        visit("root", "Keys");
+        browser.type("watch", "/markup/" + ENTER);
+        browser.awaitText("main", "Watching.");
+        put("/markup/<i>key", MARKUP);
+        browser.awaitText("#events", "/markup/<i>key", MARKUP);
+        browser.type("prefix", "/markup/" + ENTER);
+        browser.click("<i>key");
+        browser.awaitText("#value", MARKUP);
+        assertThat(browser.script("return document.querySelectorAll('img, b, i').length")
+                        .getAsInt())
+                .isZero();
+    }
+
+    @Test
+    void decodesValuesAndKeepsBinaryOnesWhole() throws Exception {
+        put("/pod", "k8s\0" + field(1, field(1, "v1") + field(2, "Pod")) + field(2, field(1, field(1, "web-0"))));
+        openKey("root", "/pod");
+        browser.awaitText("#value", "apiVersion: \"v1\"", "kind: \"Pod\"", "name: \"web-0\"");
+        browser.click("Hex");
+        browser.awaitText("#value", "6b 38 73 00");
+
+        put("/binary\u00ff", "\u00ff\r\n\0");
+        openKey("root", "/binary\\xff");
+        browser.click("Edit");
+        browser.click("Save");
+        browser.awaitText("#detail", "version 2");
+        assertThat(get("/binary\u00ff")).isEqualTo("\u00ff\r\n\0");
+
+        openKey("root", "/app/config");
+        browser.awaitText("#value", "\"id\": 12345678901234567890");
+        assertThat(send("PUT", "/v2/keys/old?value=legacy", "").statusCode()).isEqualTo(201);
+        browser.click("v2 tree");
+        browser.click("old");
+        browser.awaitText("#value", "legacy");
+    }
+
+    @Test
+    void pagesThroughALargeFolderAndMeasuresIt() throws Exception {
+        for (int first = 1000; first < 1300; first += 100) {
+            List<?> puts = IntStream.range(first, first + 100)
+                    .mapToObj(i -> Map.of("request_put", Map.of("key", base64("/many/a/" + i))))
+                    .toList();
+            v3("kv/txn", Map.of("success", puts));
+        }
+        put("/many/b/last", "x".repeat(1000));
+        visit("root", "Keys");
+        browser.click("/many/");
+        browser.awaitText("#tree", "a/", "b/");
+        browser.click("a/");
+        browser.awaitText("#tree", "1199");
+        assertThat(browser.text("#tree")).doesNotContain("1200");
+        browser.click("Show more");
+        browser.awaitText("#tree", "1200", "1299");
+
+        visit("root", "Space");
+        browser.click("Measure");
+        browser.awaitText("main", "Measured");
+        browser.screenshot("space");
+        browser.click("/many/");
+        browser.awaitText("main", "Measured 301 keys", "/many/a/", "3.5 KiB", "/many/b/", "1012 B");
+    }
+
+    @Test
+    void compactsDefragmentsAndDownloadsASnapshot() throws Exception {
+        put("/compacted", "1");
+        put("/compacted", "2");
+        visit("root", "Space");
+        browser.click("Compact");
+        browser.click("Compact history");
+        browser.awaitText("main", "Compacted to revision");
+        browser.click("Defragment");
+        browser.click("Defragment member");
+        browser.awaitText("main", "Done.");
+        browser.click("Download snapshot");
+        Path file = directory.resolve("snapshot.db");
+        patiently().until(() -> Files.exists(file) && Files.size(file) > 0);
+        byte[] snapshot = Files.readAllBytes(file);
+        int end = snapshot.length - 32;
+        assertThat(snapshot).endsWith(MessageDigest.getInstance("SHA-256").digest(Arrays.copyOf(snapshot, end)));
+        openKey("root", "/compacted");
+        browser.click("History");
+        browser.awaitText("#detail", "Earlier versions have been compacted.");
+    }
+
+    @Test
+    void revokesALeaseAndExplainsAccess() throws Exception {
+        v3("lease/grant", Map.of("ID", 0xabc, "TTL", 3600));
+        v3("kv/put", Map.of("key", base64("/leased"), "lease", 0xabc));
+        visit("root", "Leases");
+        browser.click("abc");
+        browser.click("Revoke");
+        browser.awaitText("dialog", "deletes its 1 key", "/leased");
+        browser.click("Revoke lease");
+        browser.awaitText("main", "There are no leases.");
+
+        visit("root", "Access");
+        browser.type("who", "reader");
+        browser.type("key", "/app/config" + ENTER);
+        browser.awaitText("#verdict", "may read /app/config, by role reader (the prefix /app/)", "may not write");
+        browser.type("new-role", "ops" + ENTER);
+        browser.click("ops");
+        browser.type("role-key", "/ops/" + ENTER);
+        browser.awaitText("main", "the prefix /ops/");
+        browser.screenshot("access");
+        browser.click("Revoke permission");
+        browser.click("Revoke permission");
+        browser.awaitText("main", "No permissions.");
+    }
+
+    @Test
+    void switchesTheBackend() throws Exception {
+        visit("root", "Parts");
+        browser.awaitText("main", "dev.quoin.console", "running");
+        browser.click("Switch to mvstore");
+        browser.click("Switch backend");
+        browser.awaitText("main", "Done.", "Switch to xodus");
+        browser.screenshot("parts");
+        assertThat(get("/private/key")).isEqualTo("hidden");
+    }
+
+    @Test
+    void fitsAPhoneInTheDark() throws Exception {
+        browser.emulate(375, 700, "dark");
+        try {
+            for (String page : List.of("Cluster", "Space", "Leases", "Access", "Parts", "Keys")) {
+                visit("root", page);
+                patiently().untilAsserted(() -> assertThat(browser.text("main")).doesNotContain("Loading"));
+                assertThat(browser.script("return document.documentElement.scrollWidth")
+                                .getAsInt())
+                        .as(page)
+                        .isLessThanOrEqualTo(375);
+            }
+            openKey("root", "/app/config");
+            browser.screenshot("phone");
+        } finally {
+            browser.emulate(1100, 620, "light");
+        }
+    }
+
+    @Test
+    void guardsItsRoutes() throws Exception {
+        assertThat(switchWithoutAuth.statusCode()).isEqualTo(403);
+        assertThat(switchWithoutAuth.body()).contains("read-only while authentication is off");
+        assertThat(send("GET", "/console/", "").headers().firstValue("Content-Security-Policy"))
+                .hasValueSatisfying(policy -> assertThat(policy).contains("default-src 'none'"));
+        assertThat(status("GET", "api/members")).isEqualTo(401);
+        assertThat(status("GET", "api/parts", "Authorization", token)).isEqualTo(200);
+        assertThat(status("GET", "api/parts", "Authorization", token, "Origin", "http://127.0.0.1"))
+                .isEqualTo(403);
+        assertThat(status("GET", "main.js", "Sec-Fetch-Site", "cross-site")).isEqualTo(403);
+        assertThat(status("GET", "api/defragment", "Authorization", token)).isEqualTo(405);
+        assertThat(status("GET", "%2e%2e/META-INF/MANIFEST.MF")).isIn(301, 400, 404);
+        for (String action : List.of("api/defragment", "api/backend?name=memory")) {
+            assertThat(status("POST", action)).isEqualTo(401);
+            assertThat(status("POST", action, "Authorization", tokenOf("reader")))
+                    .isEqualTo(403);
+        }
+    }
+
+    @Test
+    void isOffByDefault() throws Exception {
+        try (Server plain = Server.start(QUOIN, directory.resolve("plain"))) {
+            HttpRequest request = HttpRequest.newBuilder(URI.create(plain.endpoint() + "/console/"))
+                    .build();
+            assertThat(http.send(request, HttpResponse.BodyHandlers.ofString()).statusCode())
+                    .isEqualTo(404);
+        }
+    }
+
+    @Test
+    void refusesWhatTheUserMayNotDo() throws Exception {
+        visit("reader", "Keys");
+        browser.click("/app/");
+        browser.click("config");
+        assertThat(browser.text("#tree")).doesNotContain("private");
+        browser.click("Edit");
+        browser.click("Save");
+        browser.awaitText("#detail", "Refused: etcdserver: permission denied");
+        browser.type("prefix", "/private/" + ENTER);
+        browser.awaitText("#tree", "Refused");
+        visit("reader", "Parts");
+        browser.awaitText("main", "Refused");
+        visit("reader", "Cluster");
+        browser.awaitText("main", "Healthy.");
+    }
+
+    @Test
+    void keepsAnEditWhenTheSessionEnds() throws Exception {
+        openKey("root", "/draft");
+        browser.click("Create");
+        browser.type("value", "kept");
+        v3("auth/user/changepw", Map.of("name", "root", "password", "secret"));
+        token = tokenOf("root");
+        browser.click("Save");
+        browser.awaitText("dialog", "Your session has ended.");
+        browser.type("password", "secret" + ENTER);
+        browser.awaitText("#value", "kept");
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void reportsAnAlarmAndTheLossOfTheLeaderTheQuorumAndItsMember() throws Exception {
+        visit("root", "Cluster");
+        String id = v3("maintenance/status", Map.of()).get("leader").getAsString();
+        v3("maintenance/alarm", Map.of("action", "ACTIVATE", "alarm", "NOSPACE", "memberID", id));
+        browser.awaitText("#health", "Alarm NOSPACE on m", "compact");
+        visit("root", "Space");
+        browser.click("Disarm alarms");
+        browser.click("Disarm");
+        browser.awaitText("main", "The alarms are disarmed.");
+
+        visit("root", "Cluster");
+        browser.awaitText("#members", "leader");
+        String name = browser.text("#members tr:has(strong) td").replace(" (this)", "");
+        List<MemberProcess> others =
+                cluster.members().stream().filter(each -> !each.equals(member)).toList();
+        MemberProcess first = others.get(others.get(1).name().equals(name) ? 1 : 0);
+        first.kill();
+        browser.awaitText("#health", first.name() + " is unreachable.");
+        browser.awaitText("#members", "leader");
+        others.get(1 - others.indexOf(first)).kill();
+        browser.awaitText("#health", "The cluster has no leader.", "Start the missing members.");
+        browser.screenshot("no-leader");
+        member.kill();
+        browser.awaitText("body", "Disconnected: this member does not answer.");
+    }
+
+    /** Opens a page anew, after logging in as another user if need be. */
+    private void visit(String name, String page) throws Exception {
+        if (!name.equals(user)) {
+            if (user.isEmpty()) {
+                browser.open(member.endpoint() + "/console/");
+            } else {
+                browser.click("Log out");
+            }
+            browser.type("user", name);
+            browser.type("password", "secret" + ENTER);
+            browser.awaitText("#user", name);
+            user = name;
+        }
+        for (String next : List.of(page.equals("Space") ? "Keys" : "Space", page)) {
+            browser.click(next);
+            browser.awaitText("nav [aria-current]", next);
+        }
+    }
+
+    private void openKey(String name, String key) throws Exception {
+        visit(name, "Keys");
+        browser.type("prefix", key);
+        browser.click("Open key");
+        browser.awaitText("#detail h2", key);
+    }
+
+    /** A length-delimited protobuf field of less than 128 bytes. */
+    private static String field(int number, String bytes) {
+        return "" + (char) (number * 8 + 2) + (char) bytes.length() + bytes;
+    }
+
+    private static String base64(String bytes) {
+        return Base64.getEncoder().encodeToString(bytes.getBytes(ISO_8859_1));
+    }
+
+    private void put(String key, String value) throws Exception {
+        v3("kv/put", Map.of("key", base64(key), "value", base64(value)));
+    }
+
+    private String get(String key) throws Exception {
+        JsonObject found = v3("kv/range", Map.of("key", base64(key)))
+                .getAsJsonArray("kvs")
+                .get(0)
+                .getAsJsonObject();
+        return new String(Base64.getDecoder().decode(found.get("value").getAsString()), ISO_8859_1);
+    }
+
+    private String tokenOf(String name) throws Exception {
+        return v3("auth/authenticate", Map.of("name", name, "password", "secret"))
+                .get("token")
+                .getAsString();
+    }
+
+    private JsonObject v3(String path, Map<String, ?> body) throws Exception {
+        HttpResponse<String> response = send("POST", "/v3/" + path, new Gson().toJson(body), "Authorization", token);
+        assertThat(response.statusCode()).as(response::body).isEqualTo(200);
+        return JsonParser.parseString(response.body()).getAsJsonObject();
+    }
+
+    private int status(String method, String path, String... headers) throws Exception {
+        return send(method, "/console/" + path, "", headers).statusCode();
+    }
+
+    private HttpResponse<String> send(String method, String path, String body, String... headers) throws Exception {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(member.endpoint() + path))
+                .method(method, HttpRequest.BodyPublishers.ofString(body));
+        return http.send(
+                (headers.length == 0 ? request : request.headers(headers)).build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+}
