@@ -42,7 +42,10 @@ function chart(title, labels, signal) {
     width: 260,
     height: HEIGHT,
     cursor: { drag: { x: false } },
-    scales: { y: { range: (self, min, max) => [0, max * 1.1 || 1] } },
+    scales: {
+      x: { range: () => [Math.min(data[0][0] || Infinity, Date.now() / 1000 - 30), Date.now() / 1000] },
+      y: { range: (self, min, max) => [0, max * 1.1 || 1] },
+    },
     axes: [{ ...axis, size: 28, space: 80, values: (self, times) => times.map(clock) }, { ...axis, size: 46 }],
     series: [{ class: "time", value: (self, time) => (time ? clock(time) : "") }, ...labels.map((label, i) => ({
       label, width: 2, spanGaps: true, stroke: color(i ? "--second" : "--accent"),
@@ -72,7 +75,7 @@ export function charts(element, signal) {
     const time = Date.now() / 1000;
     if (!last) {
       histogram = LATENCIES.find(([name]) => total(samples, `${name}_count`) > 0) || LATENCIES[LATENCIES.length - 1];
-      requests = chart("Requests per second", ["all", "writes"], signal);
+      requests = chart("Requests per second", ["gRPC calls", "commits"], signal);
       latencies = chart(`${histogram[1]} (ms)`, ["mean", "p99"], signal);
       fsyncs = chart("WAL fsync (ms)", ["mean", "p99"], signal);
       element.append(requests.element, latencies.element, fsyncs.element);

@@ -21,7 +21,7 @@ function route() {
   fill(document.querySelector("nav"),
     [...PAGES.keys()].map((name) => h("a", { href: link(name), "aria-current": name === page && "page" }, name)));
   PAGES.get(page)(main, current.signal);
-  main.focus();
+  main.focus({ preventScroll: true });
 }
 
 async function start() {

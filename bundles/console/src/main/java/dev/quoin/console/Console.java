@@ -48,7 +48,8 @@ final class Console implements AutoCloseable {
         threads.allowCoreThreadTimeOut(true);
     }
 
-    void handle(HttpRequest request, HttpResponder responder, @Nullable Member member, @Nullable Operations operations) {
+    void handle(
+            HttpRequest request, HttpResponder responder, @Nullable Member member, @Nullable Operations operations) {
         if (!request.path().startsWith(PATH)) {
             responder.respond(301, Map.of("Location", "console/"), new byte[0]);
             return;
@@ -56,7 +57,8 @@ final class Console implements AutoCloseable {
         String name = request.path().substring(PATH.length());
         String method = ACTIONS.contains(name) ? "POST" : "GET";
         if (!isSameOrigin(request, responder.secure(), name.isEmpty())) {
-            Response.error(403, "the console accepts no requests from another origin").send(responder);
+            Response.error(403, "the console accepts no requests from another origin")
+                    .send(responder);
         } else if (!request.method().equals(method)) {
             Response.error(405, "use " + method).send(responder);
         } else if (!name.startsWith("api/")) {
@@ -94,7 +96,8 @@ final class Console implements AutoCloseable {
                                 MemberListRequest.getDefaultInstance(),
                                 reply(responder, list -> later(responder, () -> probe.members(list))));
             case "api/parts" -> asRoot.accept(user -> Parts.state(operations, user));
-            case "api/backend" -> asRoot.accept(user -> Parts.switchBackend(operations, user, request.parameter("name")));
+            case "api/backend" ->
+                asRoot.accept(user -> Parts.switchBackend(operations, user, request.parameter("name")));
             case "api/defragment" -> asRoot.accept(user -> Parts.defragment(operations));
             default -> Response.error(404, "not found").send(responder);
         }
@@ -105,14 +108,14 @@ final class Console implements AutoCloseable {
         member.auth().requireRoot(caller, PATH + "api/session", new Reply<>() {
             @Override
             public void done(String user) {
-                Response.json(200, Map.of("auth", !user.isEmpty(), "root", true, "user", user))
+                Response.json(200, Map.<String, Object>of("auth", !user.isEmpty(), "root", true, "user", user))
                         .send(responder);
             }
 
             @Override
             public void failed(MemberException refusal) {
                 Response response = refusal.code() == EtcdError.Code.PERMISSION_DENIED
-                        ? Response.json(200, Map.of("auth", true, "root", false, "user", caller.commonName()))
+                        ? Response.json(200, Map.<String, Object>of("auth", true, "root", false, "user", caller.commonName()))
                         : Response.error(refusal);
                 response.send(responder);
             }

@@ -43,7 +43,7 @@ final class MemberProbe {
                     .orElse("");
             answers.add(metrics(url).handle((text, failure) -> {
                 Map<String, Object> fields =
-                        new HashMap<>(Map.of("id", id, "name", member.getName(), "learner", member.getIsLearner()));
+                        new HashMap<>(Map.<String, Object>of("id", id, "name", member.getName(), "learner", member.getIsLearner()));
                 fields.put("urls", List.copyOf(member.getClientURLsList()));
                 fields.putAll(failure == null ? figures(id, text) : Map.of("error", reason(failure)));
                 return fields;
@@ -62,8 +62,9 @@ final class MemberProbe {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         var exchange = http().sendAsync(
                         request,
-                        HttpResponse.BodyHandlers.ofByteArrayConsumer(part ->
-                                part.filter(bytes -> body.size() < METRICS_BYTES_MAX).ifPresent(body::writeBytes)));
+                        HttpResponse.BodyHandlers.ofByteArrayConsumer(
+                                part -> part.filter(bytes -> body.size() < METRICS_BYTES_MAX)
+                                        .ifPresent(body::writeBytes)));
         return exchange.thenApply(response -> body.toString(UTF_8))
                 .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .whenComplete((text, failure) -> exchange.cancel(true));

@@ -21,7 +21,7 @@ final class Parts {
         state.put(
                 "bundles",
                 operations.bundles(false).stream()
-                        .map(bundle -> Map.of(
+                        .map(bundle -> Map.<String, Object>of(
                                 "name", bundle.name(),
                                 "version", bundle.version(),
                                 "state", bundle.condition().name(),
@@ -31,7 +31,7 @@ final class Parts {
         state.put(
                 "backends",
                 operations.backends().stream()
-                        .map(backend -> Map.of(
+                        .map(backend -> Map.<String, Object>of(
                                 "name", backend.name(),
                                 "active", backend.active(),
                                 "durable", backend.durable(),
@@ -48,7 +48,8 @@ final class Parts {
         try {
             return operations == null
                     ? unavailable()
-                    : Response.json(200, fields(operations.switchBackend(backend).step()));
+                    : Response.json(
+                            200, fields(operations.switchBackend(backend).step()));
         } catch (OperationException e) {
             return refused(e);
         }
@@ -65,7 +66,7 @@ final class Parts {
     }
 
     private static Map<String, Object> fields(Step step) {
-        return Map.of(
+        return Map.<String, Object>of(
                 "operation", step.operation(),
                 "text", step.text(),
                 "outcome", step.outcome().name(),

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.quoin.compat.Distribution;
 import dev.quoin.compat.Server;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -75,7 +76,7 @@ class ConsoleTest {
         }
         v3(
                 "auth/role/grant",
-                Map.of("name", "reader", "perm", Map.of("key", base64("/app/"), "range_end", base64("/app0"))));
+                Map.<String, Object>of("name", "reader", "perm", Map.of("key", base64("/app/"), "range_end", base64("/app0"))));
         v3("auth/enable", Map.of());
         token = tokenOf("root");
         put("/app/config", "{\"replicas\":3,\"id\":12345678901234567890}");
@@ -305,6 +306,20 @@ class ConsoleTest {
             assertThat(status("POST", action)).isEqualTo(401);
             assertThat(status("POST", action, "Authorization", tokenOf("reader")))
                     .isEqualTo(403);
+        }
+    }
+
+    @Test
+    void stopsAndStartsWhileTheMemberServes() throws Exception {
+        for (String verb : List.of("stop", "start")) {
+            String quoin = Distribution.program("quoin").toString();
+            Process command = new ProcessBuilder(quoin, "--data-dir=" + member.data(), "bundle", verb, "console")
+                    .redirectErrorStream(true)
+                    .start();
+            String output = new String(command.getInputStream().readAllBytes(), ISO_8859_1);
+            assertThat(command.waitFor()).as(output).isZero();
+            assertThat(status("GET", "") == 200).as("served after %s", verb).isEqualTo(verb.equals("start"));
+            assertThat(get("/private/key")).isEqualTo("hidden");
         }
     }
 
