@@ -6,20 +6,12 @@ import uPlot from "./uplot/uPlot.esm.js";
 const POINTS = 150;
 const HEIGHT = 170;
 
-/** The first of these histograms that the member has is charted as its latency. */
-const LATENCIES = [
-  ["etcd_server_request_duration_seconds", "Request latency"],
-  ["grpc_server_handling_seconds", "Request latency"],
-  ["etcd_server_apply_duration_seconds", "Apply latency"],
-  ["etcd_disk_backend_commit_duration_seconds", "Commit latency"],
-];
-
 /** Mean and 99th percentile (its bucket's upper bound) in milliseconds; nulls if nothing was observed. */
 function latency(before, after, name) {
   const added = new Map();
   let sum = 0;
   for (const [samples, sign] of [[after, 1], [before, -1]]) {
-    for (const sample of samples.filter((each) => each.name.startsWith(name) && !each.labels.includes("_stream"))) {
+    for (const sample of samples.filter((each) => each.name.startsWith(name))) {
       const bound = /\ble="([^"]+)"/.exec(sample.labels);
       if (sample.name === `${name}_sum`) sum += sign * sample.value;
       if (bound) added.set(bound[1], (added.get(bound[1]) || 0) + sign * sample.value);
@@ -70,19 +62,18 @@ function chart(title, labels, signal) {
 
 /** Returns a function that takes each reading. */
 export function charts(element, signal) {
-  let last, requests, latencies, fsyncs, histogram;
+  let last, requests, latencies, fsyncs;
   return (samples) => {
     const time = Date.now() / 1000;
     if (!last) {
-      histogram = LATENCIES.find(([name]) => total(samples, `${name}_count`) > 0) || LATENCIES[LATENCIES.length - 1];
       requests = chart("Requests per second", ["gRPC calls", "commits"], signal);
-      latencies = chart(`${histogram[1]} (ms)`, ["mean", "p99"], signal);
+      latencies = chart("Request latency (ms)", ["mean", "p99"], signal);
       fsyncs = chart("WAL fsync (ms)", ["mean", "p99"], signal);
       element.append(requests.element, latencies.element, fsyncs.element);
     } else {
       const rate = (name) => Math.max(0, total(samples, name) - total(last.samples, name)) / (time - last.time);
       requests.add(time, rate("grpc_server_started_total"), rate("etcd_server_proposals_committed_total"));
-      latencies.add(time, ...latency(last.samples, samples, histogram[0]));
+      latencies.add(time, ...latency(last.samples, samples, "etcd_server_request_duration_seconds"));
       fsyncs.add(time, ...latency(last.samples, samples, "etcd_disk_wal_fsync_duration_seconds"));
     }
     last = { time, samples };

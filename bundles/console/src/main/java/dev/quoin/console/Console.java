@@ -115,7 +115,8 @@ final class Console implements AutoCloseable {
             @Override
             public void failed(MemberException refusal) {
                 Response response = refusal.code() == EtcdError.Code.PERMISSION_DENIED
-                        ? Response.json(200, Map.<String, Object>of("auth", true, "root", false, "user", caller.commonName()))
+                        ? Response.json(
+                                200, Map.<String, Object>of("auth", true, "root", false, "user", caller.commonName()))
                         : Response.error(refusal);
                 response.send(responder);
             }

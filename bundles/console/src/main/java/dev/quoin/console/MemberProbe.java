@@ -42,8 +42,8 @@ final class MemberProbe {
                     .findFirst()
                     .orElse("");
             answers.add(metrics(url).handle((text, failure) -> {
-                Map<String, Object> fields =
-                        new HashMap<>(Map.<String, Object>of("id", id, "name", member.getName(), "learner", member.getIsLearner()));
+                Map<String, Object> fields = new HashMap<>(
+                        Map.<String, Object>of("id", id, "name", member.getName(), "learner", member.getIsLearner()));
                 fields.put("urls", List.copyOf(member.getClientURLsList()));
                 fields.putAll(failure == null ? figures(id, text) : Map.of("error", reason(failure)));
                 return fields;

@@ -76,7 +76,8 @@ class ConsoleTest {
         }
         v3(
                 "auth/role/grant",
-                Map.<String, Object>of("name", "reader", "perm", Map.of("key", base64("/app/"), "range_end", base64("/app0"))));
+                Map.<String, Object>of(
+                        "name", "reader", "perm", Map.of("key", base64("/app/"), "range_end", base64("/app0"))));
         v3("auth/enable", Map.of());
         token = tokenOf("root");
         put("/app/config", "{\"replicas\":3,\"id\":12345678901234567890}");
