@@ -102,7 +102,7 @@ class ScrubTest {
         round();
         assertThat(scrub.damage()).isEmpty();
         round();
-        assertThat(scrub.damage()).contains("sum up to something else");
+        assertThat(scrub.damage()).contains("have another checksum");
         assertThat(fencing.fenced()).isTrue();
         assertThat(fencing.reason()).contains("corrupt");
         assertThat(meters.gauge("quoin_server_scrub_damaged")).isEqualTo(1);

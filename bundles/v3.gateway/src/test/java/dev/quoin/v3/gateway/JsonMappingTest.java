@@ -71,7 +71,7 @@ class JsonMappingTest {
                                 .printingEnumsAsInts()
                                 .omittingInsignificantWhitespace()
                                 .print(second);
-                Dialect dialect = Dialect.values()[random.nextInt(Dialect.values().length)];
+                Dialect dialect = List.of(Dialect.values()).get(random.nextInt(Dialect.values().length));
                 assertThat(decode(body, prototype, dialect, 1 + random.nextInt(200)))
                         .as("seed %d", seed)
                         .containsExactly(first, second);

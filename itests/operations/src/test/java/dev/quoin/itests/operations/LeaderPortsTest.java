@@ -44,7 +44,7 @@ final class LeaderPortsTest {
             nothingIsLost(load);
             assertThat(load.unavailable()).noneMatch(text -> text.contains("timed out"));
             for (LiveMember member : cluster.members()) {
-                assertThat(member.log()).doesNotContain("nobody listens at the leader's peer URLs");
+                assertThat(member.log()).doesNotContain("the leader's peer URLs refuse connections");
             }
             System.out.println("longest wait for an answer: " + load.longestAnswerMillis() + " ms");
         }
