@@ -71,6 +71,17 @@ class DistributionIT {
         }
     }
 
+    /** A bundle on the class path cannot see a library that is not. */
+    @Test
+    void sharesEveryBundleButScr() throws IOException {
+        List<String> shared = Files.readAllLines(HOME.resolve("shared/bundles.path"));
+        try (Stream<Path> files = Files.walk(HOME.resolve("system"))) {
+            assertThat(files.map(file -> HOME.relativize(file).toString()))
+                    .filteredOn(file -> file.endsWith(".jar") && !file.contains("felix.scr"))
+                    .containsExactlyInAnyOrderElementsOf(shared);
+        }
+    }
+
     /** The build has run {@code bin/share-classes}. */
     @Test
     void takesTheClassesOfBundlesFromTheArchive() throws Exception {

@@ -33,7 +33,7 @@ public final class PprofComponent implements HttpHandler {
         @AttributeDefinition(description = "Serve profiles under /debug/pprof/")
         boolean enable$_$pprof() default false;
 
-        /** For a process that runs a proxy and never a member. */
+        @AttributeDefinition(description = "For a process that runs a proxy and never a member")
         boolean pprof$_$without$_$member() default false;
     }
 

@@ -15,6 +15,7 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.osgi.service.metatype.annotations.Designate;
 
 /** Puts the gateway on the client listeners, in front of a member's or a proxy's channel. */
 @Component(
@@ -26,6 +27,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
             HttpHandler.PATHS + "=/v3alpha/",
             HttpHandler.LISTENERS + "=client"
         })
+@Designate(ocd = GatewayConfig.class)
 public final class GatewayComponent implements StreamingHttpHandler {
 
     /** What etcd's gRPC server accepts beyond {@code --max-request-bytes}. */
