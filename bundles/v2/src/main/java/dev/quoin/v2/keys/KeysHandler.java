@@ -13,7 +13,6 @@ import dev.quoin.v2.http.HttpError;
 import dev.quoin.v2.http.MemoryBudget;
 import dev.quoin.v2.store.KeyStore;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -64,7 +63,8 @@ public final class KeysHandler implements AutoCloseable {
      * etcd and Quoin members different histories.
      */
     private long uniqueNanos() {
-        long now = Duration.between(Instant.EPOCH, Instant.now()).toNanos();
+        // Milliseconds, as the tree's clock: by a finer one, a new key could have a second more than its TTL.
+        long now = Duration.ofMillis(System.currentTimeMillis()).toNanos();
         long slack = TimeUnit.MILLISECONDS.toNanos(1);
         return lastNanos.updateAndGet(last -> last >= now && last - now < slack ? last + 1 : now);
     }

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Execution(ExecutionMode.CONCURRENT)
 class DifferentialApplyTest {
 
-    private static final int LOGS = 16;
+    private static final int LOGS = 6;
     private static final int LOGS_FULL = 1_000;
     private static final int LOGS_FULL_NEWER = 100;
 

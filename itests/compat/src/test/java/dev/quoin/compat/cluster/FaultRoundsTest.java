@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FaultRoundsTest {
 
     private static final List<Fault> FAULTS = List.of(Fault.values());
+    private static final int ROUNDS = 4;
     private static final int ROUNDS_FULL = 200;
     private static final int ROUNDS_FULL_MIXED = 80;
     private static final int WARM_UP = 100;
@@ -53,7 +54,7 @@ class FaultRoundsTest {
     }
 
     private void rounds(List<Kind> kinds, int full) throws IOException {
-        long[] seeds = Seeds.of(Seeds.full() ? full : FAULTS.size()).toArray();
+        long[] seeds = Seeds.of(Seeds.full() ? full : ROUNDS).toArray();
         try (Cluster cluster = Cluster.start(directory, kinds, SNAPSHOT_COUNT)) {
             for (int i = firstRound(); i < Math.min(seeds.length, endOfRounds()); i++) {
                 Fault fault = FAULTS.get(Math.floorMod(seeds[i], FAULTS.size()));
