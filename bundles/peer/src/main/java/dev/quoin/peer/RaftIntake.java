@@ -6,6 +6,7 @@ import dev.quoin.api.endpoint.HttpUpload;
 import dev.quoin.api.peer.LocalPeer;
 import dev.quoin.api.peer.PeerReceiver;
 import dev.quoin.api.raft.Message;
+import dev.quoin.peer.http.ErrorResponses;
 import dev.quoin.peer.http.RequestHead;
 import dev.quoin.peer.snapshot.SnapshotIntake;
 import dev.quoin.peer.wire.MessageForm;
@@ -37,18 +38,18 @@ final class RaftIntake {
         this.admission = new Admission(local);
         this.peers = peers;
         this.snapshots = snapshots;
-        this.headers = ErrorPages.headers(local);
+        this.headers = ErrorResponses.headers(local);
     }
 
     /** One message as a request. */
     void message(HttpRequest request, HttpResponder responder) {
         if (!request.method().equals("POST")) {
-            ErrorPages.notAllowed(responder, "POST");
+            ErrorResponses.notAllowed(responder, "POST");
             return;
         }
         String refusal = admission.refusal(request);
         if (refusal != null) {
-            ErrorPages.respond(responder, 412, headers, refusal);
+            ErrorResponses.respond(responder, 412, headers, refusal);
             return;
         }
         introduce(request);
@@ -57,7 +58,7 @@ final class RaftIntake {
             message = MessageForm.decode(request.body(), 0, request.body().length);
         } catch (MalformedMessageException e) {
             warn("failed to unmarshal Raft message", e.getMessage());
-            ErrorPages.respond(responder, 400, headers, "error unmarshalling raft message");
+            ErrorResponses.respond(responder, 400, headers, "error unmarshalling raft message");
             return;
         }
         RemotePeer sender = peers.find(message.from());
@@ -67,19 +68,19 @@ final class RaftIntake {
         if (receiver.removed(message.from())) {
             warn("rejected Raft message from removed member", Long.toHexString(message.from()));
             // Not 403, which etcd's sender would understand but no etcd answers; the streams' 410 tells it.
-            ErrorPages.respond(responder, 500, headers, UNPROCESSED);
+            ErrorResponses.respond(responder, 500, headers, UNPROCESSED);
         } else if (message.type().isLocal() || receiver.received(message)) {
             responder.respond(204, headers, new byte[0]);
         } else {
             warn("failed to process Raft message", "too many messages are waiting");
-            ErrorPages.respond(responder, 500, headers, UNPROCESSED);
+            ErrorResponses.respond(responder, 500, headers, UNPROCESSED);
         }
     }
 
     /** A member asks for a stream. */
     void stream(HttpRequest request, HttpResponder responder) {
         if (!request.method().equals("GET")) {
-            ErrorPages.notAllowed(responder, "GET");
+            ErrorResponses.notAllowed(responder, "GET");
             return;
         }
         Map<String, String> both = Map.of(
@@ -87,12 +88,12 @@ final class RaftIntake {
                 RequestHead.CLUSTER_ID, Long.toHexString(local.clusterId()));
         String refusal = admission.refusal(request);
         if (refusal != null) {
-            ErrorPages.respond(responder, 412, both, refusal);
+            ErrorResponses.respond(responder, 412, both, refusal);
             return;
         }
         StreamType type = type(request.path());
         if (type == null) {
-            ErrorPages.respond(responder, 404, both, "invalid path");
+            ErrorResponses.respond(responder, 404, both, "invalid path");
             return;
         }
         long from;
@@ -100,25 +101,25 @@ final class RaftIntake {
             from = id(request.path().substring(request.path().lastIndexOf('/') + 1));
         } catch (NumberFormatException e) {
             warn("failed to parse path into ID", request.path());
-            ErrorPages.respond(responder, 404, both, "invalid from");
+            ErrorResponses.respond(responder, 404, both, "invalid from");
             return;
         }
         if (receiver.removed(from)) {
             warn("rejected stream from remote peer because it was removed", Long.toHexString(from));
-            ErrorPages.respond(responder, 410, both, "removed member");
+            ErrorResponses.respond(responder, 410, both, "removed member");
             return;
         }
         RemotePeer peer = peers.find(from);
         if (peer == null) {
             introduce(from, request);
             warn("failed to find remote peer in cluster", Long.toHexString(from));
-            ErrorPages.respond(responder, 404, both, "error sender not found");
+            ErrorResponses.respond(responder, 404, both, "error sender not found");
             return;
         }
         String to = Admission.header(request, RequestHead.TO);
         if (!to.equals(Long.toHexString(local.memberId()))) {
             warn("ignored streaming request; ID mismatch", to);
-            ErrorPages.respond(responder, 412, both, "to field mismatch");
+            ErrorResponses.respond(responder, 412, both, "to field mismatch");
             return;
         }
         peer.attach(type, responder.stream(200, both));
@@ -129,7 +130,7 @@ final class RaftIntake {
         String refusal = admission.refusal(request);
         if (refusal != null) {
             snapshots.refused();
-            ErrorPages.respond(responder, 412, headers, refusal);
+            ErrorResponses.respond(responder, 412, headers, refusal);
             return new RaftPages.IgnoredUpload();
         }
         introduce(request);

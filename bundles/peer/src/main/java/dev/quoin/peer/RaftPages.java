@@ -5,6 +5,7 @@ import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.HttpUpload;
 import dev.quoin.api.endpoint.StreamingHttpHandler;
 import dev.quoin.api.env.Clock;
+import dev.quoin.peer.http.ErrorResponses;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
@@ -45,17 +46,17 @@ public final class RaftPages implements StreamingHttpHandler {
         }
         RaftIntake current = intake;
         if (current == null) {
-            ErrorPages.respond(responder, 503, Map.of(), "member is not available");
+            ErrorResponses.respond(responder, 503, Map.of(), "member is not available");
         } else if (path.equals(RAFT)) {
             current.message(request, responder);
         } else if (path.startsWith(STREAMS)) {
             current.stream(request, responder);
         } else if (path.equals(SNAPSHOT)) {
-            ErrorPages.notAllowed(responder, "POST");
+            ErrorResponses.notAllowed(responder, "POST");
         } else if ((path + "/").equals(STREAMS)) {
             redirect(responder);
         } else {
-            ErrorPages.respond(responder, 404, Map.of(), "404 page not found");
+            ErrorResponses.respond(responder, 404, Map.of(), "404 page not found");
         }
     }
 
@@ -68,7 +69,7 @@ public final class RaftPages implements StreamingHttpHandler {
     public HttpUpload begin(HttpRequest head, HttpResponder responder) {
         RaftIntake current = intake;
         if (current == null) {
-            ErrorPages.respond(responder, 503, Map.of(), "member is not available");
+            ErrorResponses.respond(responder, 503, Map.of(), "member is not available");
             return new IgnoredUpload();
         }
         return current.snapshot(head, responder);

@@ -9,6 +9,7 @@ import dev.quoin.api.raft.RaftConfig;
 import dev.quoin.api.raft.RaftRole;
 import dev.quoin.api.raft.ReadState;
 import dev.quoin.api.raft.SoftState;
+import dev.quoin.raft.invariant.Invariant;
 import dev.quoin.raft.log.RaftLog;
 import dev.quoin.raft.tracker.Progress;
 import dev.quoin.raft.tracker.ProgressTracker;

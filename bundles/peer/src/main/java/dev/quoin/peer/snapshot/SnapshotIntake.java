@@ -9,7 +9,7 @@ import dev.quoin.api.peer.PeerReceiver;
 import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.MessageType;
 import dev.quoin.api.raft.Snapshot;
-import dev.quoin.peer.ErrorPages;
+import dev.quoin.peer.http.ErrorResponses;
 import dev.quoin.peer.stream.PeerMeters;
 import dev.quoin.peer.stream.TransferMeters;
 import dev.quoin.rpc.wire.MalformedMessageException;
@@ -81,7 +81,7 @@ public final class SnapshotIntake implements HttpUpload {
         this.receiver = receiver;
         this.means = means;
         this.responder = responder;
-        this.headers = ErrorPages.headers(local);
+        this.headers = ErrorResponses.headers(local);
         this.begun = means.clock.nanos();
     }
 
@@ -137,7 +137,7 @@ public final class SnapshotIntake implements HttpUpload {
                 .addKeyValue("local-member-id", Long.toHexString(local.memberId()))
                 .addKeyValue("error", reason)
                 .log("failed to decode Raft message");
-        ErrorPages.respond(responder, 400, headers, text);
+        ErrorResponses.respond(responder, 400, headers, text);
     }
 
     private @Nullable BodyIntake open(Message message) {
@@ -148,7 +148,7 @@ public final class SnapshotIntake implements HttpUpload {
         if (message.type() != MessageType.SNAP || snapshot == null) {
             answered = true;
             counted.end(false, 0);
-            ErrorPages.respond(responder, 400, headers, "wrong raft message type");
+            ErrorResponses.respond(responder, 400, headers, "wrong raft message type");
             return null;
         }
         log(message, snapshot).log("receiving database snapshot");
@@ -177,7 +177,7 @@ public final class SnapshotIntake implements HttpUpload {
                                 .addKeyValue("error", reason)
                                 .log("failed to save incoming database snapshot");
                         counted.end(false, 0);
-                        ErrorPages.respond(responder, 500, headers, "failed to save KV snapshot (" + reason + ")");
+                        ErrorResponses.respond(responder, 500, headers, "failed to save KV snapshot (" + reason + ")");
                     }
                 });
         body = opened;
@@ -215,7 +215,7 @@ public final class SnapshotIntake implements HttpUpload {
                 .addKeyValue("local-member-id", Long.toHexString(local.memberId()))
                 .addKeyValue("error", reason)
                 .log("failed to process Raft message");
-        ErrorPages.respond(responder, 500, headers, "failed to process raft message (" + reason + ")");
+        ErrorResponses.respond(responder, 500, headers, "failed to process raft message (" + reason + ")");
     }
 
     private org.slf4j.spi.LoggingEventBuilder log(Message message, Snapshot snapshot) {

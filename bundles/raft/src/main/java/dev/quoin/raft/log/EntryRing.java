@@ -1,7 +1,7 @@
 package dev.quoin.raft.log;
 
 import dev.quoin.api.raft.Entry;
-import dev.quoin.raft.Invariant;
+import dev.quoin.raft.invariant.Invariant;
 
 /**
  * Consecutive entries in a ring: the entry with index i is in slot {@code i mod capacity}, a power of two. Appending,

@@ -1,7 +1,7 @@
 package dev.quoin.raft.log;
 
 import dev.quoin.api.raft.Entry;
-import dev.quoin.raft.Invariant;
+import dev.quoin.raft.invariant.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 

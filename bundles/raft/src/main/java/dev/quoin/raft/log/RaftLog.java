@@ -4,7 +4,7 @@ import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.EntryType;
 import dev.quoin.api.raft.RaftStart;
 import dev.quoin.api.raft.Snapshot;
-import dev.quoin.raft.Invariant;
+import dev.quoin.raft.invariant.Invariant;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;

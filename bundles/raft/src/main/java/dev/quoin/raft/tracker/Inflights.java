@@ -1,6 +1,6 @@
 package dev.quoin.raft.tracker;
 
-import dev.quoin.raft.Invariant;
+import dev.quoin.raft.invariant.Invariant;
 import java.util.Arrays;
 
 /**

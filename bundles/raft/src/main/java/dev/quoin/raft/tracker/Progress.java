@@ -1,7 +1,7 @@
 package dev.quoin.raft.tracker;
 
 import dev.quoin.api.raft.Status.ProgressState;
-import dev.quoin.raft.Invariant;
+import dev.quoin.raft.invariant.Invariant;
 
 /**
  * A leader's view of one follower.

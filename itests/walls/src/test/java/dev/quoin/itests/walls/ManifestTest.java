@@ -39,7 +39,7 @@ final class ManifestTest {
             "operations",
             "shell");
     /** Who may use the client library. */
-    private static final Set<String> CLIENTS = Set.of("proxy", "discovery", "etcdctl", "ctl", "etcdhelper");
+    private static final Set<String> CLIENTS = Set.of("client", "proxy", "discovery", "etcdctl", "ctl");
     /** Who may use the generated messages alone. */
     private static final Set<String> FORMATS = Set.of("api", "wal", "snapshot", "mvcc", "auth", "v2store");
 
@@ -149,7 +149,7 @@ final class ManifestTest {
         if (!Set.of("endpoint", "peer", "proxy", "client", "operations", "lib.grpc")
                 .contains(folder)) {
             // v3 asks on which event loop it is, to answer there.
-            boolean edge = folder.equals("v3");
+            boolean edge = folder.equals("v3") || folder.equals("v3.gateway");
             assertThat(bundle.imports())
                     .noneMatch(name -> name.startsWith("io.netty") && !(edge && name.startsWith("io.netty.util.")));
         }

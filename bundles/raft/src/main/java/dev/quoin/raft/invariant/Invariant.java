@@ -1,4 +1,4 @@
-package dev.quoin.raft;
+package dev.quoin.raft.invariant;
 
 /** Assertions that stay on: a violated one means corrupted state, and going on would spread it. */
 public final class Invariant {

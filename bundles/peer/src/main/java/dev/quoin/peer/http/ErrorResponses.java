@@ -1,18 +1,17 @@
-package dev.quoin.peer;
+package dev.quoin.peer.http;
 
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.peer.LocalPeer;
-import dev.quoin.peer.http.RequestHead;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 
 /** Answers in the form of Go's {@code http.Error}, with the headers that members look for. */
-public final class ErrorPages {
-    private ErrorPages() {}
+public final class ErrorResponses {
+    private ErrorResponses() {}
 
     /** The method is not the one that the path takes. */
-    static void notAllowed(HttpResponder responder, String allowed) {
+    public static void notAllowed(HttpResponder responder, String allowed) {
         respond(responder, 405, Map.of("Allow", allowed), "Method Not Allowed");
     }
 
