@@ -4,7 +4,9 @@ import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
 /** The settings that the v2 API reads, by etcd's flag names. */
-@ObjectClassDefinition(name = "Quoin v2 API", pid = {V2Config.ENDPOINT_PID, V2Config.MEMBER_PID})
+@ObjectClassDefinition(
+        name = "Quoin v2 API",
+        pid = {V2Config.ENDPOINT_PID, V2Config.MEMBER_PID})
 @interface V2Config {
 
     String MEMBER_PID = "dev.quoin.member";

@@ -44,7 +44,8 @@ final class MetatypeTest {
             Set<String> configured = new TreeSet<>();
             for (Element component : elements(jar, "OSGI-INF/", "scr:component")) {
                 if (component.hasAttribute("configuration-pid")) {
-                    configured.addAll(List.of(component.getAttribute("configuration-pid").split(" ")));
+                    configured.addAll(
+                            List.of(component.getAttribute("configuration-pid").split(" ")));
                 }
             }
             Set<String> designated = new TreeSet<>();

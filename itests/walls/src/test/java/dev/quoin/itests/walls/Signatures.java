@@ -62,7 +62,9 @@ final class Signatures {
     static List<String> breaks(SortedSet<String> released, SortedSet<String> now) {
         List<String> breaks = new ArrayList<>();
         released.stream()
-                .filter(line -> Stream.of(line, line.replace(" abstract ", " default "), line.replace("public final ", "public ")).noneMatch(now::contains))
+                .filter(line -> Stream.of(
+                                line, line.replace(" abstract ", " default "), line.replace("public final ", "public "))
+                        .noneMatch(now::contains))
                 .forEach(line -> breaks.add("gone: " + line));
         for (String line : now) {
             String type = line.substring(0, line.indexOf(':'));
