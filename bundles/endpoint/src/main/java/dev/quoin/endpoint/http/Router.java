@@ -114,6 +114,9 @@ final class Router {
             } catch (RuntimeException | LinkageError e) {
                 failed(request, e);
             }
+        } else if (reason.isEmpty() && paths.find(site.listener(), request.path() + "/") != null) {
+            // As Go's ServeMux does for a subtree that is named without its slash.
+            redirect(CleanPath.location(request.path() + "/", head.uri()));
         } else if (reason.isEmpty()) {
             exchange.fail(404, "404 page not found\n");
         } else {
