@@ -22,6 +22,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 @Component(
         configurationPid = {V2Config.ENDPOINT_PID, V2Config.MEMBER_PID},
         property = {
+            HttpHandler.PATHS + "=/v2",
             HttpHandler.PATHS + "=/v2/",
             HttpHandler.PATHS + "=/config/local/log",
             HttpHandler.LISTENERS + "=client"

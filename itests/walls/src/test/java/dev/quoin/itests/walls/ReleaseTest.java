@@ -9,8 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
@@ -25,7 +25,7 @@ final class ReleaseTest {
     @ParameterizedTest
     @ValueSource(strings = {"api", "rpc", "junit"})
     void exportedTypesOnlyGrow(String folder) throws IOException {
-        SortedSet<String> released;
+        NavigableSet<String> released;
         try (InputStream in = new GZIPInputStream(Files.newInputStream(RELEASED.resolve(folder + ".txt.gz")))) {
             released = new TreeSet<>(new String(in.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
@@ -63,8 +63,8 @@ final class ReleaseTest {
 
     @Test
     void findsARemovedMemberAndANewAbstractMethod() {
-        SortedSet<String> released = new TreeSet<>(List.of("A: public abstract void a();", "A: public void b();"));
-        SortedSet<String> now = new TreeSet<>(
+        NavigableSet<String> released = new TreeSet<>(List.of("A: public abstract void a();", "A: public void b();"));
+        NavigableSet<String> now = new TreeSet<>(
                 List.of("A: public default void a();", "A: public abstract void c();", "B: public abstract void d();"));
         assertThat(Signatures.breaks(released, now))
                 .containsExactly("gone: A: public void b();", "new and abstract: A: public abstract void c();");

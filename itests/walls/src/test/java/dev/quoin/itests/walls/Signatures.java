@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.spi.ToolProvider;
@@ -18,7 +18,7 @@ final class Signatures {
     private Signatures() {}
 
     /** Of the public types in a directory of classes whose packages are accepted. */
-    static SortedSet<String> of(Path classes, Predicate<String> packages) throws IOException {
+    static NavigableSet<String> of(Path classes, Predicate<String> packages) throws IOException {
         List<String> arguments = new ArrayList<>(List.of("-protected", "-constants"));
         try (Stream<Path> files = Files.walk(classes)) {
             files.filter(file -> file.toString().endsWith(".class"))
@@ -34,8 +34,8 @@ final class Signatures {
         return parse(text.toString());
     }
 
-    private static SortedSet<String> parse(String javap) {
-        SortedSet<String> lines = new TreeSet<>();
+    private static NavigableSet<String> parse(String javap) {
+        NavigableSet<String> lines = new TreeSet<>();
         String type = null;
         for (String line : javap.lines().toList()) {
             if (line.startsWith("public ")) {
@@ -59,7 +59,7 @@ final class Signatures {
     }
 
     /** The released lines that are gone, and the new abstract methods that a released implementation lacks. */
-    static List<String> breaks(SortedSet<String> released, SortedSet<String> now) {
+    static List<String> breaks(NavigableSet<String> released, NavigableSet<String> now) {
         List<String> breaks = new ArrayList<>();
         released.stream()
                 .filter(line -> Stream.of(
