@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
             WriteBackCommand.class,
             RebuildCommand.class,
             Etcdutl.Version.class,
-            CommandLine.HelpCommand.class
+            Etcdutl.Help.class
         })
 public final class Etcdutl implements Runnable {
     final Map<String, String> environment;
@@ -75,6 +75,26 @@ public final class Etcdutl implements Runnable {
         @Override
         void run() {
             spec.commandLine().usage(out());
+        }
+    }
+
+    /** Not picocli's own help command, whose -h collides with the inherited one. */
+    @Command(name = "help", description = "Shows the help of a command.")
+    static final class Help extends OfflineCommand {
+        @CommandLine.Parameters(paramLabel = "COMMAND", description = "The command to describe.")
+        private String[] names = {};
+
+        @Override
+        void run() throws CommandException {
+            CommandLine command = spec.root().commandLine();
+            for (String name : names) {
+                CommandLine next = command.getSubcommands().get(name);
+                if (next == null) {
+                    throw new CommandException("unknown command \"" + name + "\": see etcdutl --help");
+                }
+                command = next;
+            }
+            command.usage(out());
         }
     }
 

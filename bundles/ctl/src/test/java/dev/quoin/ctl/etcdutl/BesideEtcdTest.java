@@ -196,6 +196,13 @@ class BesideEtcdTest {
     }
 
     @Test
+    void helpDescribesACommand() {
+        assertThat(done("help")).contains("hashkv");
+        assertThat(done("help snapshot restore")).contains("--bump-revision");
+        assertThat(utl("help nothing").text()).contains("unknown command");
+    }
+
+    @Test
     void showsProgressOnATerminalOnly() {
         String restore = "snapshot restore " + snapshot + " --data-dir=" + directory;
         assertThat(utl(Map.of("QUOIN_TERMINAL", "1"), restore + "/a").text()).contains("Writing the database [");
