@@ -30,7 +30,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Quoin and the real etcd accept and refuse the same certificates. */
 final class CertificateTableTest {
     private static final int WAIT_MILLIS = 60_000;
-    private static final int DIALS_MAX = 20;
+    private static final int BACKLOG = 16;
+    /** More than the connections that the member can have abandoned in the backlog. */
+    private static final int DIALS_MAX = BACKLOG + 4;
 
     @TempDir
     Path directory;
@@ -55,7 +57,7 @@ final class CertificateTableTest {
             options.addAll(List.of(side + "trusted-ca-file=" + trusted, side + "client-cert-auth"));
         }
         try (SecureServer server = SecureServer.start(kind, directory.resolve("data"), options.toArray(String[]::new));
-                ServerSocket learner = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+                ServerSocket learner = new AlertReadingServerSocket(BACKLOG)) {
             int clientPort = URI.create(server.endpoint()).getPort();
             new Socket(InetAddress.getLoopbackAddress(), clientPort).close();
             assertThat(accepts(clientPort, own.context(), "etcd_1"))
