@@ -300,21 +300,7 @@
                     <feature>framework</feature>
                   </framework>
                   <features>
-                    <feature>runtime</feature>
-                    <feature>storage-xodus</feature>
-                    <feature>storage-memory</feature>
-                    <feature>server</feature>
-                    <feature>cluster</feature>
-                    <feature>auth</feature>
-                    <feature>storage-mvstore</feature>
-                    <feature>commands</feature>
-                    <feature>api-v3</feature>
-                    <feature>api-v2</feature>
-                    <feature>client</feature>
-                    <feature>discovery</feature>
-                    <feature>proxy</feature>
-                    <feature>console</feature>
-                    <feature>quoin</feature>
+                    <feature>quoin.*</feature>
                   </features>
                 </configuration>
               </execution>

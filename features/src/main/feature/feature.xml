@@ -1,15 +1,15 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  What is installed, one feature per choice. bin/etcd reads this file, Karaf installs it as it is, and the wiring tests
-  provision from it: only feature, bundle and start-level may stand here, and what bin/etcd skips: configfile, capability,
-  and features and bundles marked dependency="true".
+  The features of Quoin, for bin/etcd, Karaf and quoin-exam. Only Karaf reads configfile, capability, and what is marked
+  dependency="true". install="manual" keeps the .kar from installing a feature by itself.
 
-  Start levels: 10 libraries and contracts, 20 the way an entry is applied, 30 edges, 40 the endpoint.
+  Start levels: 10 libraries and API, 20 the apply path, 30 protocols, 40 the endpoint.
 -->
 <features name="quoin-${project.version}" xmlns="http://karaf.apache.org/xmlns/features/v1.6.0">
 
-  <!-- Libraries and contracts. slf4j is not here: Karaf brings its own, and felix.xml ours. -->
-  <feature name="runtime" version="${project.version}">
+  <!-- slf4j is not here: Karaf brings its own, and felix.xml ours. -->
+  <feature name="quoin-runtime" version="${project.version}" install="manual"
+           description="The libraries and the API that all Quoin features need">
     <feature>scr</feature>
     <bundle start-level="10">mvn:com.google.guava/failureaccess/1.0.3</bundle>
     <bundle start-level="10">mvn:com.google.guava/guava/${guava.version}</bundle>
@@ -32,29 +32,29 @@
     <bundle start-level="20">mvn:dev.quoin/metrics/${project.version}</bundle>
   </feature>
 
-  <!-- Where keys are kept: the default. -->
-  <feature name="storage-xodus" version="${project.version}">
-    <feature>runtime</feature>
+  <feature name="quoin-storage-xodus" version="${project.version}" install="manual"
+           description="The Xodus storage engine (the default)">
+    <feature>quoin-runtime</feature>
     <bundle start-level="10">mvn:dev.quoin/lib.xodus/${project.version}</bundle>
     <bundle start-level="20">mvn:dev.quoin/backend.xodus/${project.version}</bundle>
   </feature>
 
-  <!-- Where keys are kept: H2's MVStore. -->
-  <feature name="storage-mvstore" version="${project.version}">
-    <feature>runtime</feature>
+  <feature name="quoin-storage-mvstore" version="${project.version}" install="manual"
+           description="The H2 MVStore storage engine">
+    <feature>quoin-runtime</feature>
     <bundle start-level="10">mvn:com.h2database/h2-mvstore/${h2.version}</bundle>
     <bundle start-level="20">mvn:dev.quoin/backend.mvstore/${project.version}</bundle>
   </feature>
 
-  <!-- Where keys are kept: on the heap, rebuilt at each start. -->
-  <feature name="storage-memory" version="${project.version}">
-    <feature>runtime</feature>
+  <feature name="quoin-storage-memory" version="${project.version}" install="manual"
+           description="The in-memory storage engine, rebuilt at each start">
+    <feature>quoin-runtime</feature>
     <bundle start-level="20">mvn:dev.quoin/backend.memory/${project.version}</bundle>
   </feature>
 
-  <!-- One member; it serves where a storage feature is chosen too. -->
-  <feature name="server" version="${project.version}">
-    <feature>runtime</feature>
+  <feature name="quoin-server" version="${project.version}" install="manual"
+           description="One member; it also needs a storage feature">
+    <feature>quoin-runtime</feature>
     <bundle start-level="20">mvn:dev.quoin/metrics/${project.version}</bundle>
     <bundle start-level="20">mvn:dev.quoin/raft/${project.version}</bundle>
     <bundle start-level="20">mvn:dev.quoin/wal/${project.version}</bundle>
@@ -69,101 +69,121 @@
     <configfile finalname="/etc/dev.quoin.endpoint.cfg">mvn:dev.quoin/features/${project.version}/cfg/endpoint</configfile>
   </feature>
 
-  <!-- The way to other members. Named before a feature that has the server, so that it starts before and stops after it. -->
-  <feature name="cluster" version="${project.version}">
-    <feature>runtime</feature>
+  <!-- Name it before a feature that has the server, so that it starts before and stops after it. -->
+  <feature name="quoin-cluster" version="${project.version}" install="manual"
+           description="The peer protocol, for clusters of several members">
+    <feature>quoin-runtime</feature>
     <bundle start-level="20">mvn:dev.quoin/peer/${project.version}</bundle>
   </feature>
 
-  <!-- Users, roles and tokens. Without it a member serves only while authentication is disabled,
-       so it starts one level before the server. -->
-  <feature name="auth" version="${project.version}">
-    <feature>runtime</feature>
+  <!-- It starts one level before the server. -->
+  <feature name="quoin-auth" version="${project.version}" install="manual"
+           description="Users, roles and tokens; required once authentication is enabled">
+    <feature>quoin-runtime</feature>
     <bundle start-level="10">mvn:at.favre.lib/bytes/${bytes.version}</bundle>
     <bundle start-level="10">mvn:at.favre.lib/bcrypt/${bcrypt.version}</bundle>
     <bundle start-level="10">mvn:com.nimbusds/nimbus-jose-jwt/${nimbus.version}</bundle>
     <bundle start-level="19">mvn:dev.quoin/auth/${project.version}</bundle>
   </feature>
 
-  <!-- The v3 gRPC API. -->
-  <feature name="api-v3" version="${project.version}">
-    <feature>server</feature>
+  <feature name="quoin-api-v3" version="${project.version}" install="manual"
+           description="The v3 gRPC API">
+    <feature>quoin-server</feature>
     <bundle start-level="30">mvn:dev.quoin/v3/${project.version}</bundle>
   </feature>
 
-  <!-- The v2 HTTP API; it is served where enable-v2 is set. -->
-  <feature name="api-v2" version="${project.version}">
-    <feature>server</feature>
+  <feature name="quoin-api-v2" version="${project.version}" install="manual"
+           description="The v2 HTTP API, served if enable-v2 is set">
+    <feature>quoin-server</feature>
     <bundle start-level="10">mvn:at.favre.lib/bytes/${bytes.version}</bundle>
     <bundle start-level="10">mvn:at.favre.lib/bcrypt/${bcrypt.version}</bundle>
     <bundle start-level="30">mvn:dev.quoin/v2/${project.version}</bundle>
   </feature>
 
-  <!-- The v3 API as JSON over HTTP, in front of a member's or a proxy's gRPC channel. -->
-  <feature name="gateway" version="${project.version}">
-    <feature>runtime</feature>
+  <feature name="quoin-gateway" version="${project.version}" install="manual"
+           description="The v3 API as JSON over HTTP, for a member or a gRPC proxy">
+    <feature>quoin-runtime</feature>
     <bundle start-level="30">mvn:dev.quoin/v3.gateway/${project.version}</bundle>
   </feature>
 
-  <!-- The Java client: a library, and beside a member also a service. -->
-  <feature name="client" version="${project.version}">
-    <feature>runtime</feature>
+  <feature name="quoin-client" version="${project.version}" install="manual"
+           description="The Java client, also as a service beside a member">
+    <feature>quoin-runtime</feature>
     <bundle start-level="10">mvn:dev.quoin/client/${project.version}</bundle>
   </feature>
 
-  <!-- Bootstrap by a discovery service or by DNS SRV records. -->
-  <feature name="discovery" version="${project.version}">
-    <feature>client</feature>
+  <feature name="quoin-discovery" version="${project.version}" install="manual"
+           description="Bootstrap by a discovery service or DNS SRV records">
+    <feature>quoin-client</feature>
     <bundle start-level="10">mvn:dnsjava/dnsjava/${dnsjava.version}</bundle>
     <bundle start-level="10">mvn:dev.quoin/discovery/${project.version}</bundle>
   </feature>
 
-  <!-- The TCP gateway, the gRPC proxy and the v2 proxy. Each runs only where it is configured, and needs no member. -->
-  <feature name="proxy" version="${project.version}">
-    <feature>client</feature>
+  <feature name="quoin-proxy" version="${project.version}" install="manual"
+           description="The TCP gateway, the gRPC proxy and the v2 proxy; they need no member">
+    <feature>quoin-client</feature>
     <bundle start-level="30">mvn:dev.quoin/proxy/${project.version}</bundle>
     <bundle start-level="40">mvn:dev.quoin/endpoint/${project.version}</bundle>
   </feature>
 
-  <!-- The web console under /console/, where enable-console is set. -->
-  <feature name="console" version="${project.version}">
-    <feature>gateway</feature>
+  <feature name="quoin-console" version="${project.version}" install="manual"
+           description="The web console at /console/, served if enable-console is set">
+    <feature>quoin-gateway</feature>
     <bundle start-level="30">mvn:dev.quoin/console/${project.version}</bundle>
   </feature>
 
-  <!-- Profiles of the JVM under /debug/pprof/, where enable-pprof is set. -->
-  <feature name="profiling" version="${project.version}">
-    <feature>runtime</feature>
+  <feature name="quoin-profiling" version="${project.version}" install="manual"
+           description="JVM profiles at /debug/pprof/, served if enable-pprof is set">
+    <feature>quoin-runtime</feature>
     <bundle start-level="30">mvn:dev.quoin/profiling/${project.version}</bundle>
   </feature>
 
-  <!-- OpenTelemetry spans of gRPC calls, where enable-distributed-tracing is set. -->
-  <feature name="tracing" version="${project.version}">
-    <feature>runtime</feature>
+  <feature name="quoin-tracing" version="${project.version}" install="manual"
+           description="OpenTelemetry traces, exported if enable-distributed-tracing is set">
+    <feature>quoin-runtime</feature>
     <bundle start-level="30">mvn:dev.quoin/tracing/${project.version}</bundle>
   </feature>
 
-  <!-- Commands for the container's own shell, and health checks: used where it has either. Karaf has a feature "shell". -->
-  <feature name="commands" version="${project.version}">
-    <feature>server</feature>
+  <feature name="quoin-commands" version="${project.version}" install="manual"
+           description="The quoin:* shell commands, and Felix Health Checks">
+    <feature>quoin-server</feature>
     <bundle start-level="40">mvn:dev.quoin/shell/${project.version}</bundle>
   </feature>
 
-  <!-- All of it. -->
-  <feature name="quoin" version="${project.version}">
-    <feature>storage-xodus</feature>
-    <feature>storage-mvstore</feature>
-    <feature>storage-memory</feature>
-    <feature>cluster</feature>
-    <feature>auth</feature>
-    <feature>api-v3</feature>
-    <feature>api-v2</feature>
-    <feature>gateway</feature>
-    <feature>console</feature>
-    <feature>profiling</feature>
-    <feature>tracing</feature>
-    <feature>commands</feature>
-    <feature>discovery</feature>
-    <feature>proxy</feature>
+  <feature name="quoin" version="${project.version}" install="auto"
+           description="All of Quoin, an etcd-compatible key-value store">
+    <feature>quoin-storage-xodus</feature>
+    <feature>quoin-storage-mvstore</feature>
+    <feature>quoin-storage-memory</feature>
+    <feature>quoin-cluster</feature>
+    <feature>quoin-auth</feature>
+    <feature>quoin-api-v3</feature>
+    <feature>quoin-api-v2</feature>
+    <feature>quoin-gateway</feature>
+    <feature>quoin-console</feature>
+    <feature>quoin-profiling</feature>
+    <feature>quoin-tracing</feature>
+    <feature>quoin-commands</feature>
+    <feature>quoin-discovery</feature>
+    <feature>quoin-proxy</feature>
   </feature>
+
+  <!-- Aliases: the same names without the prefix. -->
+  <feature name="runtime" version="${project.version}" install="manual" hidden="true"><feature>quoin-runtime</feature></feature>
+  <feature name="storage-xodus" version="${project.version}" install="manual" hidden="true"><feature>quoin-storage-xodus</feature></feature>
+  <feature name="storage-mvstore" version="${project.version}" install="manual" hidden="true"><feature>quoin-storage-mvstore</feature></feature>
+  <feature name="storage-memory" version="${project.version}" install="manual" hidden="true"><feature>quoin-storage-memory</feature></feature>
+  <feature name="server" version="${project.version}" install="manual" hidden="true"><feature>quoin-server</feature></feature>
+  <feature name="cluster" version="${project.version}" install="manual" hidden="true"><feature>quoin-cluster</feature></feature>
+  <feature name="auth" version="${project.version}" install="manual" hidden="true"><feature>quoin-auth</feature></feature>
+  <feature name="api-v3" version="${project.version}" install="manual" hidden="true"><feature>quoin-api-v3</feature></feature>
+  <feature name="api-v2" version="${project.version}" install="manual" hidden="true"><feature>quoin-api-v2</feature></feature>
+  <feature name="gateway" version="${project.version}" install="manual" hidden="true"><feature>quoin-gateway</feature></feature>
+  <feature name="client" version="${project.version}" install="manual" hidden="true"><feature>quoin-client</feature></feature>
+  <feature name="discovery" version="${project.version}" install="manual" hidden="true"><feature>quoin-discovery</feature></feature>
+  <feature name="proxy" version="${project.version}" install="manual" hidden="true"><feature>quoin-proxy</feature></feature>
+  <feature name="console" version="${project.version}" install="manual" hidden="true"><feature>quoin-console</feature></feature>
+  <feature name="profiling" version="${project.version}" install="manual" hidden="true"><feature>quoin-profiling</feature></feature>
+  <feature name="tracing" version="${project.version}" install="manual" hidden="true"><feature>quoin-tracing</feature></feature>
+  <feature name="commands" version="${project.version}" install="manual" hidden="true"><feature>quoin-commands</feature></feature>
 </features>

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FeatureList {
     private static final String CHOICE_FILE = "etc/features.cfg";
+    private static final String PREFIX = "quoin-";
 
     private final Map<String, Feature> known;
 
@@ -85,10 +86,7 @@ public final class FeatureList {
         }
         Feature feature = known.get(name);
         if (feature == null) {
-            throw new Refusal(
-                    Form.FATAL,
-                    "no feature " + Quoted.text(name) + " among "
-                            + known.keySet().stream().sorted().toList());
+            throw new Refusal(Form.FATAL, "no feature " + Quoted.text(name) + " among " + names());
         }
         for (String needed : feature.features()) {
             expand(needed, seen, bundles);
@@ -96,9 +94,20 @@ public final class FeatureList {
         feature.bundles().forEach(bundle -> bundles.putIfAbsent(bundle.url(), bundle));
     }
 
-    /** The names of all. */
+    /** The names of all features, each once. */
     List<String> names() {
-        return known.keySet().stream().sorted().toList();
+        return shortNames(known.keySet());
+    }
+
+    /** A feature {@code quoin-NAME} is listed by its alias {@code NAME}. */
+    private List<String> shortNames(Set<String> names) {
+        return names.stream()
+                .map(name -> name.startsWith(PREFIX) && known.containsKey(name.substring(PREFIX.length()))
+                        ? name.substring(PREFIX.length())
+                        : name)
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** The names of features and of all that they need. */
@@ -107,7 +116,7 @@ public final class FeatureList {
         for (String name : names) {
             expand(name, seen, new LinkedHashMap<>());
         }
-        return seen.stream().sorted().toList();
+        return shortNames(seen);
     }
 
     /** The feature of a name, or null. */

@@ -62,6 +62,20 @@ class FeatureFileTest {
     }
 
     @Test
+    void everyFeatureHasThePrefixADescriptionAndAnAlias() throws IOException, Refusal {
+        Path file = Path.of("../features/src/main/feature/feature.xml");
+        Map<String, FeatureFile.Feature> known = FeatureFile.read(file);
+        FeatureList features = new FeatureList(known);
+        List<String> aliases =
+                features.names().stream().filter(name -> !name.equals("quoin")).toList();
+        assertThat(aliases).contains("api-v3").noneMatch(name -> name.startsWith("quoin-"));
+        for (String alias : aliases) {
+            assertThat(known.get(alias)).isEqualTo(new FeatureFile.Feature(List.of("quoin-" + alias), List.of()));
+            assertThat(Files.readString(file)).containsPattern("name=\"quoin-" + alias + "\"[^>]+description=\"\\w");
+        }
+    }
+
+    @Test
     void takesTheVariableBeforeTheFile() throws IOException, Refusal {
         Files.createDirectories(directory.resolve("etc"));
         Files.writeString(directory.resolve("etc/features.cfg"), "# a comment\na, b\nc\n");

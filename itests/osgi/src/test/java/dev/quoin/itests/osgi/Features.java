@@ -47,7 +47,8 @@ final class Features {
     Set<String> needed(String name) {
         Set<String> seen = new LinkedHashSet<>();
         expand(name, seen, new LinkedHashMap<>());
-        return seen;
+        return new LinkedHashSet<>(
+                seen.stream().map(found -> found.replaceFirst("^quoin-", "")).toList());
     }
 
     /** The jar of one of the product's own bundles. */
