@@ -52,6 +52,7 @@
     <module>bundles/ctl</module>
     <module>bundles/etcdctl</module>
     <module>bundles/metrics</module>
+    <module>bundles/operator</module>
     <module>features</module>
     <module>distribution</module>
     <module>distribution/custom-distribution</module>

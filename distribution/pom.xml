@@ -51,6 +51,18 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>operator</artifactId>
+      <version>${project.version}</version>
+      <scope>runtime</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
     </dependency>
@@ -140,6 +152,18 @@
                   <targetPath>features</targetPath>
                   <filtering>true</filtering>
                 </resource>
+                <resource>
+                  <directory>../bundles/operator/target/lib</directory>
+                  <targetPath>lib/operator</targetPath>
+                </resource>
+                <resource>
+                  <directory>../bundles/operator/src/main/kubernetes</directory>
+                  <targetPath>kubernetes</targetPath>
+                </resource>
+                <resource>
+                  <directory>../bundles/operator/src/main/kubernetes/crds</directory>
+                  <targetPath>kubernetes/helm/etcd-operator/crds</targetPath>
+                </resource>
               </resources>
             </configuration>
           </execution>
@@ -158,7 +182,7 @@
             <configuration>
               <outputDirectory>${project.build.directory}/quoin/lib</outputDirectory>
               <includeScope>runtime</includeScope>
-              <includeArtifactIds>lib.log,ctl,etcdctl,client,picocli,snakeyaml,jna,org.apache.felix.framework</includeArtifactIds>
+              <includeArtifactIds>lib.log,ctl,etcdctl,operator,client,picocli,snakeyaml,jna,org.apache.felix.framework</includeArtifactIds>
               <stripVersion>true</stripVersion>
             </configuration>
           </execution>

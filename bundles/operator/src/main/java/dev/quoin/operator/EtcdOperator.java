@@ -1,0 +1,91 @@
+package dev.quoin.operator;
+
+import dev.quoin.operator.runtime.Events;
+import dev.quoin.operator.runtime.Metrics;
+import dev.quoin.operator.runtime.Scope;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.extended.leaderelection.LeaderCallbacks;
+import io.javaoperatorsdk.operator.Operator;
+import io.javaoperatorsdk.operator.api.config.LeaderElectionConfiguration;
+import io.javaoperatorsdk.operator.api.config.LeaderElectionConfigurationBuilder;
+import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Wires the reconcilers to the Java Operator SDK. They run only while this process holds the Lease. */
+final class EtcdOperator {
+    private static final String LEASE = "etcd-operator";
+    private static final int CONCURRENT_RECONCILES_MAX = 16;
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+
+    private final KubernetesClient kubernetes;
+    private final Flags flags;
+    private final Scope scope;
+    private final Events events;
+    private final Metrics metrics = new Metrics();
+
+    EtcdOperator(KubernetesClient kubernetes, Flags flags, Scope scope) {
+        this.kubernetes = kubernetes;
+        this.flags = flags;
+        this.scope = scope;
+        this.events = new Events(kubernetes, scope.podName());
+    }
+
+    void start() throws IOException {
+        Operator operator = new Operator(settings -> settings.withKubernetesClient(kubernetes)
+                .withConcurrentReconciliationThreads(CONCURRENT_RECONCILES_MAX)
+                .withReconciliationTerminationTimeout(STOP_TIMEOUT)
+                .withLeaderElectionConfiguration(election()));
+        AtomicBoolean started = new AtomicBoolean();
+        // A standby is ready too: a rolling update of the Deployment would otherwise wait forever.
+        StatusServer.start(
+                flags.socketAddress(),
+                metrics,
+                () -> started.get() && operator.getRuntimeInfo().allEventSourcesAreHealthy());
+        registerReconcilers(operator);
+        operator.start();
+        Runtime.getRuntime().addShutdownHook(new Thread(operator::stop, "stop"));
+        started.set(true);
+    }
+
+    private void registerReconcilers(Operator operator) {
+        // register(operator, EtcdCluster.class, ...);
+    }
+
+    private <R extends HasMetadata> void register(Operator operator, Class<R> type, Reconciler<R> reconciler) {
+        if (flags.createCrd()) {
+            Crds.install(kubernetes, type);
+        }
+        operator.register(reconciler, settings -> {
+            if (scope.clusterWide()) {
+                settings.watchingAllNamespaces();
+            } else {
+                settings.settingNamespace(scope.namespace());
+            }
+        });
+    }
+
+    private LeaderElectionConfiguration election() {
+        Lease lease = new LeaseBuilder()
+                .withNewMetadata()
+                .withName(LEASE)
+                .withNamespace(scope.namespace())
+                .endMetadata()
+                .build();
+        Metrics.Family leader = metrics.gauge("etcd_operator_leader", "Whether this process holds the Lease");
+        leader.set(0);
+        Runnable elected = () -> {
+            leader.set(1);
+            events.normal(lease, "LeaderElection", scope.podName() + " became leader");
+        };
+        return LeaderElectionConfigurationBuilder.aLeaderElectionConfiguration(LEASE)
+                .withLeaseNamespace(scope.namespace())
+                .withIdentity(scope.podName())
+                .withLeaderCallbacks(new LeaderCallbacks(elected, () -> leader.set(0), identity -> {}))
+                .build();
+    }
+}

@@ -1,0 +1,82 @@
+package dev.quoin.operator;
+
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The command line, in the syntax of Go's {@code flag} package. */
+record Flags(boolean help, boolean version, boolean clusterWide, boolean createCrd, String listenAddr) {
+    static final String USAGE = """
+            Usage of etcd-operator:
+              -cluster-wide
+                    Manage annotated clusters in all namespaces, not the clusters in MY_POD_NAMESPACE
+              -create-crd
+                    Create or update the custom resource definitions at start (default true)
+              -listen-addr string
+                    Address that serves /metrics and /readyz (default "0.0.0.0:8080")
+              -version
+                    Print the version and exit
+              -chaos-level int, -gc-interval duration
+                    Accepted for compatibility; no effect
+
+            The variables MY_POD_NAMESPACE and MY_POD_NAME are required.
+            """;
+
+    private static final List<String> SWITCHES = List.of("h", "help", "version", "cluster-wide", "create-crd");
+    private static final List<String> VALUED = List.of("listen-addr", "chaos-level", "gc-interval");
+    private static final int PORT_MAX = 65535;
+
+    /** Throws {@link IllegalArgumentException} with a message for the user. */
+    static Flags parse(String... arguments) {
+        Map<String, String> given = new HashMap<>();
+        Deque<String> rest = new ArrayDeque<>(List.of(arguments));
+        while (!rest.isEmpty()) {
+            String argument = rest.remove();
+            if (!argument.startsWith("-")) {
+                throw new IllegalArgumentException(
+                        "unexpected argument \"" + argument + "\"; write boolean flags as -flag=false");
+            }
+            String[] parts = argument.replaceFirst("^--?", "").split("=", 2);
+            String name = parts[0];
+            if (!SWITCHES.contains(name) && !VALUED.contains(name)) {
+                throw new IllegalArgumentException("flag provided but not defined: -" + name);
+            }
+            if (parts.length == 1 && VALUED.contains(name) && rest.isEmpty()) {
+                throw new IllegalArgumentException("flag needs an argument: -" + name);
+            }
+            given.put(name, parts.length == 2 ? parts[1] : VALUED.contains(name) ? rest.remove() : "true");
+        }
+        String address = given.getOrDefault("listen-addr", "0.0.0.0:8080");
+        if (!address.matches(".*:\\d{1,5}") || port(address) > PORT_MAX) {
+            throw new IllegalArgumentException(
+                    "invalid value \"" + address + "\" for flag -listen-addr: expected host:port");
+        }
+        return new Flags(
+                given.containsKey("h") || given.containsKey("help"),
+                bool(given, "version", false),
+                bool(given, "cluster-wide", false),
+                bool(given, "create-crd", true),
+                address);
+    }
+
+    private static boolean bool(Map<String, String> given, String name, boolean fallback) {
+        String value = given.getOrDefault(name, Boolean.toString(fallback));
+        return switch (value) {
+            case "1", "t", "T", "true", "TRUE", "True" -> true;
+            case "0", "f", "F", "false", "FALSE", "False" -> false;
+            default -> throw new IllegalArgumentException("invalid boolean value \"" + value + "\" for -" + name);
+        };
+    }
+
+    private static int port(String address) {
+        return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+    }
+
+    InetSocketAddress socketAddress() {
+        String host = listenAddr.substring(0, listenAddr.lastIndexOf(':'));
+        return host.isEmpty() ? new InetSocketAddress(port(listenAddr)) : new InetSocketAddress(host, port(listenAddr));
+    }
+}

@@ -1,0 +1,64 @@
+package dev.quoin.operator.cluster;
+
+import dev.quoin.operator.model.EtcdCluster;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
+import java.util.Map;
+
+/** The labels, annotations and owner of the objects of a cluster. */
+public final class Labels {
+    static final String CLUSTER = "etcd_cluster";
+    static final String NODE = "etcd_node";
+
+    static final String VERSION = "etcd.version";
+
+    /** On a claim: the image that wrote its data, and so can read it. */
+    static final String IMAGE = EtcdCluster.GROUP + "/image";
+
+    /** A digest of the pod policy and TLS settings that a member was created with. */
+    static final String TEMPLATE = EtcdCluster.GROUP + "/template";
+
+    /** On the first member: the UID of the cluster that it bootstraps. */
+    static final String SEED = EtcdCluster.GROUP + "/seed";
+
+    /** On a pod that was created on an existing claim. */
+    static final String RESTARTED = EtcdCluster.GROUP + "/restarted";
+
+    static final String DEFRAGMENTED = EtcdCluster.GROUP + "/defragmented";
+
+    /** The readiness gate that keeps learners out of the client service and the disruption budget. */
+    static final String VOTER_GATE = EtcdCluster.GROUP + "/voter";
+
+    private Labels() {}
+
+    /** The labels that all objects of a cluster have. */
+    public static Map<String, String> of(EtcdCluster cluster) {
+        return Map.of("app", "etcd", CLUSTER, cluster.getMetadata().getName());
+    }
+
+    static OwnerReference owner(EtcdCluster cluster) {
+        return new OwnerReferenceBuilder()
+                .withApiVersion(cluster.getApiVersion())
+                .withKind(cluster.getKind())
+                .withName(cluster.getMetadata().getName())
+                .withUid(cluster.getMetadata().getUid())
+                .withController(true)
+                .build();
+    }
+
+    static ObjectMetaBuilder metadata(EtcdCluster cluster, String name) {
+        return new ObjectMetaBuilder()
+                .withName(name)
+                .withNamespace(cluster.getMetadata().getNamespace())
+                .addToLabels(of(cluster))
+                .withOwnerReferences(owner(cluster));
+    }
+
+    /** Empty if it is not set. */
+    static String annotation(HasMetadata object, String key) {
+        Map<String, String> annotations = object.getMetadata().getAnnotations();
+        return annotations == null ? "" : annotations.getOrDefault(key, "");
+    }
+}

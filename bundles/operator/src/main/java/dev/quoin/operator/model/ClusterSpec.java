@@ -1,0 +1,49 @@
+package dev.quoin.operator.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A validated spec with defaults filled in.
+ *
+ * @param version without a leading {@code v}
+ * @param unhealthyTimeoutInSecond how long a member may be unhealthy before it is replaced
+ */
+public record ClusterSpec(
+        int size,
+        String repository,
+        String version,
+        boolean paused,
+        Tls tls,
+        PodPolicy pod,
+        boolean disruptionBudget,
+        long unhealthyTimeoutInSecond,
+        @Nullable Schedule defragmentation) {
+
+    /** Names of the Secrets for static TLS; null where a connection is not encrypted. */
+    public record Tls(@Nullable String peerSecret, @Nullable String serverSecret, @Nullable String operatorSecret) {
+        public boolean peer() {
+            return peerSecret != null;
+        }
+
+        public boolean client() {
+            return serverSecret != null;
+        }
+
+        /** The form of {@link ClusterStatus#tls}. */
+        public String mode() {
+            if (peer()) {
+                return client() ? "peer,client" : "peer";
+            }
+            return client() ? "client" : "none";
+        }
+    }
+
+    public static ClusterSpec parse(@Nullable JsonNode spec) throws InvalidSpecException {
+        return SpecParser.parse(spec);
+    }
+
+    public String image() {
+        return repository + ":v" + version;
+    }
+}

@@ -1,0 +1,204 @@
+package dev.quoin.operator.model;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimSpec;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and validates the spec of an EtcdCluster. */
+final class SpecParser {
+    private static final int SIZE_MAX = 9;
+    private static final long SECONDS_MAX = 366L * 24 * 3600;
+    private static final long DEFAULT_UNHEALTHY_SECONDS = 120;
+    private static final String DEFAULT_REPOSITORY = "quay.io/coreos/etcd";
+    private static final String DEFAULT_VERSION = "3.2.13";
+    private static final Pattern VERSION = Pattern.compile("\\d{1,4}\\.\\d{1,4}\\.\\d{1,6}(-[\\w.-]{1,100})?");
+    private static final Pattern REPOSITORY = Pattern.compile("([\\w.-]+(:\\d+)?/)?[a-z0-9][a-z0-9._/-]{0,254}");
+    private static final Pattern SECRET = Pattern.compile("[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?");
+
+    /** etcd refuses to start if both a flag and its variable are set, and ignores all flags beside a config file. */
+    private static final Set<String> RESERVED_VARIABLES = Set.of(
+            "ETCD_NAME",
+            "ETCD_DATA_DIR",
+            "ETCD_CONFIG_FILE",
+            "ETCD_LISTEN_PEER_URLS",
+            "ETCD_LISTEN_CLIENT_URLS",
+            "ETCD_ADVERTISE_CLIENT_URLS",
+            "ETCD_INITIAL_ADVERTISE_PEER_URLS",
+            "ETCD_INITIAL_CLUSTER",
+            "ETCD_INITIAL_CLUSTER_STATE",
+            "ETCD_INITIAL_CLUSTER_TOKEN",
+            "ETCD_FORCE_NEW_CLUSTER");
+
+    private static final ObjectMapper MAPPER = new ObjectMapper()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, DeserializationFeature.ACCEPT_FLOAT_AS_INT);
+
+    record Spec(
+            int size,
+            @Nullable String repository,
+            @Nullable String version,
+            boolean paused,
+            @JsonProperty("TLS") @JsonAlias("tls") @Nullable TlsPolicy tls,
+            @Nullable PodPolicy pod,
+            @Nullable Boolean disruptionBudget,
+            @Nullable Long unhealthyTimeoutInSecond,
+            @Nullable Defragmentation defragmentation) {}
+
+    record TlsPolicy(@JsonProperty("static") @Nullable StaticTls secrets) {}
+
+    record StaticTls(@Nullable MemberSecrets member, @Nullable String operatorSecret) {}
+
+    record MemberSecrets(@Nullable String peerSecret, @Nullable String serverSecret) {}
+
+    record Defragmentation(@Nullable String schedule, @Nullable Long intervalInSecond) {}
+
+    private SpecParser() {}
+
+    static ClusterSpec parse(@Nullable JsonNode json) throws InvalidSpecException {
+        if (json == null || !json.isObject()) {
+            throw new InvalidSpecException("spec", "is required");
+        }
+        Spec spec = bind(json, Spec.class);
+        if (spec.size() < 1 || spec.size() > SIZE_MAX) {
+            throw new InvalidSpecException("spec.size", "must be between 1 and " + SIZE_MAX + ", not " + spec.size());
+        }
+        String repository = orDefault(spec.repository(), DEFAULT_REPOSITORY);
+        if (!REPOSITORY.matcher(repository).matches()) {
+            throw new InvalidSpecException("spec.repository", "must be an image name without a tag or digest");
+        }
+        String version = orDefault(spec.version(), DEFAULT_VERSION).replaceFirst("^v", "");
+        if (!VERSION.matcher(version).matches()) {
+            throw new InvalidSpecException("spec.version", "must be a version such as 3.5.33");
+        }
+        PodPolicy pod = spec.pod() == null ? bind(MAPPER.createObjectNode(), PodPolicy.class) : spec.pod();
+        validate(pod);
+        long timeout = Objects.requireNonNullElse(spec.unhealthyTimeoutInSecond(), DEFAULT_UNHEALTHY_SECONDS);
+        return new ClusterSpec(
+                spec.size(),
+                repository,
+                version,
+                spec.paused(),
+                tls(spec.tls() == null ? null : spec.tls().secrets()),
+                pod,
+                !Objects.equals(spec.disruptionBudget(), false),
+                seconds("spec.unhealthyTimeoutInSecond", timeout, 1),
+                schedule(spec.defragmentation()));
+    }
+
+    private static <T> T bind(JsonNode json, Class<T> type) throws InvalidSpecException {
+        try {
+            return MAPPER.treeToValue(json, type);
+        } catch (JsonProcessingException e) {
+            StringBuilder path = new StringBuilder("spec");
+            if (e instanceof JsonMappingException mapping) {
+                for (JsonMappingException.Reference part : mapping.getPath()) {
+                    path.append(part.getFieldName() == null ? "[" + part.getIndex() + "]" : "." + part.getFieldName());
+                }
+            }
+            throw new InvalidSpecException(path.toString(), "has a value of the wrong type");
+        }
+    }
+
+    private static String orDefault(@Nullable String value, String fallback) {
+        return value == null || value.isEmpty() ? fallback : value;
+    }
+
+    private static long seconds(String field, long value, long min) throws InvalidSpecException {
+        if (value < min || value > SECONDS_MAX) {
+            throw new InvalidSpecException(field, "must be between " + min + " and " + SECONDS_MAX + ", not " + value);
+        }
+        return value;
+    }
+
+    private static ClusterSpec.Tls tls(@Nullable StaticTls given) throws InvalidSpecException {
+        if (given == null) {
+            return new ClusterSpec.Tls(null, null, null);
+        }
+        MemberSecrets member = given.member() == null ? new MemberSecrets(null, null) : given.member();
+        String peer = secret("spec.TLS.static.member.peerSecret", member.peerSecret());
+        String server = secret("spec.TLS.static.member.serverSecret", member.serverSecret());
+        String operator = secret("spec.TLS.static.operatorSecret", given.operatorSecret());
+        if (server != null && operator == null) {
+            throw new InvalidSpecException("spec.TLS.static.operatorSecret", "is required with member.serverSecret");
+        }
+        if (server == null && operator != null) {
+            throw new InvalidSpecException("spec.TLS.static.member.serverSecret", "is required with operatorSecret");
+        }
+        return new ClusterSpec.Tls(peer, server, operator);
+    }
+
+    private static @Nullable String secret(String field, @Nullable String name) throws InvalidSpecException {
+        if (name == null || name.isEmpty()) {
+            return null;
+        }
+        if (!SECRET.matcher(name).matches()) {
+            throw new InvalidSpecException(field, "is not a valid name of a Secret");
+        }
+        return name;
+    }
+
+    private static void validate(PodPolicy pod) throws InvalidSpecException {
+        Map<String, String> labels = Objects.requireNonNullElse(pod.labels(), Map.of());
+        for (String label : labels.keySet()) {
+            if (label.equals("app") || label.startsWith("etcd_")) {
+                throw new InvalidSpecException("spec.pod.labels", "the label " + label + " is reserved");
+            }
+        }
+        List<EnvVar> variables = Objects.requireNonNullElse(pod.etcdEnv(), List.of());
+        for (int i = 0; i < variables.size(); i++) {
+            String field = "spec.pod.etcdEnv[" + i + "].name";
+            String name = variables.get(i) == null ? null : variables.get(i).getName();
+            if (name == null || name.isEmpty()) {
+                throw new InvalidSpecException(field, "is required");
+            }
+            if (RESERVED_VARIABLES.contains(name)) {
+                throw new InvalidSpecException(field, name + " conflicts with the flags that the operator sets");
+            }
+        }
+        if (pod.dnsTimeoutInSecond() != null) {
+            seconds("spec.pod.DNSTimeoutInSecond", pod.dnsTimeoutInSecond(), 0);
+        }
+        PersistentVolumeClaimSpec claim = pod.persistentVolumeClaimSpec();
+        if (claim != null
+                && (claim.getResources() == null
+                        || claim.getResources().getRequests() == null
+                        || !claim.getResources().getRequests().containsKey("storage"))) {
+            throw new InvalidSpecException(
+                    "spec.pod.persistentVolumeClaimSpec.resources.requests.storage", "is required");
+        }
+    }
+
+    private static @Nullable Schedule schedule(@Nullable Defragmentation given) throws InvalidSpecException {
+        if (given == null) {
+            return null;
+        }
+        if (given.schedule() == null && given.intervalInSecond() != null) {
+            return Schedule.every(seconds("spec.defragmentation.intervalInSecond", given.intervalInSecond(), 1));
+        }
+        if (given.schedule() == null || given.intervalInSecond() != null) {
+            throw new InvalidSpecException("spec.defragmentation", "set either schedule or intervalInSecond");
+        }
+        try {
+            Schedule schedule = Schedule.cron(given.schedule());
+            if (!schedule.next(Instant.EPOCH).equals(Instant.MAX)) {
+                return schedule;
+            }
+        } catch (RuntimeException e) {
+            throw new InvalidSpecException(
+                    "spec.defragmentation.schedule", "must be five cron fields such as \"0 3 * * *\": " + e.getMessage());
+        }
+        throw new InvalidSpecException("spec.defragmentation.schedule", "matches no date");
+    }
+}

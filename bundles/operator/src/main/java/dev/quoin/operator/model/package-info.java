@@ -1,0 +1,5 @@
+/** The EtcdCluster resource. */
+@NullMarked
+package dev.quoin.operator.model;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,86 @@
+package dev.quoin.operator.runtime;
+
+import dev.quoin.client.Client;
+import dev.quoin.client.ClientBuilder;
+import dev.quoin.client.ClientTls;
+import io.fabric8.kubernetes.api.model.Secret;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A client of etcd whose TLS files come from a Secret. They stay in a private temporary directory until it is closed. */
+public final class EtcdConnection implements AutoCloseable {
+    private static final String CA = "etcd-client-ca.crt";
+    private static final String CERT = "etcd-client.crt";
+    private static final String KEY = "etcd-client.key";
+
+    /** The keys that a client's Secret must have. */
+    public static final List<String> SECRET_KEYS = List.of(CA, CERT, KEY);
+
+    private final Client client;
+    private final @Nullable Path directory;
+
+    private EtcdConnection(Client client, @Nullable Path directory) {
+        this.client = client;
+        this.directory = directory;
+    }
+
+    /**
+     * Builds the client; its first call connects.
+     *
+     * @param tls null for plain text
+     * @throws IOException if the Secret lacks a key or holds no usable certificate
+     */
+    public static EtcdConnection open(ClientBuilder builder, @Nullable Secret tls) throws IOException {
+        if (tls == null) {
+            return new EtcdConnection(builder.build(), null);
+        }
+        Path directory = Files.createTempDirectory("etcd-operator-tls");
+        try {
+            for (String key : SECRET_KEYS) {
+                String value = tls.getData() == null ? null : tls.getData().get(key);
+                if (value == null) {
+                    throw new IOException("Secret " + tls.getMetadata().getName() + " has no key " + key);
+                }
+                Files.write(directory.resolve(key), Base64.getDecoder().decode(value));
+            }
+            ClientTls files =
+                    ClientTls.fromFiles(directory.resolve(CA), directory.resolve(CERT), directory.resolve(KEY), false);
+            return new EtcdConnection(builder.tls(files).build(), directory);
+        } catch (IOException e) {
+            delete(directory);
+            // Without the random directory the message is the same at each attempt.
+            throw new IOException(String.valueOf(e.getMessage()).replace(directory + "/", ""), e);
+        } catch (RuntimeException e) {
+            delete(directory);
+            throw e;
+        }
+    }
+
+    public Client client() {
+        return client;
+    }
+
+    @Override
+    public void close() {
+        client.close();
+        if (directory != null) {
+            delete(directory);
+        }
+    }
+
+    private static void delete(Path directory) {
+        try {
+            for (String key : SECRET_KEYS) {
+                Files.deleteIfExists(directory.resolve(key));
+            }
+            Files.delete(directory);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
