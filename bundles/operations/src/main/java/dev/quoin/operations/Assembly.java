@@ -9,6 +9,9 @@ import dev.quoin.operations.parts.InstalledBundles;
 import dev.quoin.operations.parts.MissingParts;
 import dev.quoin.operations.parts.SingleVersions;
 import dev.quoin.operations.parts.UnsatisfiedReferences;
+import dev.quoin.operations.work.AddedBundles;
+import dev.quoin.operations.work.BundleInstall;
+import dev.quoin.operations.work.BundleUninstall;
 import dev.quoin.operations.work.BundleUpdate;
 import dev.quoin.operations.work.Launcher;
 import dev.quoin.operations.work.MemberHold;
@@ -17,9 +20,11 @@ import dev.quoin.operations.work.Overrides;
 import dev.quoin.operations.work.Readiness;
 import dev.quoin.operations.work.RunningOperation;
 import dev.quoin.operations.work.StartStop;
+import java.io.File;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
@@ -34,6 +39,8 @@ import org.osgi.service.component.runtime.ServiceComponentRuntime;
 final class Assembly implements AutoCloseable {
     /** Where the launcher keeps jars that this member prefers; a container sets none. */
     private static final String OVERRIDES = "quoin.updates";
+    /** Where the launcher looks for bundles that were installed by command; a container sets none. */
+    private static final String ADDED = "quoin.bundles";
     /** Who is told that the member failed, or that its cluster goes on without it. */
     private static final String[] ENDS = {Member.FATAL, Member.RETIRED};
 
@@ -58,8 +65,8 @@ final class Assembly implements AutoCloseable {
             OperationsConfig config) {
         this.context = context;
         this.launcher = new Launcher(context);
-        String directory = context.getProperty(OVERRIDES);
-        Overrides overrides = new Overrides(directory == null ? null : Path.of(directory));
+        Overrides overrides = new Overrides(path(context, OVERRIDES));
+        AddedBundles added = new AddedBundles(path(context, ADDED));
         InstalledBundles bundles = new InstalledBundles(context);
         Components components = new Components(runtime);
         UnsatisfiedReferences lacks = new UnsatisfiedReferences(bundles, components);
@@ -67,12 +74,13 @@ final class Assembly implements AutoCloseable {
         pages = new UnavailableHandler(context, missing);
         MemberHold hold = new MemberHold(bundles, components);
         BundleStates states = new BundleStates(
-                bundles, components, bundle -> overrides.of(bundle).isPresent());
+                bundles, components, bundle -> overrides.of(bundle).isPresent(), added::contains);
+        BundleDependencies needs = new BundleDependencies(bundles, components);
         startStop = new StartStop(states, missing, hold, readiness);
         BundleUpdate replacement = new BundleUpdate(new BundleUpdate.Tools(
                 context,
                 overrides,
-                new BundleDependencies(bundles, components),
+                needs,
                 components,
                 missing,
                 hold,
@@ -91,13 +99,22 @@ final class Assembly implements AutoCloseable {
                         new BackendMigrations(tracker, bundles::has),
                         startStop,
                         replacement,
+                        new BundleInstall(context, bundles, components, added, overrides),
+                        new BundleUninstall(needs, added, overrides, missing, readiness, tracker::engine),
                         thread),
                 config);
-        socket = new AdminSocket(Path.of(directory(config)), operations, questions);
+        File cache = context.getDataFile("s");
+        socket = new AdminSocket(
+                Path.of(directory(config)), cache == null ? null : cache.toPath(), operations, questions);
         hook = context.registerService(ResolverHookFactory.class, new SingleVersions(context), null);
         Consumer<String> failed = readiness::failed;
         failures = context.registerService(
                 Consumer.class.getName(), failed, FrameworkUtil.asDictionary(Map.of("quoin.role", ENDS)));
+    }
+
+    private static @Nullable Path path(BundleContext context, String property) {
+        String value = context.getProperty(property);
+        return value == null ? null : Path.of(value);
     }
 
     /** The member's directory. */
@@ -141,7 +158,9 @@ final class Assembly implements AutoCloseable {
     }
 
     private void changed(BundleEvent event) {
-        if (!InstalledBundles.isOurs(event.getBundle())) {
+        if (!InstalledBundles.isOurs(event.getBundle())
+                && Components.offers(event.getBundle()).stream()
+                        .noneMatch(type -> type.startsWith(InstalledBundles.PREFIX))) {
             return;
         }
         switch (event.getType()) {

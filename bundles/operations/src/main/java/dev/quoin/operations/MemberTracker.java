@@ -7,6 +7,7 @@ import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
+import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.rpc.etcdserverpb.StatusRequest;
 import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import java.util.List;
@@ -22,6 +23,7 @@ final class MemberTracker {
 
     private volatile @Nullable Member member;
     private volatile @Nullable Backends backends;
+    private volatile @Nullable SettingsCheck settings;
 
     void bind(Member arrived) {
         member = arrived;
@@ -41,6 +43,21 @@ final class MemberTracker {
         if (backends == gone) {
             backends = null;
         }
+    }
+
+    void bind(SettingsCheck arrived) {
+        settings = arrived;
+    }
+
+    void unbind(SettingsCheck gone) {
+        if (settings == gone) {
+            settings = null;
+        }
+    }
+
+    List<String> settingsProblems() {
+        SettingsCheck present = settings;
+        return present == null ? List.of() : present.problems();
     }
 
     /** The way to another engine, or null while there is none. */

@@ -5,6 +5,7 @@ import dev.quoin.api.operations.Absence;
 import dev.quoin.api.operations.Operations;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.server.Ready;
+import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.operations.work.Readiness;
 import java.util.List;
 import org.osgi.annotation.bundle.Capability;
@@ -95,5 +96,14 @@ public final class OperationsComponent {
 
     void unbindBackends(Backends backends) {
         tracker.unbind(backends);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void bindSettings(SettingsCheck settings) {
+        tracker.bind(settings);
+    }
+
+    void unbindSettings(SettingsCheck settings) {
+        tracker.unbind(settings);
     }
 }

@@ -10,6 +10,8 @@ import dev.quoin.api.operations.Operations;
 import dev.quoin.operations.parts.BundleStates;
 import dev.quoin.operations.parts.InstalledBundles;
 import dev.quoin.operations.parts.MissingParts;
+import dev.quoin.operations.work.BundleInstall;
+import dev.quoin.operations.work.BundleUninstall;
 import dev.quoin.operations.work.BundleUpdate;
 import dev.quoin.operations.work.OperationThread;
 import dev.quoin.operations.work.Readiness;
@@ -17,6 +19,7 @@ import dev.quoin.operations.work.StartStop;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -34,6 +37,8 @@ final class PartsOperations implements Operations {
             BackendMigrations moves,
             StartStop startStop,
             BundleUpdate replacement,
+            BundleInstall installer,
+            BundleUninstall uninstaller,
             OperationThread thread) {}
 
     private final Tools tools;
@@ -107,6 +112,29 @@ final class PartsOperations implements Operations {
         Bundle target = tools.bundles.find(bundle);
         tools.replacement.check(target);
         return tools.thread.begin(named("revert", target), operation -> tools.replacement.revert(operation, target));
+    }
+
+    @Override
+    public Operation install(List<Path> files) throws OperationException {
+        String names =
+                files.stream().map(file -> String.valueOf(file.getFileName())).collect(Collectors.joining(", "));
+        return tools.thread.begin("install " + names, operation -> tools.installer.install(operation, files));
+    }
+
+    @Override
+    public Operation uninstall(String bundle) throws OperationException {
+        Bundle target = tools.bundles.find(bundle);
+        tools.replacement.check(target);
+        if (tools.moves.underWay().isPresent()) {
+            throw new OperationException(
+                    "busy: the store is being copied", "Wait for it (quoin follow) or cancel it (quoin cancel).");
+        }
+        return tools.thread.begin(named("uninstall", target), operation -> tools.uninstaller.uninstall(target));
+    }
+
+    @Override
+    public List<String> settingsProblems() {
+        return tools.tracker.settingsProblems();
     }
 
     @Override

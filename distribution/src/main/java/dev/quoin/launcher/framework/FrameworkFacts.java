@@ -11,6 +11,9 @@ public final class FrameworkFacts {
     /** Where jars are that this member prefers to the distribution's. */
     public static final String UPDATES = "quoin.updates";
 
+    /** Where bundles are that were installed by command; also the directory's name. */
+    public static final String BUNDLES = "quoin.bundles";
+
     private static final String DIRECTORY = "quoin.updates";
 
     private FrameworkFacts() {}
@@ -22,6 +25,8 @@ public final class FrameworkFacts {
                         .resolve(DIRECTORY)
                         .toAbsolutePath()
                         .toString(),
+                BUNDLES,
+                Path.of(settings.text("data-dir"), BUNDLES).toAbsolutePath().toString(),
                 "quoin.features.known",
                 String.join(",", features.names()),
                 "quoin.features.installed",

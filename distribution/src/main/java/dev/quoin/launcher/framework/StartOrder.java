@@ -24,6 +24,11 @@ public final class StartOrder {
         return new ArrayList<>(levels.keySet());
     }
 
+    /** 0 for a bundle that was installed after the start. */
+    public int level(Bundle bundle) {
+        return levels.getOrDefault(bundle, 0);
+    }
+
     /** Those of the member, in the same order. */
     public List<Bundle> applyPath(List<Bundle> some) {
         return some.stream().filter(this::isApplyPath).toList();
@@ -35,7 +40,7 @@ public final class StartOrder {
     }
 
     private boolean isApplyPath(Bundle bundle) {
-        int level = levels.getOrDefault(bundle, 0);
+        int level = level(bundle);
         return level == APPLY_PATH || level == OPTIONAL_PARTS;
     }
 }

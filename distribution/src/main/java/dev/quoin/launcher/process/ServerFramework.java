@@ -12,6 +12,7 @@ import dev.quoin.launcher.framework.NamedService;
 import dev.quoin.launcher.framework.Serving;
 import dev.quoin.launcher.framework.StartOrder;
 import dev.quoin.launcher.framework.UnsatisfiedReferences;
+import dev.quoin.launcher.update.AddedBundles;
 import dev.quoin.launcher.update.BundleRefresh;
 import dev.quoin.launcher.update.Updates;
 import java.io.File;
@@ -68,14 +69,17 @@ public final class ServerFramework {
     private final Serving serving = new Serving(failure::complete);
     private final StartOrder order = new StartOrder();
     private final Updates updates;
+    private final AddedBundles added;
     private final ClassPathBundles classPath;
+    private Consumer<String> warnings = warning -> {};
     private Runnable whenServing = () -> {};
     private Consumer<BundleContext> beforeBundles = context -> {};
 
-    private ServerFramework(Path home, Framework framework, Updates updates, ClassPathBundles classPath) {
+    private ServerFramework(Path home, Framework framework, Map<String, String> properties, ClassPathBundles classPath) {
         this.home = home;
         this.framework = framework;
-        this.updates = updates;
+        this.updates = new Updates(properties.get(FrameworkFacts.UPDATES));
+        this.added = new AddedBundles(properties.get(FrameworkFacts.BUNDLES), warning -> warnings.accept(warning));
         this.classPath = classPath;
     }
 
@@ -88,9 +92,8 @@ public final class ServerFramework {
                 .orElseThrow(() -> new IllegalStateException("no OSGi framework on the class path"));
         Map<String, String> properties = properties(cache.framework(), cache.configurations());
         properties.putAll(more);
-        Updates updates = new Updates(properties.get(FrameworkFacts.UPDATES));
         ClassPathBundles classPath = new ClassPathBundles(home);
-        return new ServerFramework(home, factory.newFramework(properties, classPath), updates, classPath);
+        return new ServerFramework(home, factory.newFramework(properties, classPath), properties, classPath);
     }
 
     private static Map<String, String> properties(File storage, File configurations) {
@@ -112,6 +115,11 @@ public final class ServerFramework {
     /** What to do whenever the member begins to serve on open ports; on a bundle's thread, so it must be short. */
     public void whenServing(Runnable action) {
         whenServing = action;
+    }
+
+    /** Who is told of problems that do not keep the framework from starting. */
+    public void onWarning(Consumer<String> listener) {
+        warnings = listener;
     }
 
     /** What to do before the first bundle is installed. */
@@ -150,6 +158,7 @@ public final class ServerFramework {
             for (BundleEntry entry : bundles) {
                 install(context, entry);
             }
+            added.install(context, updates).forEach(bundle -> order.add(bundle, AddedBundles.START_LEVEL));
             framework.start();
             List<Bundle> installed = order.bundles();
             // All at once costs a tenth less than one by one; who cannot be resolved says so when it is started.
@@ -157,7 +166,7 @@ public final class ServerFramework {
             wiring.resolveBundles(installed);
             classPath.begin(installed, wiring.getDependencyClosure(updates.installed()));
             int ours = 0;
-            while (ours < bundles.size() && bundles.get(ours).startLevel() < FIRST_LEVEL_OF_OURS) {
+            while (ours < installed.size() && order.level(installed.get(ours)) < FIRST_LEVEL_OF_OURS) {
                 start(installed.get(ours++));
             }
             new ConfigurationWriter(context).write(configurations);
@@ -224,17 +233,22 @@ public final class ServerFramework {
     private void install(BundleContext context, BundleEntry entry) throws Refusal {
         Path jar =
                 entry.url().startsWith("file:") ? Path.of(URI.create(entry.url())) : FeatureList.jar(home, entry.url());
-        order.add(updates.install(context, jar, classPath.locationOf(jar)), entry.startLevel());
+        if (!added.isUninstalled(jar)) {
+            order.add(updates.install(context, jar, classPath.locationOf(jar)), entry.startLevel());
+        }
     }
 
-    private static void start(Bundle bundle) throws Refusal {
+    private void start(Bundle bundle) throws Refusal {
         if (bundle.getHeaders("").get(Constants.FRAGMENT_HOST) != null) {
             return;
         }
         try {
             bundle.start(Bundle.START_TRANSIENT | Bundle.START_ACTIVATION_POLICY);
         } catch (BundleException e) {
-            throw new Refusal(Form.FATAL, "bundle does not start: " + bundle + ": " + e.getMessage());
+            if (!added.contains(bundle)) {
+                throw new Refusal(Form.FATAL, "bundle does not start: " + bundle + ": " + e.getMessage());
+            }
+            added.failed(bundle, e);
         }
     }
 

@@ -51,6 +51,7 @@ public final class ServerProcess {
         CacheDirectory cache =
                 CacheDirectory.createInFirst(temporaryDirectories(facts), System.getenv(ServiceManager.SOCKET) != null);
         ServerProcess process = new ServerProcess(ServerFramework.create(home, cache, facts), cache, log);
+        process.framework.onWarning(warning -> log.write(LogLevel.WARN, warning));
         // Every end comes through here: a signal, System.exit, and the last thread's return.
         Runtime.getRuntime().addShutdownHook(process.hook);
         return process;

@@ -111,6 +111,8 @@ public final class BundleRefresh
     private List<Bundle> users(Bundle target, int state) {
         Collection<Bundle> closure = wiring.getDependencyClosure(List.of(target));
         List<Bundle> users = new ArrayList<>(order.bundles());
+        // Those that were installed by command since the start.
+        closure.stream().filter(bundle -> order.level(bundle) == 0).sorted().forEach(users::add);
         users.removeIf(bundle -> !closure.contains(bundle) || bundle.getState() != state);
         return users;
     }

@@ -54,4 +54,19 @@ public interface Operations {
 
     /** The operation under way, else the last one that ended. */
     Optional<Operation> latest();
+
+    /** Installs and starts new bundles, for this process and the next ones. Either all are installed or none. */
+    default Operation install(List<Path> files) throws OperationException {
+        throw new OperationException("this provider cannot install bundles", "");
+    }
+
+    /** Uninstalls a bundle that nothing depends on, for this process and the next ones. */
+    default Operation uninstall(String bundle) throws OperationException {
+        throw new OperationException("this provider cannot uninstall bundles", "");
+    }
+
+    /** One line for each bad or unknown key in the configurations. */
+    default List<String> settingsProblems() {
+        return List.of();
+    }
 }

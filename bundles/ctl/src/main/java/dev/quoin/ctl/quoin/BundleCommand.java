@@ -1,8 +1,10 @@
 package dev.quoin.ctl.quoin;
 
 import dev.quoin.rpc.admin.BundleRequest;
+import dev.quoin.rpc.admin.InstallBundlesRequest;
 import dev.quoin.rpc.admin.UpdateBundleRequest;
 import java.nio.file.Path;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -12,13 +14,14 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "bundle",
-        description = "Stops, starts, updates or reverts a bundle of the running member.",
+        description = "Installs, uninstalls, stops, starts, updates or reverts a bundle of the running member.",
         mixinStandardHelpOptions = true,
         footer = {
             "",
             "NAME is a name from 'quoin bundles', with or without 'dev.quoin.'.",
             "",
             "Examples:",
+            "  quoin bundle install engine.jar lib.jar    add a bundle and its library",
             "  quoin bundle update v3 /tmp/v3-1.2.3.jar   update the v3 API under load",
             "  quoin bundle revert v3                     undo the update",
             "  quoin bundle stop v3                       v3 calls return UNAVAILABLE",
@@ -33,7 +36,7 @@ final class BundleCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "missing subcommand: stop, start, update or revert");
+        throw new ParameterException(spec.commandLine(), "missing subcommand: install, uninstall, stop, start, update or revert");
     }
 
     @Command(
@@ -76,5 +79,27 @@ final class BundleCommand implements Runnable {
     int revert(@Parameters(paramLabel = "NAME") String name) throws Exception {
         BundleRequest request = BundleRequest.newBuilder().setName(name).build();
         return quoin.target.carryOut(stub -> stub.revertBundle(request));
+    }
+
+    @Command(
+            description = {
+                "Installs and starts new bundles; they persist across restarts.",
+                "If one cannot be resolved or started, none is installed."
+            },
+            mixinStandardHelpOptions = true)
+    int install(
+            @Parameters(paramLabel = "FILE", arity = "1..*", description = "A bundle's jar.") List<Path> files)
+            throws Exception {
+        InstallBundlesRequest.Builder request = InstallBundlesRequest.newBuilder();
+        files.forEach(file -> request.addFiles(file.toAbsolutePath().toString()));
+        return quoin.target.carryOut(stub -> stub.installBundles(request.build()));
+    }
+
+    @Command(
+            description = "Uninstalls a bundle that nothing depends on; it stays uninstalled across restarts.",
+            mixinStandardHelpOptions = true)
+    int uninstall(@Parameters(paramLabel = "NAME") String name) throws Exception {
+        BundleRequest request = BundleRequest.newBuilder().setName(name).build();
+        return quoin.target.carryOut(stub -> stub.uninstallBundle(request));
     }
 }

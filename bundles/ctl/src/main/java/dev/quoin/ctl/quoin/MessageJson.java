@@ -16,7 +16,7 @@ final class MessageJson {
         return json(message).toString();
     }
 
-    private static JsonElement json(Object value) {
+    static JsonElement json(Object value) {
         if (value instanceof Message message) {
             JsonObject object = new JsonObject();
             for (FieldDescriptor field : message.getDescriptorForType().getFields()) {

@@ -49,8 +49,17 @@ public final class Quoin implements Runnable {
         System.exit(commandLine().execute(arguments));
     }
 
-    static CommandLine commandLine() {
-        return Commands.parser(new Quoin());
+    /** The parser of all commands. */
+    public static CommandLine commandLine() {
+        CommandLine line = Commands.parser(new Quoin());
+        String version = Quoin.class.getPackage().getImplementationVersion();
+        setVersion(line, "quoin version: " + (version == null ? "unknown" : version));
+        return line;
+    }
+
+    private static void setVersion(CommandLine line, String version) {
+        line.getCommandSpec().version(version);
+        line.getSubcommands().values().forEach(command -> setVersion(command, version));
     }
 
     @Override

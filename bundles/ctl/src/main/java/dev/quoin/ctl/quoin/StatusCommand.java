@@ -1,29 +1,59 @@
 package dev.quoin.ctl.quoin;
 
+import com.google.gson.JsonObject;
 import dev.quoin.ctl.TextTable;
+import dev.quoin.rpc.admin.ListSettingsProblemsRequest;
 import dev.quoin.rpc.admin.StatusRequest;
 import dev.quoin.rpc.admin.StatusResponse;
+import dev.quoin.rpc.grpc.admin.AdminGrpc;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParentCommand;
 
 @Command(
         name = "status",
-        description = "Shows whether the member is serving, and if not, why.",
+        description = "Shows whether the member is serving, and if not, why. Exits with 1 if it is not.",
         mixinStandardHelpOptions = true)
 final class StatusCommand implements Callable<Integer> {
     @ParentCommand
     private Quoin quoin = new Quoin();
 
+    private record Report(StatusResponse status, List<String> problems) {}
+
     @Override
     public Integer call() throws Exception {
-        quoin.target.ask(stub -> stub.status(StatusRequest.getDefaultInstance()), StatusCommand::table);
-        return 0;
+        Report report = quoin.target.query(
+                stub -> new Report(stub.status(StatusRequest.getDefaultInstance()), settingsProblems(stub)));
+        quoin.target.print(quoin.target.isJson() ? json(report) : table(report.status(), report.problems()));
+        return report.status().getReady() ? 0 : 1;
     }
 
-    static String table(StatusResponse status) {
+    private static List<String> settingsProblems(AdminGrpc.AdminBlockingStub stub) {
+        try {
+            return stub.listSettingsProblems(ListSettingsProblemsRequest.getDefaultInstance())
+                    .getProblemsList();
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
+                // An older member does not check its settings.
+                return List.of();
+            }
+            throw e;
+        }
+    }
+
+    private static String json(Report report) {
+        JsonObject object = MessageJson.json(report.status()).getAsJsonObject();
+        object.add("settings_problems", MessageJson.json(report.problems()));
+        return object + "\n";
+    }
+
+    static String table(StatusResponse status, List<String> problems) {
         TextTable table = new TextTable("MEMBER", status.getName());
         table.row("state", status.getReady() ? "serving" : "not serving: " + status.getReason());
+        problems.forEach(problem -> table.row("bad setting", problem));
         table.row("data directory", status.getDataDir());
         // The zeros of a member that is away would read as a store that has lost everything.
         if (!status.getMemberId().isEmpty()) {

@@ -60,12 +60,21 @@ final class Target {
     /** Asks one question, and prints the answer in the wanted form. */
     <T extends Message> void ask(Function<AdminGrpc.AdminBlockingStub, T> question, Function<T, String> table)
             throws CommandException {
+        T answer = query(question);
+        print(isJson() ? MessageJson.of(answer) + '\n' : table.apply(answer));
+    }
+
+    /** Asks questions on one connection. */
+    <T> T query(Function<AdminGrpc.AdminBlockingStub, T> questions) throws CommandException {
         try (Connection connection = Connection.to(socket())) {
-            T answer = question.apply(connection.questions());
-            System.out.print(isJson() ? MessageJson.of(answer) + '\n' : table.apply(answer));
+            return questions.apply(connection.questions());
         } catch (StatusRuntimeException e) {
             throw Refusals.explain(e);
         }
+    }
+
+    void print(String text) {
+        System.out.print(text);
     }
 
     /** Begins an operation and shows it to its end. Returns the exit status. */

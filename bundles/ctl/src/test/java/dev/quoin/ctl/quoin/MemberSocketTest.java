@@ -3,6 +3,7 @@ package dev.quoin.ctl.quoin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.api.operations.AdminSocketLink;
 import dev.quoin.ctl.CommandException;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -63,11 +64,22 @@ final class MemberSocketTest {
     }
 
     @Test
-    void saysThatAPathIsTooLongForASocketRatherThanThatNoMemberRuns() {
-        Path deep = directory.resolve("d".repeat(100));
+    void followsTheLinkOfALongDirectoryButNotThatOfItsCopy() throws Exception {
+        Path deep = Files.createDirectory(directory.resolve("d".repeat(159)));
+        Path copy = Files.createDirectory(directory.resolve("copy"));
+        Path socket = directory.resolve(AdminSocketLink.socketName(deep));
+        Files.createSymbolicLink(deep.resolve(MemberSocket.NAME), socket);
+        Files.createSymbolicLink(copy.resolve(MemberSocket.NAME), socket);
+
+        try (ServerSocketChannel member = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            member.bind(UnixDomainSocketAddress.of(socket));
+            assertThat(MemberSocket.address(MemberSocket.find("", directory))).isEqualTo(socket);
+            assertThatThrownBy(() -> MemberSocket.find(copy.toString(), directory))
+                    .hasMessageContaining("is not running");
+        }
+        Files.delete(socket);
         assertThatThrownBy(() -> MemberSocket.find(deep.toString(), directory))
-                .hasMessageContainingAll("too long for a socket", "a shorter or a relative --data-dir")
-                .hasMessageNotContaining("no member is running");
+                .hasMessageContaining("is not running (stale quoin.sock)");
     }
 
     /** A socket as a member opens it; it stays behind when it is closed, as after a kill. */

@@ -9,12 +9,15 @@ import dev.quoin.rpc.admin.CancelRequest;
 import dev.quoin.rpc.admin.CancelResponse;
 import dev.quoin.rpc.admin.DefragmentRequest;
 import dev.quoin.rpc.admin.FollowRequest;
+import dev.quoin.rpc.admin.InstallBundlesRequest;
 import dev.quoin.rpc.admin.ListBackendsRequest;
 import dev.quoin.rpc.admin.ListBackendsResponse;
 import dev.quoin.rpc.admin.ListBundlesRequest;
 import dev.quoin.rpc.admin.ListBundlesResponse;
 import dev.quoin.rpc.admin.ListFeaturesRequest;
 import dev.quoin.rpc.admin.ListFeaturesResponse;
+import dev.quoin.rpc.admin.ListSettingsProblemsRequest;
+import dev.quoin.rpc.admin.ListSettingsProblemsResponse;
 import dev.quoin.rpc.admin.OperationEvent;
 import dev.quoin.rpc.admin.StatusRequest;
 import dev.quoin.rpc.admin.StatusResponse;
@@ -86,6 +89,29 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void revertBundle(BundleRequest request, StreamObserver<OperationEvent> observer) {
         follow(observer, () -> operations.revert(request.getName()));
+    }
+
+    @Override
+    public void installBundles(InstallBundlesRequest request, StreamObserver<OperationEvent> observer) {
+        follow(
+                observer,
+                () -> operations.install(
+                        request.getFilesList().stream().map(Path::of).toList()));
+    }
+
+    @Override
+    public void uninstallBundle(BundleRequest request, StreamObserver<OperationEvent> observer) {
+        follow(observer, () -> operations.uninstall(request.getName()));
+    }
+
+    @Override
+    public void listSettingsProblems(
+            ListSettingsProblemsRequest request, StreamObserver<ListSettingsProblemsResponse> observer) {
+        answer(
+                observer,
+                ListSettingsProblemsResponse.newBuilder()
+                        .addAllProblems(operations.settingsProblems())
+                        .build());
     }
 
     @Override

@@ -49,7 +49,8 @@ public final class BundleDependencies {
         return false;
     }
 
-    private static boolean offersEngine(Bundle target, String engine) {
+    /** Whether a bundle provides the storage engine of this name. */
+    public static boolean offersEngine(Bundle target, String engine) {
         ServiceReference<?>[] services = target.getRegisteredServices();
         return services != null
                 && Arrays.stream(services)

@@ -12,16 +12,18 @@ public final class BundleStates {
     private final InstalledBundles bundles;
     private final Components components;
     private final Predicate<Bundle> updated;
+    private final Predicate<Bundle> added;
 
-    public BundleStates(InstalledBundles bundles, Components components, Predicate<Bundle> updated) {
+    public BundleStates(InstalledBundles bundles, Components components, Predicate<Bundle> updated, Predicate<Bundle> added) {
         this.bundles = bundles;
         this.components = components;
         this.updated = updated;
+        this.added = added;
     }
 
-    /** The bundles of the product, or all. */
+    /** The bundles of the product and those installed by command, or all. */
     public List<BundleState> list(boolean all) {
-        return bundles.list(all).stream().map(this::of).toList();
+        return bundles.list(true).stream().filter(bundle -> all || InstalledBundles.isOurs(bundle) || added.test(bundle)).map(this::of).toList();
     }
 
     /** One bundle. */

@@ -46,10 +46,13 @@ public final class MissingParts implements Absence {
         return String.join(", ", now) + (now.size() == 1 ? " is" : " are") + " not running (" + cure(now.get(0)) + ")";
     }
 
+    /** A name is that of a bundle, or of an interface that no bundle offers. */
     private static String cure(String name) {
-        return name.startsWith(InstalledBundles.PREFIX) && name.equals(name.toLowerCase(java.util.Locale.ROOT))
-                ? "quoin bundle start " + name.substring(InstalledBundles.PREFIX.length())
-                : "no installed feature provides it";
+        if (name.matches(".*\\.\\p{Lu}[^.]*")) {
+            return "no installed feature provides it";
+        }
+        return "quoin bundle start "
+                + (name.startsWith(InstalledBundles.PREFIX) ? name.substring(InstalledBundles.PREFIX.length()) : name);
     }
 
     @Override

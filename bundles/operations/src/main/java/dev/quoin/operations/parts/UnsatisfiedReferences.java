@@ -28,11 +28,11 @@ public final class UnsatisfiedReferences {
 
     /** Names of bundles that do not run and that the member needs; of interfaces, where no bundle offers them. */
     public List<String> find() {
-        List<Bundle> ours = bundles.list(false);
+        List<Bundle> all = bundles.list(true);
         Set<String> missing = new LinkedHashSet<>();
-        for (Bundle bundle : ours) {
+        for (Bundle bundle : bundles.list(false)) {
             if (InstalledBundles.name(bundle).equals(SERVER) || isDoor(bundle)) {
-                look(bundle, ours, new LinkedHashSet<>(), missing);
+                look(bundle, all, new LinkedHashSet<>(), missing);
             }
         }
         return new ArrayList<>(missing);
@@ -44,7 +44,7 @@ public final class UnsatisfiedReferences {
                 || Components.offers(bundle).contains(GRPC_SERVICE);
     }
 
-    private void look(Bundle bundle, Collection<Bundle> ours, Set<Bundle> seen, Set<String> missing) {
+    private void look(Bundle bundle, Collection<Bundle> all, Set<Bundle> seen, Set<String> missing) {
         if (!seen.add(bundle)) {
             return;
         }
@@ -53,29 +53,29 @@ public final class UnsatisfiedReferences {
             return;
         }
         for (String type : components.waitsFor(bundle)) {
-            List<Bundle> providers = Components.offering(type, ours);
+            List<Bundle> providers = Components.offering(type, all);
             if (type.startsWith(InstalledBundles.name(bundle) + '.') || providers.contains(bundle)) {
                 continue;
             }
             if (providers.isEmpty()) {
                 missing.add(type);
             } else if (providers.stream().allMatch(provider -> provider.getState() == Bundle.ACTIVE)) {
-                providers.forEach(provider -> lookBehind(provider, ours, seen, missing));
+                providers.forEach(provider -> lookBehind(provider, all, seen, missing));
             } else {
-                providers.forEach(provider -> look(provider, ours, seen, missing));
+                providers.forEach(provider -> look(provider, all, seen, missing));
             }
         }
     }
 
     /** One that runs and still does not offer its service: it lacks something that it refers to in another way. */
-    private void lookBehind(Bundle provider, Collection<Bundle> ours, Set<Bundle> seen, Set<String> missing) {
+    private void lookBehind(Bundle provider, Collection<Bundle> all, Set<Bundle> seen, Set<String> missing) {
         int before = missing.size();
-        look(provider, ours, seen, missing);
+        look(provider, all, seen, missing);
         if (missing.size() > before) {
             return;
         }
         for (String type : components.refersTo(provider)) {
-            for (Bundle further : Components.offering(type, ours)) {
+            for (Bundle further : Components.offering(type, all)) {
                 if (further.getState() != Bundle.ACTIVE) {
                     missing.add(InstalledBundles.name(further));
                 }

@@ -12,7 +12,7 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.Constants;
 
 /**
- * A jar that is to take a bundle's place.
+ * A jar that is to be installed, or to replace a bundle.
  *
  * @param name its symbolic name
  */
@@ -20,11 +20,6 @@ record CandidateJar(Path file, String name, String version) {
 
     /** Reads a jar's manifest, and refuses one that is for another bundle. */
     static CandidateJar read(Path file, Bundle target) throws OperationException {
-        if (!Files.isReadable(file)) {
-            throw new OperationException(
-                    "cannot read " + file,
-                    "The jar must be on the member's machine and readable by the member's" + " user.");
-        }
         CandidateJar jar = read(file);
         if (!jar.name.equals(InstalledBundles.name(target))) {
             throw new OperationException(
@@ -34,7 +29,12 @@ record CandidateJar(Path file, String name, String version) {
         return jar;
     }
 
-    private static CandidateJar read(Path file) throws OperationException {
+    /** Reads a jar's manifest. */
+    static CandidateJar read(Path file) throws OperationException {
+        if (!Files.isReadable(file)) {
+            throw new OperationException(
+                    "cannot read " + file, "The jar must be on the member's machine and readable by the member's user.");
+        }
         try (JarFile jar = new JarFile(file.toFile())) {
             Manifest manifest = jar.getManifest();
             Attributes attributes = manifest == null ? new Attributes() : manifest.getMainAttributes();

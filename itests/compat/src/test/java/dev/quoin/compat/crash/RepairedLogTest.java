@@ -15,6 +15,7 @@ import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +53,7 @@ class RepairedLogTest {
     private static List<KeyValue> etcdReads(Path data, Path copy) throws IOException {
         try (Stream<Path> tree = Files.walk(data)) {
             for (Path file : tree.toList()) {
-                Files.copy(file, copy.resolve(data.relativize(file).toString()));
+                Files.copy(file, copy.resolve(data.relativize(file).toString()), LinkOption.NOFOLLOW_LINKS);
             }
         }
         Files.copy(data.resolveSibling(data.getFileName() + ".peer-port"), Path.of(copy + ".peer-port"));

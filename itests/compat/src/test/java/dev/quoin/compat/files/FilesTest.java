@@ -8,6 +8,7 @@ import dev.quoin.compat.State;
 import dev.quoin.env.fixture.Etcdctl;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -168,7 +169,7 @@ class FilesTest {
             if (Files.isDirectory(path)) {
                 Files.createDirectories(target);
             } else {
-                Files.copy(path, target);
+                Files.copy(path, target, LinkOption.NOFOLLOW_LINKS);
             }
         }
     }

@@ -49,7 +49,7 @@ final class StopTest {
             assertThat(refused.getDescription()).contains("dev.quoin." + name);
             member.awaitAnswer("/readyz", "dev.quoin." + name + " is not running (quoin bundle start " + name + ")");
             assertThat(member.log()).contains("the member is not serving: dev.quoin." + name);
-            assertThat(member.done("status"))
+            assertThat(member.quoin("status").text())
                     .contains("not serving: dev.quoin." + name)
                     .doesNotContainPattern("revision +0");
             assertThat(member.done("bundles")).containsPattern("dev\\.quoin\\." + name + " .*stopped");

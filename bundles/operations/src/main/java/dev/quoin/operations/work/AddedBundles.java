@@ -1,0 +1,91 @@
+package dev.quoin.operations.work;
+
+import dev.quoin.api.operations.OperationException;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
+
+/**
+ * The directory from which the launcher repeats installs and uninstalls at each start. It holds the jars that were
+ * installed, and for each uninstalled bundle of the distribution an empty file {@code <its jar>.uninstalled}.
+ */
+public final class AddedBundles {
+    private static final String UNINSTALLED = ".uninstalled";
+
+    private final @Nullable Path directory;
+
+    /** Null in a container, which persists bundles itself. */
+    public AddedBundles(@Nullable Path directory) {
+        this.directory = directory;
+    }
+
+    /** Whether a bundle was installed from this directory. */
+    public boolean contains(Bundle bundle) {
+        return directory != null
+                && bundle.getLocation().startsWith(directory.resolve("x").toUri().toString().replaceFirst("x/?$", ""));
+    }
+
+    /** Where the jar of a new bundle will stay. */
+    Path place(CandidateJar jar) {
+        return directory == null ? jar.file().toAbsolutePath() : directory.resolve(jar.name() + ".jar");
+    }
+
+    /** Copies a jar to its place, durably and atomically. */
+    void keep(CandidateJar jar) throws OperationException {
+        if (directory == null) {
+            return;
+        }
+        Path staged = directory.resolve(jar.name() + ".new");
+        try {
+            Files.createDirectories(directory);
+            Files.copy(jar.file(), staged, StandardCopyOption.REPLACE_EXISTING);
+            sync(staged);
+            Files.move(staged, place(jar), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            sync(directory);
+            sync(directory.resolve(".."));
+        } catch (IOException e) {
+            throw new OperationException(
+                    "cannot copy " + jar.file() + " to " + directory + ": " + e,
+                    "Check free space and write permission.",
+                    e);
+        }
+    }
+
+    /** Keeps a bundle from being installed at the next start. */
+    void remove(Bundle bundle) throws OperationException {
+        if (directory == null) {
+            return;
+        }
+        String location = bundle.getLocation();
+        try {
+            Files.createDirectories(directory);
+            if (contains(bundle)) {
+                Files.deleteIfExists(Path.of(URI.create(location)));
+            } else {
+                Files.writeString(
+                        directory.resolve(location.substring(location.lastIndexOf('/') + 1) + UNINSTALLED), "");
+            }
+            sync(directory);
+        } catch (IOException e) {
+            throw new OperationException(
+                    "cannot write to " + directory + ": " + e, "Check free space and write permission.", e);
+        }
+    }
+
+    private static void sync(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
+    }
+
+    /** Whether the launcher, and not a container, starts the bundles. */
+    boolean isUsed() {
+        return directory != null;
+    }
+}

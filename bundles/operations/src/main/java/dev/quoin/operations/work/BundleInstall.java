@@ -1,0 +1,192 @@
+package dev.quoin.operations.work;
+
+import dev.quoin.api.operations.OperationException;
+import dev.quoin.api.server.Ready;
+import dev.quoin.operations.parts.Components;
+import dev.quoin.operations.parts.InstalledBundles;
+import dev.quoin.operations.parts.MissingRequirements;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleException;
+import org.osgi.framework.Constants;
+import org.osgi.framework.wiring.FrameworkWiring;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Installs, resolves and starts new bundles, and then persists them. After any failure none of them stays. */
+public final class BundleInstall {
+    private static final Logger LOG = LoggerFactory.getLogger(BundleInstall.class);
+    private static final int FILES_MAX = 256;
+
+    private final BundleContext context;
+    private final InstalledBundles bundles;
+    private final Components components;
+    private final AddedBundles added;
+    private final Overrides overrides;
+
+    public BundleInstall(
+            BundleContext context,
+            InstalledBundles bundles,
+            Components components,
+            AddedBundles added,
+            Overrides overrides) {
+        this.context = context;
+        this.bundles = bundles;
+        this.components = components;
+        this.added = added;
+        this.overrides = overrides;
+    }
+
+    /** Returns the result, for a person. */
+    public String install(RunningOperation operation, List<Path> files) throws OperationException {
+        List<CandidateJar> jars = read(files);
+        List<Bundle> installed = new ArrayList<>();
+        try {
+            for (CandidateJar jar : jars) {
+                installed.add(install(jar));
+            }
+            resolve(installed);
+            operation.now("starting");
+            for (Bundle bundle : installed) {
+                start(bundle);
+            }
+            for (Bundle bundle : installed) {
+                requireWorking(bundle);
+                overrides.remove(bundle);
+            }
+            for (CandidateJar jar : jars) {
+                added.keep(jar);
+            }
+        } catch (OperationException e) {
+            installed.forEach(this::rollBack);
+            throw new OperationException(e.reason() + "; nothing was installed", e.advice(), e);
+        } catch (RuntimeException e) {
+            installed.forEach(this::rollBack);
+            throw e;
+        }
+        return jars.stream()
+                .map(jar -> jar.name() + " " + jar.version())
+                .collect(Collectors.joining(", ", "installed ", ""));
+    }
+
+    private List<CandidateJar> read(List<Path> files) throws OperationException {
+        if (files.isEmpty() || files.size() > FILES_MAX) {
+            throw new OperationException("expected 1 to " + FILES_MAX + " jars, got " + files.size(), "");
+        }
+        List<CandidateJar> jars = new ArrayList<>();
+        Set<String> names = new HashSet<>();
+        for (Path file : files) {
+            CandidateJar jar = CandidateJar.read(file);
+            // The name becomes a file name.
+            if (!jar.name().matches("[\\w-][\\w.-]{0,199}")) {
+                throw new OperationException(file + " has an invalid Bundle-SymbolicName", "Fix its manifest.");
+            }
+            if (!names.add(jar.name())) {
+                throw new OperationException("two of the jars are " + jar.name(), "Pass one of them.");
+            }
+            for (Bundle present : bundles.list(true)) {
+                if (InstalledBundles.name(present).equals(jar.name())) {
+                    throw new OperationException(
+                            jar.name() + " " + present.getVersion() + " is already installed",
+                            "To replace it: quoin bundle update " + InstalledBundles.shortName(present) + " " + file);
+                }
+            }
+            jars.add(jar);
+        }
+        return jars;
+    }
+
+    private Bundle install(CandidateJar jar) throws OperationException {
+        String location = added.place(jar).toUri().toString();
+        if (context.getBundle(location) != null) {
+            throw new OperationException("another bundle was installed from " + location, "Uninstall it first.");
+        }
+        try (InputStream in = Files.newInputStream(jar.file())) {
+            return context.installBundle(location, in);
+        } catch (BundleException | IOException e) {
+            throw new OperationException(
+                    "the framework rejects " + jar.file() + ": " + e.getMessage(),
+                    "Check that it is a valid OSGi bundle.",
+                    e);
+        }
+    }
+
+    /** Names every missing requirement. Conflicts between providers are left to {@link #start} to report. */
+    private void resolve(List<Bundle> installed) throws OperationException {
+        FrameworkWiring wiring = wiring();
+        List<String> missing = new ArrayList<>();
+        for (Bundle bundle : installed) {
+            if (InstalledBundles.isFragment(bundle)) {
+                throw new OperationException(
+                        InstalledBundles.name(bundle) + " is a fragment, which cannot be added to a running member",
+                        "Add it with quoin-distribution.");
+            }
+            List<String> requirements = MissingRequirements.of(bundle, wiring);
+            if (!requirements.isEmpty()) {
+                missing.add(InstalledBundles.name(bundle) + " cannot be resolved: missing "
+                        + String.join(", ", requirements));
+            }
+        }
+        if (!missing.isEmpty()) {
+            throw new OperationException(
+                    String.join("; ", missing), "Pass the bundles that provide what is missing in the same command.");
+        }
+    }
+
+    private void start(Bundle bundle) throws OperationException {
+        try {
+            bundle.start(Bundle.START_ACTIVATION_POLICY | (added.isUsed() ? Bundle.START_TRANSIENT : 0));
+        } catch (BundleException e) {
+            throw new OperationException(
+                    InstalledBundles.name(bundle) + " failed to start: " + e.getMessage(),
+                    "See the member's log for details.",
+                    e);
+        }
+    }
+
+    /** A service that an installed bundle declares may come later, as the member does while it is away. */
+    private void requireWorking(Bundle bundle) throws OperationException {
+        if (absent(components.waitsFor(bundle)).isEmpty()) {
+            return;
+        }
+        List<String> absent = absent(components.stillWaitsFor(bundle));
+        if (!absent.isEmpty()) {
+            throw new OperationException(
+                    InstalledBundles.name(bundle) + " requires " + String.join(", ", absent)
+                            + ", which no bundle provides",
+                    "Pass a provider in the same command.");
+        }
+    }
+
+    private List<String> absent(Set<String> services) {
+        List<Bundle> all = bundles.list(true);
+        return services.stream()
+                .filter(type -> !type.equals(Ready.class.getName()))
+                .filter(type -> Components.offering(type, all).isEmpty())
+                .toList();
+    }
+
+    private void rollBack(Bundle bundle) {
+        try {
+            if (added.contains(bundle)) {
+                added.remove(bundle);
+            }
+            bundle.uninstall();
+        } catch (BundleException | OperationException e) {
+            LOG.error("failed to roll back the install of " + InstalledBundles.name(bundle), e);
+        }
+    }
+
+    private FrameworkWiring wiring() {
+        return context.getBundle(Constants.SYSTEM_BUNDLE_ID).adapt(FrameworkWiring.class);
+    }
+}

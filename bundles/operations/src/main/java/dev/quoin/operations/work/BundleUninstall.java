@@ -1,0 +1,108 @@
+package dev.quoin.operations.work;
+
+import dev.quoin.api.backend.BackendFactory;
+import dev.quoin.api.operations.OperationException;
+import dev.quoin.operations.parts.BundleDependencies;
+import dev.quoin.operations.parts.InstalledBundles;
+import dev.quoin.operations.parts.MissingParts;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleException;
+import org.osgi.framework.Constants;
+import org.osgi.framework.wiring.BundleWiring;
+
+/** Uninstalls a bundle, unless the member or another bundle depends on it. */
+public final class BundleUninstall {
+    /**
+     * The member may need these although it is not bound to them now, or cannot be reached or managed without them.
+     */
+    private static final Set<String> ESSENTIAL = Set.of("auth", "endpoint", "operations", "peer", "settings");
+
+    private final BundleDependencies needs;
+    private final AddedBundles added;
+    private final Overrides overrides;
+    private final MissingParts missing;
+    private final Readiness readiness;
+    private final Supplier<String> engine;
+
+    /** {@code engine} names the active storage engine, or is empty while no store is open. */
+    public BundleUninstall(
+            BundleDependencies needs,
+            AddedBundles added,
+            Overrides overrides,
+            MissingParts missing,
+            Readiness readiness,
+            Supplier<String> engine) {
+        this.needs = needs;
+        this.added = added;
+        this.overrides = overrides;
+        this.missing = missing;
+        this.readiness = readiness;
+        this.engine = engine;
+    }
+
+    /** Returns the result, for a person. */
+    public String uninstall(Bundle target) throws OperationException {
+        refuseIfMemberNeeds(target);
+        refuseIfImported(target);
+        added.remove(target);
+        overrides.remove(target);
+        try {
+            target.uninstall();
+        } catch (BundleException e) {
+            throw new OperationException(
+                    "the framework cannot uninstall " + InstalledBundles.name(target) + ": " + e.getMessage(),
+                    "Restart the member to remove it.",
+                    e);
+        }
+        missing.look();
+        return "uninstalled";
+    }
+
+    private void refuseIfMemberNeeds(Bundle target) throws OperationException {
+        String name = InstalledBundles.name(target);
+        String active = engine.get();
+        if (BundleDependencies.offersEngine(target, active)) {
+            throw new OperationException(
+                    name + " is the storage engine in use (" + active + ")",
+                    "Switch to another engine first: quoin backend switch NAME");
+        }
+        boolean essential = InstalledBundles.isOurs(target) && ESSENTIAL.contains(InstalledBundles.shortName(target));
+        if (essential || needs.memberLivesOn(target, active)) {
+            throw new OperationException(
+                    "the member needs " + name,
+                    "To replace it, use quoin bundle update. To leave out a feature, edit etc/features.cfg.");
+        }
+        // Only a serving member shows what it is bound to: a stopped engine may still hold the store.
+        boolean serving = readiness.isReady() && !active.isEmpty();
+        boolean mayBeEngine =
+                String.valueOf(target.getHeaders("").get(Constants.IMPORT_PACKAGE))
+                        .contains(BackendFactory.class.getPackageName());
+        if (!serving && (mayBeEngine || InstalledBundles.isOurs(target))) {
+            throw new OperationException(
+                    "the member is not serving, and may need " + name + " to start",
+                    "quoin status shows the cause. Try again when the member is serving.");
+        }
+    }
+
+    private static void refuseIfImported(Bundle target) throws OperationException {
+        BundleWiring wiring = target.adapt(BundleWiring.class);
+        if (wiring == null) {
+            return;
+        }
+        List<String> users = wiring.getProvidedWires(null).stream()
+                .map(wire -> wire.getRequirer().getBundle())
+                .filter(user -> !user.equals(target) && user.getState() != Bundle.UNINSTALLED)
+                .map(InstalledBundles::name)
+                .distinct()
+                .sorted()
+                .toList();
+        if (!users.isEmpty()) {
+            throw new OperationException(
+                    InstalledBundles.name(target) + " is required by " + String.join(", ", users),
+                    "Uninstall those bundles first.");
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package dev.quoin.launcher.update;
+
+import dev.quoin.launcher.flags.Refusal;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleException;
+
+/**
+ * Repeats {@code quoin bundle install} and {@code uninstall} at a start. The directory holds the installed jars, and for each
+ * uninstalled bundle of the distribution an empty file {@code <its jar>.uninstalled}.
+ *
+ * <p>An added bundle that no longer fits, as after an upgrade, is reported and does not keep the member from starting.
+ */
+public final class AddedBundles {
+    /** That of the client APIs. */
+    public static final int START_LEVEL = 30;
+
+    private final @Nullable Path directory;
+    private final Consumer<String> warnings;
+    private final List<Bundle> installed = new ArrayList<>();
+
+    /** {@code directory} is null, or does not exist, where nothing was installed. */
+    public AddedBundles(@Nullable String directory, Consumer<String> warnings) {
+        this.directory = directory == null ? null : Path.of(directory);
+        this.warnings = warnings;
+    }
+
+    /** Whether a jar of the distribution is to be left out. */
+    public boolean isUninstalled(Path jar) {
+        return directory != null && Files.exists(directory.resolve(jar.getFileName() + ".uninstalled"));
+    }
+
+    /** Installs the jars. The distribution's bundles must be installed before: they take precedence. */
+    public List<Bundle> install(BundleContext context, Updates updates) throws Refusal {
+        for (Path jar : jars()) {
+            try {
+                Bundle bundle = updates.install(context, jar, jar.toUri().toString());
+                if (isDuplicate(context, bundle)) {
+                    updates.installed().remove(bundle);
+                    bundle.uninstall();
+                    warnings.accept("ignoring " + jar + ": " + bundle.getSymbolicName()
+                            + " is already installed; delete the file");
+                } else {
+                    installed.add(bundle);
+                }
+            } catch (Refusal | BundleException e) {
+                warnings.accept("ignoring " + jar + ": " + e.getMessage());
+            }
+        }
+        return installed;
+    }
+
+    private List<Path> jars() throws Refusal {
+        if (directory == null || !Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.toString().endsWith(".jar"))
+                    .filter(file -> !String.valueOf(file.getFileName()).startsWith("."))
+                    .sorted()
+                    .toList();
+        } catch (IOException e) {
+            throw new Refusal(Refusal.Form.FATAL, "cannot read " + directory + ": " + e);
+        }
+    }
+
+    private static boolean isDuplicate(BundleContext context, Bundle bundle) {
+        return Arrays.stream(context.getBundles())
+                .anyMatch(other ->
+                        !other.equals(bundle) && Objects.equals(other.getSymbolicName(), bundle.getSymbolicName()));
+    }
+
+    public boolean contains(Bundle bundle) {
+        return installed.contains(bundle);
+    }
+
+    /** Reports an added bundle that did not start. */
+    public void failed(Bundle bundle, BundleException failure) {
+        warnings.accept("the installed bundle " + bundle.getSymbolicName() + " does not start: " + failure.getMessage()
+                + "; update or uninstall it with quoin bundle");
+    }
+}
