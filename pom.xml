@@ -41,6 +41,7 @@
     <module>bundles/v3</module>
     <module>bundles/v3.gateway</module>
     <module>bundles/v2</module>
+    <module>bundles/kubernetes</module>
     <module>bundles/console</module>
     <module>bundles/profiling</module>
     <module>bundles/tracing</module>

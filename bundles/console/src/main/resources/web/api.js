@@ -1,5 +1,5 @@
 // Calls to the member: the JSON gateway, and the console's own routes.
-import { prefixEnd, rangeOf } from "./bytes.js";
+import { prefixEnd, rangeOf, toArray } from "./bytes.js";
 import { failure, field, fill, h, input, muted } from "./dom.js";
 
 const LOGIN_NEEDED = /user name is empty|invalid auth token|revision of auth store is old/;
@@ -84,6 +84,7 @@ async function authorized(url, options) {
 const post = (path, body, options) => authorized(`../v3/${path}`, { method: "POST", body: JSON.stringify(body || {}), ...options });
 export const v3 = async (path, body, options) => (await post(path, body, options)).json();
 export const own = async (path, method) => (await authorized(`api/${path}`, { method })).json();
+export const kubernetesJson = async (bytes) => (await authorized("api/kubernetes", { method: "POST", body: toArray(bytes) })).text();
 
 /** Yields each message of a streamed response. */
 export async function* stream(path, body, signal) {

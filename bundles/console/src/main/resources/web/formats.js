@@ -1,64 +1,18 @@
 // Renders values as text, JSON, hex and Kubernetes objects, and compares two of them.
-import { hexByte, plainText, show, toText } from "./bytes.js";
+import { kubernetesJson } from "./api.js";
+import { fromText, hexByte, plainText, show, toText } from "./bytes.js";
 
 const KUBERNETES = "k8s\0";
 const DEPTH_MAX = 32;
 const DIFF_CELLS_MAX = 4e6;
 
-// The parts of Kubernetes' protobuf schema that all kinds share: field number to [name, schema].
-const TEXT = {};
-const ENTRY = { 1: ["key", TEXT], 2: ["value", TEXT] };
-const TIME = { 1: ["seconds"], 2: ["nanos"] };
-const OBJECT = {
-  1: ["metadata", {
-    1: ["name", TEXT], 2: ["generateName", TEXT], 3: ["namespace", TEXT], 4: ["selfLink", TEXT], 5: ["uid", TEXT],
-    6: ["resourceVersion", TEXT], 7: ["generation"], 8: ["creationTimestamp", TIME], 9: ["deletionTimestamp", TIME],
-    10: ["deletionGracePeriodSeconds"], 11: ["labels", ENTRY], 12: ["annotations", ENTRY], 13: ["ownerReferences"],
-    14: ["finalizers", TEXT], 17: ["managedFields"],
-  }],
-};
-
-/** The fields of a protobuf message as `[number, value]`; null if the bytes are no message. */
-function fields(bytes) {
-  const found = [];
-  let at = 0;
-  const varint = () => {
-    let value = BigInt(0);
-    for (let shift = 0; shift < 70 && at < bytes.length; shift += 7) {
-      const byte = bytes.charCodeAt(at++);
-      value |= BigInt(byte & 127) << BigInt(shift);
-      if (byte < 128) return BigInt.asIntN(64, value);
-    }
-    return NaN;
-  };
-  while (at < bytes.length) {
-    const tag = Number(varint());
-    const wire = tag & 7;
-    if (!(tag >= 8 && tag < 2 ** 31) || ![0, 1, 2, 5].includes(wire)) return null;
-    const value = wire === 1 ? 8 : wire === 5 ? 4 : varint();
-    const length = wire ? Number(value) : 0;
-    if (Number.isNaN(value) || length < 0 || at + length > bytes.length) return null;
-    found.push([tag >> 3, wire ? bytes.slice(at, (at += length)) : value]);
+async function kubernetes(bytes) {
+  try {
+    return json(fromText(await kubernetesJson(bytes)));
+  } catch (error) {
+    if (error.status !== 422) throw error;
+    return `Not decoded: ${error.message}.\n\n${hex(bytes)}`;
   }
-  return found;
-}
-
-function outline(message, schema, depth) {
-  return message.map(([number, value]) => {
-    const [name, inner] = schema[number] || [number];
-    const label = `${"  ".repeat(depth)}${name}:`;
-    if (typeof value !== "string") return `${label} ${value}\n`;
-    const isText = inner === TEXT || (!inner && !/[^ -\xff]/.test(value));
-    const nested = !isText && depth < DEPTH_MAX && fields(value);
-    return nested ? `${label}\n${outline(nested, inner || {}, depth + 1)}` : `${label} "${show(value)}"\n`;
-  }).join("");
-}
-
-function kubernetes(bytes) {
-  const envelope = bytes.startsWith(KUBERNETES) && fields(bytes.slice(KUBERNETES.length));
-  if (!envelope) return null;
-  const [type, object] = [1, 2].map((number) => fields(String(new Map(envelope).get(number) || "")));
-  return type && object && outline(type, { 1: ["apiVersion", TEXT], 2: ["kind", TEXT] }, 0) + outline(object, OBJECT, 0);
 }
 
 /** Indents the tokens as they are: printing the parsed value would round large numbers and drop repeated names. */
@@ -86,17 +40,18 @@ function hex(bytes) {
     `${(i * 16).toString(16).padStart(6, "0")}  ${Array.from(part, hexByte).join(" ").padEnd(47)}  ${part.replace(/[^ -~]/g, ".")}`).join("\n");
 }
 
-/** The formats that fit a value, the best first, as `[name, render]`. */
+/** The formats that fit a value, the best first, as `[name, render]`. `render` may return a promise. */
 export function formats(bytes) {
-  const decoded = [["Kubernetes", kubernetes(bytes)], ["JSON", json(bytes)], ["Text", plainText(bytes)]]
+  const decoded = [["JSON", json(bytes)], ["Text", plainText(bytes)]]
     .filter(([, text]) => text !== null).map(([name, text]) => [name, () => text]);
   const escaped = plainText(bytes) === null ? [["Text", () => bytes.split("\n").map(show).join("\n")]] : [];
-  return [...decoded, ["Hex", () => hex(bytes)], ...escaped];
+  const object = bytes.startsWith(KUBERNETES) ? [["Kubernetes", () => kubernetes(bytes)]] : [];
+  return [...object, ...decoded, ["Hex", () => hex(bytes)], ...escaped];
 }
 
 /** The lines of both values as `[sign, line]`. A changed part too large to align is shown as removed and added whole. */
-export function diff(before, after) {
-  const [a, b] = [before, after].map((bytes) => (bytes ? formats(bytes)[0][1]().split("\n") : []));
+export async function diff(before, after) {
+  const [a, b] = await Promise.all([before, after].map(async (bytes) => (bytes ? (await formats(bytes)[0][1]()).split("\n") : [])));
   let start = 0;
   let tail = 0;
   while (start < Math.min(a.length, b.length) && a[start] === b[start]) start++;

@@ -1,8 +1,9 @@
-// The Keys page: the tree, the live watch and the v2 tree.
-import { readableRanges, send, v3, watch } from "./api.js";
-import { decode, fromText, parseKey, prefixEnd, range, show } from "./bytes.js";
+// The Keys page: the tree and the live watch.
+import { readableRanges, v3, watch } from "./api.js";
+import { decode, parseKey, prefixEnd, range, show } from "./bytes.js";
 import { bad, button, card, field, fill, folder, form, h, input, LINK, load, muted, paged, table } from "./dom.js";
-import { openKey, viewer } from "./value.js";
+import { v2Tree } from "./v2.js";
+import { openKey } from "./value.js";
 
 const PAGE = 200;
 const REQUESTS_PER_PAGE = 25;
@@ -41,25 +42,6 @@ function tree(prefix, open) {
       (isFolder ? folder(label(name), () => tree(name, open)) : button(label(name), () => open(name), LINK)));
     return { items, next };
   }, prefix ? "No keys with this prefix." : "There are no keys yet. Enter a key and choose Open key to create it.");
-}
-
-async function v2Tree(path, open) {
-  const read = async (key) => (await (await send(`../v2/keys${key.split("/").map(encodeURIComponent).join("/")}?sorted=true`)).json()).node;
-  const directory = await read(path).catch((error) => {
-    if (error.status !== 404 || error.body.errorCode) throw error;
-  });
-  if (!directory) return muted("The v2 API is off on this member.");
-  const nodes = directory.nodes || [];
-  const item = (node) => {
-    const name = show(fromText(node.key.split("/").pop()));
-    return node.dir ? folder(`${name}/`, () => v2Tree(node.key, open)) : button(name, () => open(async () => {
-      const { key, value, modifiedIndex, ttl } = await read(node.key);
-      return [h("h2", {}, show(fromText(key))), muted(`v2 · modified at index ${modifiedIndex}`, ttl && ` · expires in ${ttl} s`),
-        viewer(fromText(value || ""))];
-    }), LINK);
-  };
-  return paged((start = 0) =>
-    ({ items: nodes.slice(start, start + PAGE).map(item), next: start + PAGE < nodes.length ? start + PAGE : undefined }), "No v2 keys.");
 }
 
 /** A controller that also aborts with its page. */

@@ -1,5 +1,5 @@
 // The Space page: usage by prefix, and maintenance.
-import { metrics, own, readableRanges, session, stream, total, v3 } from "./api.js";
+import { metrics, own, readableRanges, session, sleep, stream, total, v3 } from "./api.js";
 import { decode, hexId, parseKey, range, show, toArray } from "./bytes.js";
 import { action, ask, button, card, count, DANGER, failure, field, fill, form, good, h, input, LINK, load, muted, plural, progress, row, size, table } from "./dom.js";
 import { follow } from "./parts.js";
@@ -102,11 +102,16 @@ async function compact(outcome) {
   if (!(await ask("Compact history", `This removes, on all members, every overwritten or deleted version up to revision ${revision}.`,
     "Current values stay. Reads and watches at earlier revisions will fail. This cannot be undone."))) return "";
   const began = Date.now();
-  const tick = () => fill(outcome, progress(`Compacting to revision ${revision}… ${Math.round((Date.now() - began) / 1000)} s`));
-  const timer = setInterval(tick, 1000);
-  tick();
-  await v3("kv/compaction", { revision, physical: true }, { signal: null }).finally(() => clearInterval(timer));
-  return good(`Compacted to revision ${revision}. Defragment to return the space to the disk.`);
+  const counter = async () => total(await metrics(), "etcd_debugging_mvcc_db_compaction_keys_total");
+  const before = await counter();
+  const compaction = v3("kv/compaction", { revision, physical: true }, { signal: null }).then(() => true);
+  let removed = 0;
+  for (let done = false; !done; removed = (await counter()) - before) {
+    const seconds = Math.round((Date.now() - began) / 1000);
+    fill(outcome, progress(`Compacting to revision ${revision}: ${plural(removed, "version")} removed in ${seconds} s`));
+    done = await Promise.race([compaction, sleep(1000)]);
+  }
+  return good(`Compacted to revision ${revision}, and removed ${plural(removed, "version")}. Defragment to return the space to the disk.`);
 }
 
 async function defragment(outcome, signal) {

@@ -10,16 +10,16 @@ export function viewer(bytes) {
   const text = h("pre", { id: "value", tabindex: 0 });
   const buttons = formats(bytes).map(([name, render]) => button(name, (event) => {
     buttons.forEach((each) => each.setAttribute("aria-pressed", each === event.target));
-    fill(text, render());
+    load(text, render);
   }));
   buttons[0].click();
   const encrypted = bytes.startsWith("k8s:enc:") && muted("Kubernetes has encrypted this value.");
   return bytes ? [row(buttons), encrypted, text] : muted("The value is empty.");
 }
 
-function changes(before, after) {
+async function changes(before, after) {
   const runs = [];
-  for (const [sign, line] of diff(before, after)) {
+  for (const [sign, line] of await diff(before, after)) {
     if (!runs.length || runs[runs.length - 1].sign !== sign) runs.push({ sign, text: "" });
     runs[runs.length - 1].text += `${sign} ${line}\n`;
   }

@@ -119,7 +119,7 @@ public final class ClientBuilder {
     }
 
     /**
-     * Where callbacks of dialled endpoints run. Default: a pool of daemon threads, on which they may block. With {@code
+     * Where callbacks of dialled endpoints run. Default: a pool of up to 4,096 daemon threads, on which they may block. With {@code
      * Runnable::run} they run on the I/O thread and must not block.
      */
     @CanIgnoreReturnValue

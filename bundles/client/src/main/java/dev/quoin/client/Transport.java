@@ -3,16 +3,20 @@ package dev.quoin.client;
 import io.grpc.Channel;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The threads and connections of one client. gRPC's shared threads are avoided because they would outlive a bundle. */
 final class Transport implements AutoCloseable {
+    /** With so many callbacks running, the next runs on the thread that submits it, which then reads no further response. */
+    private static final int THREADS_MAX = 4096;
+
     private static final int IDLE_SECONDS = 10;
     private static final int CLOSE_SECONDS_MAX = 1;
 
@@ -23,7 +27,14 @@ final class Transport implements AutoCloseable {
         return thread;
     };
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, threads);
-    private final ExecutorService pool = Executors.newCachedThreadPool(threads);
+    private final ExecutorService pool = new ThreadPoolExecutor(
+            0,
+            THREADS_MAX,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            threads,
+            (task, full) -> task.run());
     private volatile @Nullable Dialer dialer;
 
     Transport(ClientBuilder settings) {

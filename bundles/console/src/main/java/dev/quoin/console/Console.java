@@ -1,5 +1,6 @@
 package dev.quoin.console;
 
+import dev.quoin.api.endpoint.ClientTls;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.operations.Operations;
@@ -9,6 +10,7 @@ import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.rpc.etcdserverpb.MemberListRequest;
+import dev.quoin.rpc.etcdserverpb.MemberListResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
@@ -20,6 +22,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -34,9 +37,10 @@ final class Console implements AutoCloseable {
     private static final Pattern FILE = Pattern.compile("(?:uplot/)?[A-Za-z0-9]+(?:\\.[a-z]+)?\\.(html|js|css|svg)");
     private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "js", "text/javascript", "css", "text/css", "svg", "image/svg+xml");
-    private static final Set<String> ACTIONS = Set.of("api/backend", "api/defragment");
+    private static final Set<String> ACTIONS = Set.of("api/backend", "api/defragment", "api/kubernetes");
 
-    private final MemberProbe probe = new MemberProbe();
+    private final MemberProbe probe;
+    private final KubernetesValues kubernetes = new KubernetesValues();
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
             THREADS, THREADS, 30, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), task -> {
                 Thread thread = new Thread(task, "console");
@@ -44,7 +48,8 @@ final class Console implements AutoCloseable {
                 return thread;
             });
 
-    Console() {
+    Console(Supplier<@Nullable ClientTls> tls) {
+        probe = new MemberProbe(tls);
         threads.allowCoreThreadTimeOut(true);
     }
 
@@ -87,14 +92,13 @@ final class Console implements AutoCloseable {
         Caller caller = new Caller(request.header("authorization").replaceFirst("^Bearer +", ""), request.commonName());
         Consumer<Function<String, Response>> asRoot = work -> member.auth()
                 .requireRoot(caller, PATH + name, reply(responder, user -> later(responder, () -> work.apply(user))));
+        // Any user may list the members.
+        Consumer<Consumer<MemberListResponse>> asUser =
+                next -> member.cluster().list(caller, MemberListRequest.getDefaultInstance(), reply(responder, next));
         switch (name) {
             case "api/session" -> session(member, caller, responder);
-            case "api/members" ->
-                member.cluster()
-                        .list(
-                                caller,
-                                MemberListRequest.getDefaultInstance(),
-                                reply(responder, list -> later(responder, () -> probe.members(list))));
+            case "api/members" -> asUser.accept(list -> later(responder, () -> probe.members(list)));
+            case "api/kubernetes" -> asUser.accept(list -> later(responder, () -> kubernetes.decode(request.body())));
             case "api/parts" -> asRoot.accept(user -> Parts.state(operations, user));
             case "api/backend" ->
                 asRoot.accept(user -> Parts.switchBackend(operations, user, request.parameter("name")));

@@ -1,5 +1,6 @@
 package dev.quoin.console;
 
+import dev.quoin.api.endpoint.ClientTls;
 import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
@@ -35,7 +36,6 @@ public final class ConsoleComponent implements HttpHandler {
         boolean enable$_$console() default false;
     }
 
-    private final Console console = new Console();
     private volatile boolean enabled;
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
@@ -43,6 +43,11 @@ public final class ConsoleComponent implements HttpHandler {
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable Operations operations;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+    private volatile @Nullable ClientTls tls;
+
+    private final Console console = new Console(() -> tls);
 
     @Activate
     @Modified

@@ -2,8 +2,10 @@ package dev.quoin.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quoin.api.endpoint.ClientTls;
 import dev.quoin.rpc.etcdserverpb.MemberListResponse;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -14,11 +16,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads each member's {@code /metrics} at its advertised client URL, because the page may only talk to its own origin. No
- * credentials are sent.
+ * token is sent; over TLS, the member presents its certificate.
  */
 final class MemberProbe {
 
@@ -30,7 +34,12 @@ final class MemberProbe {
             "etcd_mvcc_db_total_size_in_bytes", "size",
             "etcd_server_quota_backend_bytes", "quota");
 
+    private final Supplier<@Nullable ClientTls> tls;
     private @Nullable HttpClient http;
+
+    MemberProbe(Supplier<@Nullable ClientTls> tls) {
+        this.tls = tls;
+    }
 
     /** Blocks until every member has answered or timed out. */
     Response members(MemberListResponse list) {
@@ -54,17 +63,20 @@ final class MemberProbe {
 
     private CompletableFuture<String> metrics(String url) {
         HttpRequest request;
+        HttpClient client;
         try {
             request = HttpRequest.newBuilder(URI.create(url + "/metrics")).build();
+            client = http(url.startsWith("https:") ? tls.get() : null);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
         } catch (IllegalArgumentException e) {
             return CompletableFuture.failedFuture(new IllegalArgumentException("it has no HTTP client URL"));
         }
         ByteArrayOutputStream body = new ByteArrayOutputStream();
-        var exchange = http().sendAsync(
-                        request,
-                        HttpResponse.BodyHandlers.ofByteArrayConsumer(
-                                part -> part.filter(bytes -> body.size() < METRICS_BYTES_MAX)
-                                        .ifPresent(body::writeBytes)));
+        var exchange = client.sendAsync(
+                request,
+                HttpResponse.BodyHandlers.ofByteArrayConsumer(part ->
+                        part.filter(bytes -> body.size() < METRICS_BYTES_MAX).ifPresent(body::writeBytes)));
         return exchange.thenApply(response -> body.toString(UTF_8))
                 .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .whenComplete((text, failure) -> exchange.cancel(true));
@@ -91,13 +103,13 @@ final class MemberProbe {
         return message == null ? "no answer" : message;
     }
 
-    /** Made on first use: it has a thread of its own. */
-    private synchronized HttpClient http() {
-        if (http == null) {
-            http = HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .proxy(HttpClient.Builder.NO_PROXY)
-                    .build();
+    /** Made on first use, because it has a thread of its own, and again when the certificates change. */
+    private synchronized HttpClient http(@Nullable ClientTls needed) throws IOException {
+        SSLContext context = needed == null ? null : needed.context();
+        if (http == null || (context != null && !context.equals(http.sslContext()))) {
+            HttpClient.Builder builder =
+                    HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).proxy(HttpClient.Builder.NO_PROXY);
+            http = (context == null ? builder : builder.sslContext(context)).build();
         }
         return http;
     }

@@ -1,18 +1,21 @@
 package dev.quoin.endpoint;
 
+import dev.quoin.api.endpoint.ClientTls;
 import dev.quoin.api.endpoint.PeerTls;
 import dev.quoin.endpoint.tls.MemberTls;
 import dev.quoin.endpoint.tls.TlsFiles;
 import dev.quoin.endpoint.tls.TlsFilesException;
 import java.io.IOException;
 import java.util.Objects;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /** TLS towards other members while settings change. Any thread. */
-final class OutgoingTls implements PeerTls {
+final class OutgoingTls implements PeerTls, ClientTls {
     private @Nullable EndpointSettings settings;
     private @Nullable MemberTls tls;
+    private @Nullable MemberTls clientTls;
     private String refusal = "not configured";
 
     /** Connects in this way from now on; equal settings change nothing. */
@@ -22,10 +25,12 @@ final class OutgoingTls implements PeerTls {
             if (!Objects.equals(settings, next)) {
                 settings = next;
                 tls = null;
+                clientTls = null;
             }
         } catch (EndpointException | RuntimeException e) {
             settings = null;
             tls = null;
+            clientTls = null;
             refusal = String.valueOf(e.getMessage());
         }
     }
@@ -33,6 +38,22 @@ final class OutgoingTls implements PeerTls {
     @Override
     public SSLEngine engine(String host, int port) throws IOException {
         return current().engine(host, port);
+    }
+
+    @Override
+    public synchronized SSLContext context() throws IOException {
+        if (settings == null) {
+            throw new IOException(refusal);
+        }
+        if (clientTls == null) {
+            TlsFiles files = settings.clientTls();
+            try {
+                clientTls = new MemberTls(files.withAnyName(), settings.clientAutoTls() && files.absent());
+            } catch (TlsFilesException e) {
+                throw new IOException(e.getMessage(), e);
+            }
+        }
+        return clientTls.context();
     }
 
     private synchronized MemberTls current() throws IOException {

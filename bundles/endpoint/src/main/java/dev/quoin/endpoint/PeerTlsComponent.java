@@ -1,16 +1,18 @@
 package dev.quoin.endpoint;
 
+import dev.quoin.api.endpoint.ClientTls;
 import dev.quoin.api.endpoint.PeerTls;
 import java.io.IOException;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Modified;
 
-/** TLS towards other members, by the same flags as the listener for them. */
+/** TLS towards other members, by the same flags as the listeners. */
 @Component(configurationPid = EndpointConfig.PID, configurationPolicy = ConfigurationPolicy.REQUIRE)
-public final class PeerTlsComponent implements PeerTls {
+public final class PeerTlsComponent implements PeerTls, ClientTls {
     private final OutgoingTls tls = new OutgoingTls();
 
     @Activate
@@ -26,5 +28,10 @@ public final class PeerTlsComponent implements PeerTls {
     @Override
     public SSLEngine engine(String host, int port) throws IOException {
         return tls.engine(host, port);
+    }
+
+    @Override
+    public SSLContext context() throws IOException {
+        return tls.context();
     }
 }

@@ -91,6 +91,7 @@ final class Compactor {
             int end = Math.min(start + limit, records.size());
             boolean last = end == records.size();
             delete(records.subList(start, end), last ? finishedRevision : 0);
+            meters.compactedKeys.add(end - start);
             if (last) {
                 return true;
             }
@@ -102,7 +103,6 @@ final class Compactor {
     }
 
     private void finished(long revision, long deleted, long begun) {
-        meters.compactedKeys.add(deleted);
         meters.compactionTotalMillis.observe(millisSince(begun));
         meters.compacted(clock.wallMillis() / 1000);
         store.reclaim();

@@ -11,6 +11,9 @@ import dev.quoin.client.Keys;
 import dev.quoin.ctl.Clients;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.Commands;
+import dev.quoin.kubernetes.Decoder;
+import dev.quoin.kubernetes.DecodingException;
+import dev.quoin.kubernetes.StoredObject;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
@@ -145,7 +148,7 @@ public final class Etcdhelper implements Callable<Integer> {
     }
 
     private void get(Client client) throws IOException {
-        Decoder decoder = new Decoder(TypeTable.load());
+        Decoder decoder = new Decoder();
         client.get(words.get(1)).join().flatMap(pair -> decode(decoder, pair)).ifPresent(object -> {
             out.println(object.group() + "/" + object.version() + ", Kind=" + object.kind());
             out.println(text(PRETTY, object.json()));
@@ -153,7 +156,7 @@ public final class Etcdhelper implements Callable<Integer> {
     }
 
     private void dump(Client client) throws IOException {
-        Decoder decoder = new Decoder(TypeTable.load());
+        Decoder decoder = new Decoder();
         boolean[] any = {false};
         new Pages(client)
                 .descending(
@@ -188,7 +191,7 @@ public final class Etcdhelper implements Callable<Integer> {
     private Optional<StoredObject> decode(Decoder decoder, KeyValue pair) {
         try {
             return Optional.of(decoder.decode(pair.getValue()));
-        } catch (CommandException e) {
+        } catch (DecodingException e) {
             err.println("WARN: unable to decode "
                     + Commands.printable(pair.getKey().toStringUtf8()) + ": " + e.getMessage());
             return Optional.empty();

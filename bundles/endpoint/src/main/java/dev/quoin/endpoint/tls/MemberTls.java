@@ -2,8 +2,10 @@ package dev.quoin.endpoint.tls;
 
 import dev.quoin.api.endpoint.PeerTls;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 
 /** The TLS of connections to other members. Any thread. */
@@ -30,5 +32,10 @@ public final class MemberTls implements PeerTls {
     @Override
     public SSLEngine engine(String host, int port) {
         return contexts.current().newEngine(UnpooledByteBufAllocator.DEFAULT, host, port);
+    }
+
+    /** For clients that make their own engines. */
+    public SSLContext context() {
+        return ((JdkSslContext) contexts.current()).context();
     }
 }

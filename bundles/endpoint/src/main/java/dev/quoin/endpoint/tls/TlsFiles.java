@@ -76,6 +76,22 @@ public record TlsFiles(
                 newest);
     }
 
+    /** The same, without the names that a client's certificate must have. */
+    public TlsFiles withAnyName() {
+        return new TlsFiles(
+                certificate,
+                key,
+                trusted,
+                clientCertificate,
+                revoked,
+                List.of(),
+                List.of(),
+                anyOrigin,
+                cipherSuites,
+                oldest,
+                newest);
+    }
+
     /** Whether there is no certificate to show. */
     public boolean absent() {
         return isNone(certificate) && isNone(key);

@@ -166,9 +166,17 @@ class ConsoleTest {
 
     @Test
     void decodesValuesAndKeepsBinaryOnesWhole() throws Exception {
-        put("/pod", "k8s\0" + field(1, field(1, "v1") + field(2, "Pod")) + field(2, field(1, field(1, "web-0"))));
+        put("/pod", pod("Pod", "web:1"));
+        put("/pod", pod("Pod", "web:2"));
+        put("/unknown", pod("Widget", "web:1"));
+        openKey("root", "/unknown");
+        browser.awaitText("#value", "Not decoded: unknown kind \"Widget\"", "6b 38 73 00");
         openKey("root", "/pod");
-        browser.awaitText("#value", "apiVersion: \"v1\"", "kind: \"Pod\"", "name: \"web-0\"");
+        browser.awaitText("#value", "\"kind\": \"Pod\"", "\"name\": \"web-0\"", "\"containers\"", "\"image\": \"web:2\"");
+        browser.click("History");
+        browser.awaitText("#detail", "version 1 (created)");
+        browser.click(browser.text("#detail summary"));
+        browser.awaitText("#detail del", "\"image\": \"web:1\"");
         browser.click("Hex");
         browser.awaitText("#value", "6b 38 73 00");
 
@@ -181,10 +189,30 @@ class ConsoleTest {
 
         openKey("root", "/app/config");
         browser.awaitText("#value", "\"id\": 12345678901234567890");
-        assertThat(send("PUT", "/v2/keys/old?value=legacy", "").statusCode()).isEqualTo(201);
+    }
+
+    @Test
+    void editsAV2KeyUnlessSomeoneElseChangedIt() throws Exception {
+        assertThat(send("PUT", "/v2/keys/old?value=legacy&ttl=9000", "").statusCode()).isEqualTo(201);
+        visit("root", "Keys");
         browser.click("v2 tree");
         browser.click("old");
         browser.awaitText("#value", "legacy");
+        browser.click("Edit");
+        browser.type("value", "a&b");
+        browser.click("Save");
+        browser.awaitText("#detail", "Saved.", "a&b", "expires in");
+
+        send("PUT", "/v2/keys/old?value=theirs", "");
+        browser.click("Delete");
+        browser.click("Delete key");
+        browser.awaitText("#detail", "someone else has changed this key");
+        browser.click("old");
+        browser.awaitText("#value", "theirs");
+        browser.click("Delete");
+        browser.click("Delete key");
+        browser.awaitText("#detail", "Deleted.");
+        assertThat(send("GET", "/v2/keys/old", "").statusCode()).isEqualTo(404);
     }
 
     @Test
@@ -221,6 +249,7 @@ class ConsoleTest {
         browser.click("Compact");
         browser.click("Compact history");
         browser.awaitText("main", "Compacted to revision");
+        assertThat(browser.text("main")).containsPattern("removed [1-9]\\d* versions?\\.");
         browser.click("Defragment");
         browser.click("Defragment member");
         browser.awaitText("main", "Done.");
@@ -297,6 +326,8 @@ class ConsoleTest {
         assertThat(send("GET", "/console/", "").headers().firstValue("Content-Security-Policy"))
                 .hasValueSatisfying(policy -> assertThat(policy).contains("default-src 'none'"));
         assertThat(status("GET", "api/members")).isEqualTo(401);
+        assertThat(status("POST", "api/kubernetes")).isEqualTo(401);
+        assertThat(status("POST", "api/kubernetes", "Authorization", tokenOf("reader"))).isEqualTo(422);
         assertThat(status("GET", "api/parts", "Authorization", token)).isEqualTo(200);
         assertThat(status("GET", "api/parts", "Authorization", token, "Origin", "http://127.0.0.1"))
                 .isEqualTo(403);
@@ -416,6 +447,11 @@ class ConsoleTest {
         browser.type("prefix", key);
         browser.click("Open key");
         browser.awaitText("#detail h2", key);
+    }
+
+    private static String pod(String kind, String image) {
+        String object = field(1, field(1, "web-0")) + field(2, field(2, field(2, image)));
+        return "k8s\0" + field(1, field(1, "v1") + field(2, kind)) + field(2, object);
     }
 
     /** A length-delimited protobuf field of less than 128 bytes. */

@@ -21,6 +21,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class ClassesTest {
     private static final Pattern EMPTY_WORDS = Pattern.compile(".*(Impl|Utils?|Helper|Manager)|Abstract.*");
 
+    /** A library of ours that its users embed. */
+    private static final String EMBEDDED = "dev.quoin.kubernetes";
+
     private static final Map<String, JavaClasses> READ = new HashMap<>();
 
     /** Ours; what a library bundle embeds is not. */
@@ -61,7 +64,7 @@ final class ClassesTest {
     void classesLiveBelowTheRootPackage(BuiltBundle bundle) {
         String root = bundle.rootPackage();
         assertThat(classesOf(bundle).stream().map(JavaClass::getPackageName))
-                .allMatch(name -> name.equals(root) || name.startsWith(root + "."));
+                .allMatch(name -> name.equals(root) || name.startsWith(root + ".") || name.equals(EMBEDDED));
     }
 
     @ParameterizedTest

@@ -30,6 +30,7 @@ final class ManifestTest {
             "tracing",
             "profiling",
             "console",
+            "kubernetes",
             "peer",
             "ctl",
             "etcdctl",

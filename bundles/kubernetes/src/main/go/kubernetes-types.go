@@ -1,6 +1,6 @@
-// Writes the table of Kubernetes types that etcdhelper decodes with. The build does not run it. From bundles/ctl:
+// Writes the table of Kubernetes types that Decoder follows. The build does not run it. From bundles/kubernetes:
 //
-//	go run src/main/go/kubernetes-types.go > src/main/resources/dev/quoin/ctl/etcdhelper/types.txt
+//	go run src/main/go/kubernetes-types.go > src/main/resources/dev/quoin/kubernetes/types.txt
 //
 // Protobuf descriptors are not enough: JSON names, omitempty and pointers are only in the Go source.
 package main

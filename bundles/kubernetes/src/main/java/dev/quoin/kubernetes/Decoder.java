@@ -1,4 +1,4 @@
-package dev.quoin.ctl.etcdhelper;
+package dev.quoin.kubernetes;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
@@ -9,7 +9,6 @@ import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
-import dev.quoin.ctl.CommandException;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -25,7 +24,7 @@ import java.util.Locale;
  * <p>Go writes the zeros of plain fields to the wire too, so the {@link TypeTable} decides what is shown: a pointer that is on
  * the wire always, a plain zero unless the field is omitempty, a struct unless it is omitzero.
  */
-final class Decoder {
+public final class Decoder {
     private static final ByteString PROTOBUF = ByteString.copyFromUtf8("k8s\0");
     private static final ByteString ENCRYPTED = ByteString.copyFromUtf8("k8s:enc:");
     private static final ByteString JSON = ByteString.copyFromUtf8("{");
@@ -41,12 +40,12 @@ final class Decoder {
 
     private final TypeTable types;
 
-    Decoder(TypeTable types) {
-        this.types = types;
+    /** Reads the table of types. A decoder is for one thread at a time. */
+    public Decoder() throws IOException {
+        this.types = TypeTable.load();
     }
 
-    /** The exception says what the value is instead. */
-    StoredObject decode(ByteString value) throws CommandException {
+    public StoredObject decode(ByteString value) throws DecodingException {
         try {
             if (value.startsWith(PROTOBUF)) {
                 return envelope(UnknownFieldSet.parseFrom(value.substring(PROTOBUF.size())));
@@ -55,34 +54,34 @@ final class Decoder {
                 return json(value);
             }
         } catch (IOException | JsonParseException | DateTimeException e) {
-            throw new CommandException("the value is malformed: " + e.getMessage(), e);
+            throw new DecodingException("the value is malformed: " + e.getMessage(), e);
         }
         if (value.startsWith(ENCRYPTED)) {
             String head = value.substring(ENCRYPTED.size(), Math.min(value.size(), 40))
                     .toStringUtf8();
-            throw new CommandException(
+            throw new DecodingException(
                     "the value is encrypted at rest (provider " + head.replaceFirst("(?s)\\W.*", "") + ")");
         }
-        throw new CommandException(
+        throw new DecodingException(
                 value.startsWith(CBOR)
                         ? "the value is CBOR, which is not supported"
                         : "the value is not a Kubernetes object");
     }
 
-    private static StoredObject json(ByteString value) throws CommandException {
+    private static StoredObject json(ByteString value) throws DecodingException {
         JsonObject json = JsonParser.parseString(value.toStringUtf8()).getAsJsonObject();
         if (json.get("apiVersion") instanceof JsonPrimitive version && json.get("kind") instanceof JsonPrimitive kind) {
             return new StoredObject(version.getAsString(), kind.getAsString(), json);
         }
-        throw new CommandException("the value is JSON without apiVersion and kind");
+        throw new DecodingException("the value is JSON without apiVersion and kind");
     }
 
-    private StoredObject envelope(UnknownFieldSet envelope) throws IOException, CommandException {
+    private StoredObject envelope(UnknownFieldSet envelope) throws IOException, DecodingException {
         UnknownFieldSet typeMeta = UnknownFieldSet.parseFrom(bytes(envelope.getField(1)));
         String apiVersion = bytes(typeMeta.getField(1)).toStringUtf8();
         String kind = bytes(typeMeta.getField(2)).toStringUtf8();
         String type = types.typeOf(apiVersion, kind)
-                .orElseThrow(() -> new CommandException("unknown kind " + new JsonPrimitive(kind) + " of API version "
+                .orElseThrow(() -> new DecodingException("unknown kind " + new JsonPrimitive(kind) + " of API version "
                         + new JsonPrimitive(apiVersion)));
         JsonObject json = new JsonObject();
         json.addProperty("kind", kind);

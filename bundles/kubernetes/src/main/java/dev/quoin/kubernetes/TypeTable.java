@@ -1,4 +1,4 @@
-package dev.quoin.ctl.etcdhelper;
+package dev.quoin.kubernetes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

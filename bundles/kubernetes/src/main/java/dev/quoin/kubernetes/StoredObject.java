@@ -1,14 +1,14 @@
-package dev.quoin.ctl.etcdhelper;
+package dev.quoin.kubernetes;
 
 import com.google.gson.JsonObject;
 
 /** A Kubernetes object, decoded. */
-record StoredObject(String apiVersion, String kind, JsonObject json) {
-    String group() {
+public record StoredObject(String apiVersion, String kind, JsonObject json) {
+    public String group() {
         return apiVersion.substring(0, Math.max(0, apiVersion.indexOf('/')));
     }
 
-    String version() {
+    public String version() {
         return apiVersion.substring(apiVersion.indexOf('/') + 1);
     }
 }
