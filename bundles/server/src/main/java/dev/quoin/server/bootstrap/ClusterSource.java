@@ -8,6 +8,7 @@ import dev.quoin.api.discovery.DiscoverySettings;
 import dev.quoin.server.config.DiscoverySource;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.membership.MemberIds;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -23,6 +24,9 @@ final class ClusterSource {
     private static final long POLL_MILLIS = 100;
     /** The discovery bundle may start after this one. */
     private static final long SERVICE_WAIT_MILLIS = 30_000;
+
+    private static final long RESOLVE_WAIT_MILLIS = 30_000;
+    private static final long RESOLVE_RETRY_MILLIS = 1000;
 
     private final MemberOptions options;
     private final DiscoverySource source;
@@ -43,6 +47,7 @@ final class ClusterSource {
         String members = register && settings.usesService()
                 ? await(service().join(settings, id, options.name(), options.advertisePeerUrls()))
                 : members();
+        awaitOwnNames(members);
         return InitialCluster.of(options.name(), members, options.advertisePeerUrls(), token);
     }
 
@@ -60,6 +65,26 @@ final class ClusterSource {
             LOG.atWarn()
                     .addKeyValue("wal-dir", options.directory().wal())
                     .log("discovery token is ignored since cluster already initialized; valid logs are found");
+        }
+    }
+
+    /** A container can start before its name is in DNS. */
+    private void awaitOwnNames(String members) throws BootException {
+        List<String> own =
+                members.isEmpty() ? List.of() : InitialCluster.parse(members).getOrDefault(options.name(), List.of());
+        long begun = System.nanoTime();
+        while (System.nanoTime() - begun < TimeUnit.MILLISECONDS.toNanos(RESOLVE_WAIT_MILLIS)) {
+            Optional<String> url = SameUrls.unresolved(own, options.advertisePeerUrls());
+            if (url.isEmpty()) {
+                return;
+            }
+            LOG.atWarn()
+                    .addKeyValue("url", url.get())
+                    .addKeyValue("retry-interval", "1s")
+                    .log("failed to resolve URL Host");
+            for (long waited = 0; waited < RESOLVE_RETRY_MILLIS; waited += POLL_MILLIS) {
+                poll(new CompletableFuture<>());
+            }
         }
     }
 
@@ -96,7 +121,7 @@ final class ClusterSource {
     @CanIgnoreReturnValue
     private Optional<String> poll(CompletableFuture<String> members) throws BootException {
         if (closing.getAsBoolean()) {
-            throw new BootException("the member was stopped during discovery");
+            throw new BootException("the member was stopped while it looked for its cluster");
         }
         try {
             return Optional.of(members.get(POLL_MILLIS, TimeUnit.MILLISECONDS));

@@ -102,7 +102,7 @@ public record InitialCluster(long memberId, long clusterId, List<ClusterMember> 
         }
     }
 
-    private static Map<String, List<String>> parse(String list) throws BootException {
+    static Map<String, List<String>> parse(String list) throws BootException {
         Map<String, List<String>> urlsByName = new LinkedHashMap<>();
         for (String item : list.split(",", -1)) {
             int equals = item.indexOf('=');

@@ -5,8 +5,10 @@ import java.net.InetAddress;
 import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Whether URLs mean the same: by their text or, as etcd does it, by the addresses that their hosts have. */
 final class SameUrls {
@@ -19,22 +21,36 @@ final class SameUrls {
         return a.equals(b) || (a.size() == b.size() && resolved(a).equals(resolved(b)));
     }
 
+    /** A URL whose host has no address now, where the comparison needs one. */
+    static Optional<String> unresolved(Collection<String> some, Collection<String> others) {
+        if (some.size() != others.size() || Set.copyOf(some).equals(Set.copyOf(others))) {
+            return Optional.empty();
+        }
+        return Stream.concat(some.stream(), others.stream())
+                .filter(url -> resolved(url).isEmpty())
+                .findFirst();
+    }
+
     private static Set<String> resolved(Collection<String> urls) {
         Set<String> resolved = new TreeSet<>();
         for (String url : urls) {
-            resolved.add(resolved(url));
+            resolved.add(resolved(url).orElse(url));
         }
         return resolved;
     }
 
-    private static String resolved(String text) {
+    private static Optional<String> resolved(String text) {
         try {
             MemberUrl url = MemberUrl.parse(text);
-            return url.isFile()
-                    ? text
-                    : url.scheme() + "://" + InetAddress.getByName(url.host()).getHostAddress() + ":" + url.port();
-        } catch (UnknownHostException | URISyntaxException e) {
-            return text;
+            return Optional.of(
+                    url.isFile()
+                            ? text
+                            : url.scheme() + "://"
+                                    + InetAddress.getByName(url.host()).getHostAddress() + ":" + url.port());
+        } catch (URISyntaxException e) {
+            return Optional.of(text);
+        } catch (UnknownHostException e) {
+            return Optional.empty();
         }
     }
 }

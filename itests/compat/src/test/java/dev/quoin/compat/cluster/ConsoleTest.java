@@ -172,7 +172,8 @@ class ConsoleTest {
         openKey("root", "/unknown");
         browser.awaitText("#value", "Not decoded: unknown kind \"Widget\"", "6b 38 73 00");
         openKey("root", "/pod");
-        browser.awaitText("#value", "\"kind\": \"Pod\"", "\"name\": \"web-0\"", "\"containers\"", "\"image\": \"web:2\"");
+        browser.awaitText(
+                "#value", "\"kind\": \"Pod\"", "\"name\": \"web-0\"", "\"containers\"", "\"image\": \"web:2\"");
         browser.click("History");
         browser.awaitText("#detail", "version 1 (created)");
         browser.click(browser.text("#detail summary"));
@@ -193,7 +194,8 @@ class ConsoleTest {
 
     @Test
     void editsAV2KeyUnlessSomeoneElseChangedIt() throws Exception {
-        assertThat(send("PUT", "/v2/keys/old?value=legacy&ttl=9000", "").statusCode()).isEqualTo(201);
+        assertThat(send("PUT", "/v2/keys/old?value=legacy&ttl=9000", "").statusCode())
+                .isEqualTo(201);
         visit("root", "Keys");
         browser.click("v2 tree");
         browser.click("old");
@@ -327,7 +329,8 @@ class ConsoleTest {
                 .hasValueSatisfying(policy -> assertThat(policy).contains("default-src 'none'"));
         assertThat(status("GET", "api/members")).isEqualTo(401);
         assertThat(status("POST", "api/kubernetes")).isEqualTo(401);
-        assertThat(status("POST", "api/kubernetes", "Authorization", tokenOf("reader"))).isEqualTo(422);
+        assertThat(status("POST", "api/kubernetes", "Authorization", tokenOf("reader")))
+                .isEqualTo(422);
         assertThat(status("GET", "api/parts", "Authorization", token)).isEqualTo(200);
         assertThat(status("GET", "api/parts", "Authorization", token, "Origin", "http://127.0.0.1"))
                 .isEqualTo(403);
