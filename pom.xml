@@ -24,6 +24,7 @@
     <module>bundles/lib.xodus</module>
     <module>bundles/lib.log</module>
     <module>bundles/env</module>
+    <module>bundles/settings</module>
     <module>bundles/raft</module>
     <module>bundles/wal</module>
     <module>bundles/snapshot</module>

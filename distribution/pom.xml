@@ -26,6 +26,12 @@
       <groupId>dev.quoin</groupId>
       <artifactId>lib.log</artifactId>
     </dependency>
+    <!-- The table of flags and their checks. -->
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>settings</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <!-- The commands beside bin/etcd. -->
     <dependency>
       <groupId>dev.quoin</groupId>
@@ -182,7 +188,7 @@
             <configuration>
               <outputDirectory>${project.build.directory}/quoin/lib</outputDirectory>
               <includeScope>runtime</includeScope>
-              <includeArtifactIds>lib.log,ctl,etcdctl,operator,client,picocli,snakeyaml,jna,org.apache.felix.framework</includeArtifactIds>
+              <includeArtifactIds>lib.log,settings,ctl,etcdctl,operator,client,picocli,snakeyaml,jna,org.apache.felix.framework</includeArtifactIds>
               <stripVersion>true</stripVersion>
             </configuration>
           </execution>

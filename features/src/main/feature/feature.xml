@@ -28,6 +28,7 @@
     <bundle start-level="10">mvn:dev.quoin/lib.grpc/${project.version}</bundle>
     <bundle start-level="10">mvn:dev.quoin/rpc/${project.version}</bundle>
     <bundle start-level="10">mvn:dev.quoin/api/${project.version}</bundle>
+    <bundle start-level="10">mvn:dev.quoin/settings/${project.version}</bundle>
     <bundle start-level="10">mvn:dev.quoin/env/${project.version}</bundle>
     <bundle start-level="20">mvn:dev.quoin/metrics/${project.version}</bundle>
   </feature>

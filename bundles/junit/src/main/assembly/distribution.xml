@@ -21,6 +21,7 @@
         <include>system/**/*.jar</include>
         <include>lib/lib.log.jar</include>
         <include>lib/org.apache.felix.framework.jar</include>
+        <include>lib/settings.jar</include>
         <include>lib/snakeyaml.jar</include>
       </includes>
     </fileSet>

@@ -6,7 +6,7 @@ import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
 /** The member's settings that concern its store, named like etcd's flags. */
-@ObjectClassDefinition(name = "Quoin backend")
+@ObjectClassDefinition(name = "Quoin backend", pid = BackendConfig.PID)
 @interface BackendConfig {
 
     String PID = "dev.quoin.member";

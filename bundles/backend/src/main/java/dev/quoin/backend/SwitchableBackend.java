@@ -6,6 +6,7 @@ import dev.quoin.api.backend.Backends;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.metrics.RelayedMeters;
+import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.backend.buffer.Batching;
 import dev.quoin.backend.buffer.StoreMeters;
 import dev.quoin.backend.directory.StoreDirectory;
@@ -20,7 +21,6 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
-import org.osgi.service.metatype.annotations.Designate;
 
 /**
  * Offers the active backend while the engine that it needs is installed. The service is registered by hand, because the
@@ -28,9 +28,8 @@ import org.osgi.service.metatype.annotations.Designate;
  */
 @Component(
         service = {},
-        configurationPid = BackendConfig.PID,
+        configurationPid = BackendConfig.PID + SettingsCheck.EFFECTIVE,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-@Designate(ocd = BackendConfig.class)
 @Capability(namespace = "osgi.service", uses = ActiveBackend.class, attribute = SwitchableBackend.OFFERED)
 @Capability(namespace = "osgi.service", uses = Backends.class, attribute = SwitchableBackend.MOVES)
 public final class SwitchableBackend {

@@ -6,6 +6,7 @@ import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.operations.Operations;
 import dev.quoin.api.server.Member;
+import dev.quoin.api.settings.SettingsCheck;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -15,22 +16,20 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
-import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
 /** Puts the console on the client listeners. */
 @Component(
         service = HttpHandler.class,
-        configurationPid = "dev.quoin.endpoint",
+        configurationPid = "dev.quoin.endpoint" + SettingsCheck.EFFECTIVE,
         property = {
             HttpHandler.PATHS + "=/console",
             HttpHandler.PATHS + "=" + Console.PATH,
             HttpHandler.LISTENERS + "=client"
         })
-@Designate(ocd = ConsoleComponent.Config.class)
 public final class ConsoleComponent implements HttpHandler {
 
-    @ObjectClassDefinition(name = "Quoin console")
+    @ObjectClassDefinition(name = "Quoin console", pid = "dev.quoin.endpoint")
     @interface Config {
         @AttributeDefinition(description = "Serve the web console under /console/")
         boolean enable$_$console() default false;

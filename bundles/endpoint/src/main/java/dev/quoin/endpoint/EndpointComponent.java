@@ -2,6 +2,7 @@ package dev.quoin.endpoint;
 
 import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.metrics.Meters;
+import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.endpoint.absence.MissingBundles;
 import io.grpc.BindableService;
 import java.util.function.BooleanSupplier;
@@ -15,16 +16,14 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
-import org.osgi.service.metatype.annotations.Designate;
 
 /** Keeps the listeners open, whatever comes and goes behind them. A member that starts waits for them. */
 @Component(
         service = BooleanSupplier.class,
         property = "quoin.role=ports-open",
         immediate = true,
-        configurationPid = EndpointConfig.PID,
+        configurationPid = EndpointConfig.PID + SettingsCheck.EFFECTIVE,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-@Designate(ocd = EndpointConfig.class)
 public final class EndpointComponent implements BooleanSupplier {
     private final LiveEndpoint endpoint;
 

@@ -2,6 +2,7 @@ package dev.quoin.endpoint;
 
 import dev.quoin.api.endpoint.ClientTls;
 import dev.quoin.api.endpoint.PeerTls;
+import dev.quoin.api.settings.SettingsCheck;
 import java.io.IOException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -11,7 +12,9 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Modified;
 
 /** TLS towards other members, by the same flags as the listeners. */
-@Component(configurationPid = EndpointConfig.PID, configurationPolicy = ConfigurationPolicy.REQUIRE)
+@Component(
+        configurationPid = EndpointConfig.PID + SettingsCheck.EFFECTIVE,
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class PeerTlsComponent implements PeerTls, ClientTls {
     private final OutgoingTls tls = new OutgoingTls();
 

@@ -1,14 +1,13 @@
 package dev.quoin.env;
 
 import dev.quoin.api.env.Disk;
+import dev.quoin.api.settings.SettingsCheck;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Modified;
-import org.osgi.service.metatype.annotations.Designate;
 
 /** The disk that members use: this machine's, as configured. */
-@Component(service = Disk.class, configurationPid = DiskConfig.PID)
-@Designate(ocd = DiskConfig.class)
+@Component(service = Disk.class, configurationPid = DiskConfig.PID + SettingsCheck.EFFECTIVE)
 public final class ConfiguredDisk extends LocalDisk {
 
     @Activate

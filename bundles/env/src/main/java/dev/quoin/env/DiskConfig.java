@@ -4,7 +4,7 @@ import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
 /** The member's setting that concerns its disk, named like etcd's flag. */
-@ObjectClassDefinition(name = "Quoin disk")
+@ObjectClassDefinition(name = "Quoin disk", pid = DiskConfig.PID)
 @interface DiskConfig {
 
     String PID = "dev.quoin.member";

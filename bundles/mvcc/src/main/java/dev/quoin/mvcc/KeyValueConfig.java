@@ -4,7 +4,7 @@ import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
 /** Memory for values outside the heap. It is taken as it is needed. */
-@ObjectClassDefinition(name = "Quoin key-value state")
+@ObjectClassDefinition(name = "Quoin key-value state", pid = KeyValueConfig.PID)
 @interface KeyValueConfig {
 
     String PID = "dev.quoin.mvcc";

@@ -8,6 +8,7 @@ import dev.quoin.api.metrics.RelayedMeters;
 import dev.quoin.api.mvcc.MvccOptions;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.mvcc.MvccStores;
+import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.mvcc.work.ThreadWorkers;
 import java.io.IOException;
 import java.nio.channels.ReadableByteChannel;
@@ -18,11 +19,9 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
-import org.osgi.service.metatype.annotations.Designate;
 
 /** Opens key-value states with a bounded amount of memory for values. */
-@Component(configurationPid = KeyValueConfig.PID)
-@Designate(ocd = KeyValueConfig.class)
+@Component(configurationPid = KeyValueConfig.PID + SettingsCheck.EFFECTIVE)
 public final class KeyValueStores implements MvccStores {
 
     private final Clock clock;

@@ -21,15 +21,13 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
-import org.osgi.service.metatype.annotations.Designate;
 
 /** Offers {@link Operations} and {@link Absence}, and the socket. */
 @Component(
         service = {},
         immediate = true,
-        configurationPid = OperationsConfig.PID,
+        configurationPid = OperationsConfig.PID + SettingsCheck.EFFECTIVE,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-@Designate(ocd = OperationsConfig.class)
 @Capability(namespace = "osgi.service", uses = Operations.class, attribute = OperationsComponent.OPERATIONS)
 @Capability(namespace = "osgi.service", uses = Absence.class, attribute = OperationsComponent.ABSENCE)
 public final class OperationsComponent {

@@ -4,7 +4,7 @@ import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
 /** What this bundle reads of the member's settings, by etcd's flag names. */
-@ObjectClassDefinition(name = "Quoin operations")
+@ObjectClassDefinition(name = "Quoin operations", pid = OperationsConfig.PID)
 @interface OperationsConfig {
 
     String PID = "dev.quoin.member";

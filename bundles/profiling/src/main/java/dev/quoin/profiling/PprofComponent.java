@@ -8,6 +8,7 @@ import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
+import dev.quoin.api.settings.SettingsCheck;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -17,18 +18,16 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
-import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
 /** Serves profiles to root, or to everyone while authentication is off. */
 @Component(
         service = HttpHandler.class,
-        configurationPid = "dev.quoin.endpoint",
+        configurationPid = "dev.quoin.endpoint" + SettingsCheck.EFFECTIVE,
         property = {HttpHandler.PATHS + "=" + Pprof.PATH, HttpHandler.LISTENERS + "=client"})
-@Designate(ocd = PprofComponent.Config.class)
 public final class PprofComponent implements HttpHandler {
 
-    @ObjectClassDefinition(name = "Quoin profiling")
+    @ObjectClassDefinition(name = "Quoin profiling", pid = "dev.quoin.endpoint")
     @interface Config {
         @AttributeDefinition(description = "Serve profiles under /debug/pprof/")
         boolean enable$_$pprof() default false;

@@ -6,11 +6,13 @@ import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.metrics.RelayedMeters;
 import dev.quoin.api.operations.Absence;
+import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.server.http.Health;
 import dev.quoin.server.http.HealthHandler;
 import dev.quoin.server.http.ReadyHandler;
 import dev.quoin.server.http.Responses;
 import dev.quoin.server.http.VersionHandler;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -47,11 +49,14 @@ public final class ClientRoutes implements HttpHandler {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable Absence absence;
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+    private volatile @Nullable SettingsCheck settings;
+
     @Activate
     public ClientRoutes() {
         Supplier<Optional<Health>> source = this::health;
         health = new HealthHandler(source, meters);
-        ready = new ReadyHandler(source, this::absence, meters);
+        ready = new ReadyHandler(source, this::absence, this::settingsProblems, meters);
         version = new VersionHandler(source);
     }
 
@@ -92,6 +97,11 @@ public final class ClientRoutes implements HttpHandler {
             return "";
         }
         return known.reason();
+    }
+
+    private List<String> settingsProblems() {
+        SettingsCheck check = settings;
+        return check == null ? List.of() : check.problems();
     }
 
     private Optional<Health> health() {

@@ -2,6 +2,7 @@ package dev.quoin.server;
 
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.Member;
+import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.server.config.MemberConfig;
 import dev.quoin.server.config.MemberOptions;
 import java.util.function.Function;
@@ -13,15 +14,13 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
-import org.osgi.service.metatype.annotations.Designate;
 
 /** The member of this framework: there as long as its parts are, and serving once {@link MemberSupervisor} has opened it. */
 @Component(
         service = {Member.class, MemberComponent.class},
         immediate = true,
-        configurationPid = MemberConfig.PID,
+        configurationPid = MemberConfig.PID + SettingsCheck.EFFECTIVE,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-@Designate(ocd = MemberConfig.class)
 public final class MemberComponent implements ServingMember {
 
     /** A deactivation waits no longer than this for a start that is under way. */

@@ -1,5 +1,6 @@
 package dev.quoin.tracing;
 
+import dev.quoin.api.settings.SettingsCheck;
 import io.grpc.ServerStreamTracer;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -9,13 +10,11 @@ import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
-import org.osgi.service.metatype.annotations.Designate;
 
 /** Offers the endpoint a tracer while tracing is enabled. Otherwise no class of OpenTelemetry is loaded. */
 @Component(
         service = {},
-        configurationPid = TracingConfig.PID)
-@Designate(ocd = TracingConfig.class)
+        configurationPid = TracingConfig.PID + SettingsCheck.EFFECTIVE)
 public final class TracingComponent {
 
     private @Nullable CallTracing tracing;

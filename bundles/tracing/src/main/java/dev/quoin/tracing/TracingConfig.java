@@ -4,7 +4,7 @@ import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
 /** The tracing settings, by etcd's flag names. */
-@ObjectClassDefinition(name = "Quoin tracing")
+@ObjectClassDefinition(name = "Quoin tracing", pid = TracingConfig.PID)
 @interface TracingConfig {
 
     String PID = "dev.quoin.member";

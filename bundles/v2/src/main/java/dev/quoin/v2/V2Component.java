@@ -6,6 +6,7 @@ import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.metrics.RelayedMeters;
 import dev.quoin.api.server.Member;
+import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.v2.cluster.LogLevelHandler;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.cm.ConfigurationAdmin;
@@ -20,7 +21,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /** Puts the v2 API on the client listeners. It stays there, and answers 503, while the member is away. */
 @Component(
-        configurationPid = {V2Config.ENDPOINT_PID, V2Config.MEMBER_PID},
+        configurationPid = {V2Config.ENDPOINT_PID + SettingsCheck.EFFECTIVE, V2Config.MEMBER_PID + SettingsCheck.EFFECTIVE},
         property = {
             HttpHandler.PATHS + "=/v2",
             HttpHandler.PATHS + "=/v2/",

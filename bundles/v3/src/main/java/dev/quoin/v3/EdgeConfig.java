@@ -4,7 +4,7 @@ import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
 /** What these services read of the member's settings, by etcd's flag names. */
-@ObjectClassDefinition(name = "Quoin v3 API")
+@ObjectClassDefinition(name = "Quoin v3 API", pid = EdgeConfig.PID)
 @interface EdgeConfig {
 
     String PID = "dev.quoin.member";

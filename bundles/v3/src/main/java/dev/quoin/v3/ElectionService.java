@@ -1,5 +1,6 @@
 package dev.quoin.v3;
 
+import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.v3.call.MemberSlot;
 import dev.quoin.v3.concurrency.Elections;
 import io.grpc.BindableService;
@@ -10,7 +11,7 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 
 /** The gRPC service Election. */
-@Component(service = BindableService.class, configurationPid = EdgeConfig.PID)
+@Component(service = BindableService.class, configurationPid = EdgeConfig.PID + SettingsCheck.EFFECTIVE)
 public final class ElectionService implements BindableService {
 
     private final MemberSlot slot;

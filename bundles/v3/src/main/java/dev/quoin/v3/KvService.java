@@ -1,5 +1,6 @@
 package dev.quoin.v3;
 
+import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.rpc.etcdserverpb.CompactionRequest;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
@@ -15,11 +16,9 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
-import org.osgi.service.metatype.annotations.Designate;
 
 /** The gRPC service KV. */
-@Component(service = BindableService.class, configurationPid = EdgeConfig.PID)
-@Designate(ocd = EdgeConfig.class)
+@Component(service = BindableService.class, configurationPid = EdgeConfig.PID + SettingsCheck.EFFECTIVE)
 public final class KvService implements BindableService {
 
     private final MemberSlot slot;

@@ -1,5 +1,6 @@
 package dev.quoin.v3;
 
+import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseLeasesRequest;
@@ -18,7 +19,7 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 
 /** The gRPC service Lease. */
-@Component(service = BindableService.class, configurationPid = EdgeConfig.PID)
+@Component(service = BindableService.class, configurationPid = EdgeConfig.PID + SettingsCheck.EFFECTIVE)
 public final class LeaseService implements BindableService {
 
     private final MemberSlot slot;

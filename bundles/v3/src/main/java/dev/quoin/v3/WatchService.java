@@ -2,6 +2,7 @@ package dev.quoin.v3;
 
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.metrics.RelayedMeters;
+import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.rpc.grpc.etcdserverpb.WatchGrpc;
 import dev.quoin.v3.call.EventLoops;
 import dev.quoin.v3.call.LeaderMonitor;
@@ -21,7 +22,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 
 /** The gRPC service Watch. */
-@Component(service = BindableService.class, configurationPid = EdgeConfig.PID)
+@Component(service = BindableService.class, configurationPid = EdgeConfig.PID + SettingsCheck.EFFECTIVE)
 public final class WatchService implements BindableService {
 
     private final MemberSlot slot;

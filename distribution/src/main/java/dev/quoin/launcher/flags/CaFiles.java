@@ -1,6 +1,8 @@
 package dev.quoin.launcher.flags;
 
 import dev.quoin.launcher.flags.Refusal.Form;
+import dev.quoin.settings.flags.Level;
+import dev.quoin.settings.flags.Settings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,7 +1,10 @@
 package dev.quoin.launcher.flags;
 
-import dev.quoin.launcher.flags.Flag.Status;
 import dev.quoin.lib.log.LogLevel;
+import dev.quoin.settings.flags.Flag;
+import dev.quoin.settings.flags.Flag.Status;
+import dev.quoin.settings.flags.Level;
+import dev.quoin.settings.flags.Settings;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,5 +1,7 @@
 package dev.quoin.launcher.flags;
 
+import dev.quoin.settings.flags.Flag;
+import dev.quoin.settings.flags.Settings;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -3,6 +3,7 @@ package dev.quoin.launcher.flags;
 import dev.quoin.lib.log.LineForm;
 import dev.quoin.lib.log.LogLevel;
 import dev.quoin.lib.log.LogSettings;
+import dev.quoin.settings.flags.Settings;
 import java.util.List;
 
 /** The log that the flags ask for. */

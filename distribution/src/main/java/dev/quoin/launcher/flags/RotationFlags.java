@@ -3,6 +3,7 @@ package dev.quoin.launcher.flags;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.lib.log.LogRotation;
 import dev.quoin.lib.log.LogSettings;
+import dev.quoin.settings.flags.Settings;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,5 +1,9 @@
 package dev.quoin.launcher.flags;
 
+import dev.quoin.settings.flags.Flag;
+import dev.quoin.settings.flags.FlagTable;
+import dev.quoin.settings.flags.Kind;
+import dev.quoin.settings.flags.Level;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 

@@ -4,6 +4,7 @@ import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
 import java.util.Dictionary;
 import java.util.Map;
+import java.util.TreeMap;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 
@@ -13,6 +14,11 @@ public final class ConfigurationWriter {
     private static final String CONFIGURATION = "org.osgi.service.cm.Configuration";
     /** Any bundle may receive the configuration. */
     private static final String ANY_LOCATION = "?";
+
+    /** Components read these PIDs with a suffix, once they are checked. The launcher has checked its flags already. */
+    private static final String CHECKED = "dev\\.quoin\\.(member|endpoint|proxy\\.\\w+)";
+
+    private static final String EFFECTIVE = ".effective";
 
     private final BundleContext context;
 
@@ -28,7 +34,13 @@ public final class ConfigurationWriter {
             ClassLoader loader = admin.getClass().getClassLoader();
             Class<?> adminType = Class.forName(SERVICE, false, loader);
             Class<?> configurationType = Class.forName(CONFIGURATION, false, loader);
-            for (Map.Entry<String, Map<String, Object>> entry : configurations.entrySet()) {
+            Map<String, Map<String, Object>> all = new TreeMap<>(configurations);
+            configurations.forEach((pid, properties) -> {
+                if (pid.matches(CHECKED)) {
+                    all.put(pid + EFFECTIVE, properties);
+                }
+            });
+            for (Map.Entry<String, Map<String, Object>> entry : all.entrySet()) {
                 Object configuration = adminType
                         .getMethod("getConfiguration", String.class, String.class)
                         .invoke(admin, entry.getKey(), ANY_LOCATION);

@@ -1,10 +1,10 @@
 package dev.quoin.launcher.framework;
 
-import dev.quoin.launcher.flags.Quoted;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FeatureFile.Feature;
+import dev.quoin.settings.flags.Quoted;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

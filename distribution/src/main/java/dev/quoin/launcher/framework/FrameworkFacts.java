@@ -1,7 +1,7 @@
 package dev.quoin.launcher.framework;
 
 import dev.quoin.launcher.flags.Refusal;
-import dev.quoin.launcher.flags.Settings;
+import dev.quoin.settings.flags.Settings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,44 +1,28 @@
 package dev.quoin.launcher.proxy;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import dev.quoin.launcher.flags.FlagValueException;
-import dev.quoin.launcher.flags.Kind;
-import dev.quoin.launcher.flags.Quoted;
 import dev.quoin.launcher.flags.Refusal;
-import java.io.IOException;
-import java.io.InputStream;
+import dev.quoin.settings.flags.CommandFlag;
+import dev.quoin.settings.flags.FlagValueException;
+import dev.quoin.settings.flags.Kind;
+import dev.quoin.settings.flags.Quoted;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The flags of one command, from {@code <command>.txt} beside this class. They are read as Go's cobra reads them: two
+ * The flags of one command. They are read as Go's cobra reads them: two
  * dashes, anywhere on the line, and a list flag may be repeated.
  */
 final class CommandFlags {
-    /** {@code pid} is the configuration that receives the flag under its own name, or empty. */
-    private record Definition(String name, Kind kind, String pid, String initial, String help) {}
-
-    private static final int COLUMNS = 5;
-
-    private final Map<String, Definition> definitions = new TreeMap<>();
+    private final Map<String, CommandFlag> definitions = new TreeMap<>();
     private final Map<String, String> given = new HashMap<>();
 
-    CommandFlags(String command) throws IOException {
-        try (InputStream table = requireNonNull(CommandFlags.class.getResourceAsStream(command + ".txt"))) {
-            for (String line : new String(table.readAllBytes(), UTF_8).lines().toList()) {
-                if (!line.isEmpty() && !line.startsWith("#")) {
-                    String[] column = line.split(" *\\| *", COLUMNS);
-                    Kind kind = Kind.valueOf(column[1].toUpperCase(Locale.ROOT));
-                    definitions.put(column[0], new Definition(column[0], kind, column[2], column[3], column[4]));
-                }
-            }
-        }
+    CommandFlags(String command) {
+        CommandFlag.of(command).forEach(flag -> definitions.put(flag.name(), flag));
     }
 
     /** Returns false if help was asked for. */
@@ -60,7 +44,7 @@ final class CommandFlags {
 
     private void flag(String text, Iterator<String> rest) throws Refusal {
         String[] parts = text.split("=", 2);
-        Definition flag = definitions.get(parts[0]);
+        CommandFlag flag = definitions.get(parts[0]);
         if (flag == null) {
             throw usage("unknown flag: --" + parts[0]);
         }
@@ -101,7 +85,7 @@ final class CommandFlags {
 
     Map<String, Object> configuration(String pid) {
         Map<String, Object> properties = new TreeMap<>();
-        for (Definition flag : definitions.values()) {
+        for (CommandFlag flag : definitions.values()) {
             if (flag.pid().equals(pid)) {
                 properties.put(flag.name(), value(flag.name()));
             }
@@ -111,7 +95,7 @@ final class CommandFlags {
 
     String help() {
         StringBuilder out = new StringBuilder();
-        for (Definition flag : definitions.values()) {
+        for (CommandFlag flag : definitions.values()) {
             out.append("  --")
                     .append(flag.name())
                     .append(" '")

@@ -2,6 +2,11 @@ package dev.quoin.launcher.flags;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.settings.flags.Flag;
+import dev.quoin.settings.flags.FlagTable;
+import dev.quoin.settings.flags.FlagValueException;
+import dev.quoin.settings.flags.Kind;
+import dev.quoin.settings.flags.Level;
 import org.junit.jupiter.api.Test;
 
 class FlagTableTest {

@@ -2,6 +2,8 @@ package dev.quoin.launcher.flags;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.settings.flags.Flag;
+import dev.quoin.settings.flags.FlagTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

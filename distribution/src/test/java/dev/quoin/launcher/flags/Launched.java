@@ -2,6 +2,7 @@ package dev.quoin.launcher.flags;
 
 import dev.quoin.lib.log.EtcdLog;
 import dev.quoin.lib.log.LogSettings;
+import dev.quoin.settings.flags.Settings;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -3,15 +3,14 @@ package dev.quoin.backend.mvstore;
 import dev.quoin.api.backend.Backend;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendFactory;
+import dev.quoin.api.settings.SettingsCheck;
 import java.nio.file.Path;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Modified;
-import org.osgi.service.metatype.annotations.Designate;
 
 /** Opens stores on MVStore. */
-@Component(configurationPid = SyncConfig.PID, property = BackendFactory.NAME + "=" + MvStoreFactory.ENGINE)
-@Designate(ocd = SyncConfig.class)
+@Component(configurationPid = SyncConfig.PID + SettingsCheck.EFFECTIVE, property = BackendFactory.NAME + "=" + MvStoreFactory.ENGINE)
 public final class MvStoreFactory implements BackendFactory {
 
     static final String ENGINE = "mvstore";

@@ -4,7 +4,7 @@ import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
 /** The member's setting that concerns this engine, named like etcd's flag. */
-@ObjectClassDefinition(name = "Quoin MVStore engine")
+@ObjectClassDefinition(name = "Quoin MVStore engine", pid = SyncConfig.PID)
 @interface SyncConfig {
 
     String PID = "dev.quoin.member";

@@ -3,15 +3,14 @@ package dev.quoin.backend.xodus;
 import dev.quoin.api.backend.Backend;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendFactory;
+import dev.quoin.api.settings.SettingsCheck;
 import java.nio.file.Path;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Modified;
-import org.osgi.service.metatype.annotations.Designate;
 
 /** Opens stores on Xodus. */
-@Component(configurationPid = SyncConfig.PID, property = BackendFactory.NAME + "=" + XodusFactory.ENGINE)
-@Designate(ocd = SyncConfig.class)
+@Component(configurationPid = SyncConfig.PID + SettingsCheck.EFFECTIVE, property = BackendFactory.NAME + "=" + XodusFactory.ENGINE)
 public final class XodusFactory implements BackendFactory {
 
     static final String ENGINE = "xodus";

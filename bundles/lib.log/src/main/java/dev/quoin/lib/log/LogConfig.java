@@ -4,7 +4,7 @@ import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
 /** What of the log may change while it is written. */
-@ObjectClassDefinition(name = "Quoin log")
+@ObjectClassDefinition(name = "Quoin log", pid = LogConfig.PID)
 @interface LogConfig {
 
     String PID = "dev.quoin.log";

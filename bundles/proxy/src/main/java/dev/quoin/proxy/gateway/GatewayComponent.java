@@ -1,6 +1,7 @@
 package dev.quoin.proxy.gateway;
 
 import dev.quoin.api.discovery.SrvRecord;
+import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.proxy.host.ProxyException;
 import dev.quoin.proxy.host.ProxyHost;
 import dev.quoin.proxy.host.ProxyRun;
@@ -14,15 +15,13 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
-import org.osgi.service.metatype.annotations.Designate;
 
 /** Runs the gateway while it is configured. */
 @Component(
         service = {},
         immediate = true,
-        configurationPid = GatewayConfig.PID,
+        configurationPid = GatewayConfig.PID + SettingsCheck.EFFECTIVE,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-@Designate(ocd = GatewayConfig.class)
 public final class GatewayComponent {
     private final ProxyRun run;
 

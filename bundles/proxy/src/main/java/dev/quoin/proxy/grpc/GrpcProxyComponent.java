@@ -1,5 +1,6 @@
 package dev.quoin.proxy.grpc;
 
+import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.proxy.host.ProxyHost;
 import dev.quoin.proxy.host.ProxyRun;
 import org.osgi.service.component.annotations.Activate;
@@ -7,15 +8,13 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
-import org.osgi.service.metatype.annotations.Designate;
 
 /** Runs the gRPC proxy while it is configured. */
 @Component(
         service = {},
         immediate = true,
-        configurationPid = GrpcProxyConfig.PID,
+        configurationPid = GrpcProxyConfig.PID + SettingsCheck.EFFECTIVE,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-@Designate(ocd = GrpcProxyConfig.class)
 public final class GrpcProxyComponent {
     private final ProxyRun run;
 

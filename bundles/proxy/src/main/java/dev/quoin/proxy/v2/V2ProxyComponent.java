@@ -1,6 +1,7 @@
 package dev.quoin.proxy.v2;
 
 import dev.quoin.api.discovery.DiscoverySettings;
+import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.proxy.host.ProxyHost;
 import dev.quoin.proxy.host.ProxyRun;
 import java.util.Map;
@@ -9,15 +10,13 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
-import org.osgi.service.metatype.annotations.Designate;
 
 /** Runs the v2 proxy while it is configured. */
 @Component(
         service = {},
         immediate = true,
-        configurationPid = V2ProxyConfig.PID,
+        configurationPid = V2ProxyConfig.PID + SettingsCheck.EFFECTIVE,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-@Designate(ocd = V2ProxyConfig.class)
 public final class V2ProxyComponent {
     private final ProxyRun run;
 

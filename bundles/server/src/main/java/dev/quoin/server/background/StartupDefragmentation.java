@@ -7,6 +7,7 @@ import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Ready;
 import dev.quoin.api.server.Reply;
+import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.rpc.etcdserverpb.StatusRequest;
 import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 @Component(
         service = {},
-        configurationPid = "dev.quoin.member")
+        configurationPid = "dev.quoin.member" + SettingsCheck.EFFECTIVE)
 public final class StartupDefragmentation {
 
     private static final Logger LOG = LoggerFactory.getLogger(StartupDefragmentation.class);

@@ -2,6 +2,7 @@ package dev.quoin.server.config;
 
 import dev.quoin.api.discovery.Discovery;
 import dev.quoin.api.discovery.DiscoverySettings;
+import dev.quoin.api.settings.SettingsCheck;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
@@ -14,7 +15,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 /** The member's discovery flags, and the service that acts on them. Both may change without disturbing a running member. */
 @Component(
         service = DiscoverySource.class,
-        configurationPid = MemberConfig.PID,
+        configurationPid = MemberConfig.PID + SettingsCheck.EFFECTIVE,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class DiscoverySource {
     private volatile DiscoverySettings settings = new DiscoverySettings(Map.of());

@@ -31,11 +31,20 @@ public final class ReadyHandler {
 
     private final Supplier<Optional<Health>> health;
     private final Supplier<String> absence;
+    private final Supplier<List<String>> settings;
     private final Meters meters;
     private final Map<String, Boolean> results = new ConcurrentHashMap<>();
 
-    /** {@code absence} tells which bundles the member or its clients lack, or the empty string. */
-    public ReadyHandler(Supplier<Optional<Health>> health, Supplier<String> absence, Meters meters) {
+    /**
+     * @param absence tells which bundles the member or its clients lack, or the empty string
+     * @param settings tells the bad or unknown keys of the configurations
+     */
+    public ReadyHandler(
+            Supplier<Optional<Health>> health,
+            Supplier<String> absence,
+            Supplier<List<String>> settings,
+            Meters meters) {
+        this.settings = settings;
         this.meters = meters;
         this.health = health;
         this.absence = absence;
@@ -60,13 +69,26 @@ public final class ReadyHandler {
             checks.retainAll(List.of(path[2]));
         }
         checks.removeAll(request.query().getOrDefault("exclude", List.of()));
-        String warning =
-                checks.contains(REPLICAS) ? present.map(Health::difference).orElse("") : "";
+        String warning = warnings(present, checks, request.path().equals("/readyz"));
         boolean verbose = request.query().containsKey("verbose") || !warning.isEmpty();
         run(present, checks, errors -> {
             checks.forEach(check -> count(path[1], check, !errors.containsKey(check)));
             respond(checks, errors, warning, verbose, responder);
         });
+    }
+
+    /** Lines about what fails no check. */
+    private String warnings(Optional<Health> present, List<String> checks, boolean withSettings) {
+        StringBuilder lines = new StringBuilder();
+        // Who of several is wrong is not known: failing the check would leave no member to serve.
+        String difference = checks.contains(REPLICAS) ? present.map(Health::difference).orElse("") : "";
+        if (!difference.isEmpty()) {
+            lines.append("[!]" + REPLICAS + " warning: ").append(difference).append('\n');
+        }
+        if (withSettings) {
+            settings.get().forEach(problem -> lines.append("[!]settings warning: " + problem + "\n"));
+        }
+        return lines.toString();
     }
 
     private void count(String type, String check, boolean passed) {
@@ -161,8 +183,7 @@ public final class ReadyHandler {
                     .append(check)
                     .append(error.isEmpty() ? " ok\n" : " failed: " + error + "\n");
         }
-        // Who of several is wrong is not known: that fails nobody's check, or no member would be left to serve.
-        lines.append(warning.isEmpty() ? "" : "[!]" + REPLICAS + " warning: " + warning + "\n");
+        lines.append(warning);
         String body = well ? (verbose ? lines + "ok\n" : "ok\n") : lines.toString();
         responder.respond(well ? 200 : 503, Responses.TEXT, body);
     }

@@ -25,7 +25,20 @@ class ReadyHandlerTest {
     private final Told member = new Told();
     private Optional<Health> present = Optional.of(member);
     private String absence = "";
-    private final ReadyHandler page = new ReadyHandler(() -> present, () -> absence, Meters.NONE);
+    private List<String> settings = List.of();
+    private final ReadyHandler page = new ReadyHandler(() -> present, () -> absence, () -> settings, Meters.NONE);
+
+    @Test
+    void namesABadSettingWithoutFailing() {
+        settings = List.of("dev.quoin.member: nmae: unknown key");
+        assertThat(ask("/readyz"))
+                .startsWith("200 ")
+                .endsWith("[!]settings warning: dev.quoin.member: nmae: unknown key\nok\n");
+        assertThat(ask("/livez")).isEqualTo("200 ok\n");
+
+        present = Optional.empty();
+        assertThat(ask("/readyz")).startsWith("503 ").contains("nmae: unknown key");
+    }
 
     @Test
     void aMemberThatIsWellSaysNoMoreThanThatUnlessAskedFor() {

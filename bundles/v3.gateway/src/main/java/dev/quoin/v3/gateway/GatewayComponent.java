@@ -6,6 +6,7 @@ import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.HttpUpload;
 import dev.quoin.api.endpoint.StreamingHttpHandler;
 import dev.quoin.api.server.Member;
+import dev.quoin.api.settings.SettingsCheck;
 import io.grpc.Channel;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
@@ -15,19 +16,17 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
-import org.osgi.service.metatype.annotations.Designate;
 
 /** Puts the gateway on the client listeners, in front of a member's or a proxy's channel. */
 @Component(
         service = HttpHandler.class,
-        configurationPid = GatewayConfig.PID,
+        configurationPid = GatewayConfig.PID + SettingsCheck.EFFECTIVE,
         property = {
             HttpHandler.PATHS + "=/v3/",
             HttpHandler.PATHS + "=/v3beta/",
             HttpHandler.PATHS + "=/v3alpha/",
             HttpHandler.LISTENERS + "=client"
         })
-@Designate(ocd = GatewayConfig.class)
 public final class GatewayComponent implements StreamingHttpHandler {
 
     /** What etcd's gRPC server accepts beyond {@code --max-request-bytes}. */

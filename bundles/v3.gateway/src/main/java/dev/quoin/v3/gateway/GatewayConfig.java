@@ -4,7 +4,7 @@ import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
 /** The gateway's settings, by etcd's flag names. */
-@ObjectClassDefinition(name = "Quoin JSON gateway")
+@ObjectClassDefinition(name = "Quoin JSON gateway", pid = GatewayConfig.PID)
 @interface GatewayConfig {
 
     String PID = "dev.quoin.endpoint";

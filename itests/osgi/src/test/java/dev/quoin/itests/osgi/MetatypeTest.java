@@ -45,7 +45,7 @@ final class MetatypeTest {
             for (Element component : elements(jar, "OSGI-INF/", "scr:component")) {
                 if (component.hasAttribute("configuration-pid")) {
                     configured.addAll(
-                            List.of(component.getAttribute("configuration-pid").split(" ")));
+                            List.of(component.getAttribute("configuration-pid").replace(".effective", "").split(" ")));
                 }
             }
             Set<String> designated = new TreeSet<>();

@@ -1,4 +1,4 @@
-package dev.quoin.launcher.flags;
+package dev.quoin.settings.flags;
 
 import java.util.List;
 import java.util.Locale;
@@ -15,7 +15,7 @@ import java.util.NavigableMap;
  * @param defaults the default from each level on at which it changed
  * @param key the dotted key in a configuration file; empty if there is none
  */
-record Flag(
+public record Flag(
         String group,
         String name,
         Kind kind,
@@ -28,7 +28,7 @@ record Flag(
         String key,
         String help) {
 
-    enum Status {
+    public enum Status {
         /** Takes effect. */
         WORK,
         /** Accepted with a warning: not acted on. */
@@ -36,26 +36,26 @@ record Flag(
     }
 
     /** {@code ETCD_} and the name in upper case with {@code _}. */
-    String variable() {
+    public String variable() {
         return "ETCD_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
-    boolean knownAt(Level level) {
+    public boolean knownAt(Level level) {
         // Level 3.3 also accepts the flags of 3.4.
         return (first.compareTo(level) <= 0 || first == Level.V3_4) && level.compareTo(last) <= 0;
     }
 
     /** The text of the default; at a level that does not know the flag, that of the nearest one. */
-    String defaultAt(Level level) {
+    public String defaultAt(Level level) {
         Map.Entry<Level, String> entry = defaults.floorEntry(level);
         return entry == null ? defaults.firstEntry().getValue() : entry.getValue();
     }
 
-    boolean defaultDependsOnLevel() {
+    public boolean defaultDependsOnLevel() {
         return defaults.size() > 1;
     }
 
-    Object parse(String text) throws FlagValueException {
+    public Object parse(String text) throws FlagValueException {
         return kind.parse(text, choices);
     }
 }

@@ -1,4 +1,4 @@
-package dev.quoin.launcher.flags;
+package dev.quoin.settings.flags;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** All flags, in the order of {@code flags.txt}. */
-final class FlagTable {
+public final class FlagTable {
     private static final String RESOURCE = "flags.txt";
     private static final int COLUMNS = 8;
 
@@ -28,7 +28,7 @@ final class FlagTable {
         this.flags = flags;
     }
 
-    static FlagTable load() {
+    public static FlagTable load() {
         try (InputStream in = FlagTable.class.getResourceAsStream(RESOURCE)) {
             if (in == null) {
                 throw new IllegalStateException(RESOURCE + " is missing");
@@ -39,7 +39,7 @@ final class FlagTable {
         }
     }
 
-    static FlagTable read(Reader in) throws IOException {
+    public static FlagTable read(Reader in) throws IOException {
         Map<String, Flag> flags = new LinkedHashMap<>();
         BufferedReader lines = new BufferedReader(in);
         String group = "";
@@ -57,12 +57,12 @@ final class FlagTable {
     }
 
     @Nullable
-    Flag find(String name) {
+    public Flag find(String name) {
         return flags.get(name);
     }
 
     /** A flag that the launcher itself needs. */
-    Flag get(String name) {
+    public Flag get(String name) {
         Flag flag = flags.get(name);
         if (flag == null) {
             throw new IllegalArgumentException("no flag " + name);
@@ -70,7 +70,7 @@ final class FlagTable {
         return flag;
     }
 
-    Collection<Flag> all() {
+    public Collection<Flag> all() {
         return Collections.unmodifiableCollection(flags.values());
     }
 

@@ -1,4 +1,4 @@
-package dev.quoin.launcher.flags;
+package dev.quoin.settings.flags;
 
 import java.util.Arrays;
 import java.util.Optional;
@@ -12,7 +12,7 @@ public enum Level {
     V3_7("3.7", "3.7.1");
 
     /** What holds where neither a flag nor a data directory nor a cluster says another. */
-    static final Level DEFAULT = V3_5;
+    public static final Level DEFAULT = V3_5;
 
     private final String text;
     private final String announced;
@@ -28,7 +28,7 @@ public enum Level {
     }
 
     /** Whether this release logs with capnslog unless {@code --logger=zap} is given. */
-    boolean hasCapnslog() {
+    public boolean hasCapnslog() {
         return compareTo(V3_4) <= 0;
     }
 
@@ -37,7 +37,7 @@ public enum Level {
         return text;
     }
 
-    static Optional<Level> named(String text) {
+    public static Optional<Level> named(String text) {
         return Arrays.stream(values()).filter(level -> level.text.equals(text)).findFirst();
     }
 }

@@ -1,4 +1,4 @@
-package dev.quoin.launcher.flags;
+package dev.quoin.settings.flags;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Lists of URLs as etcd reads them: scheme and address only, each once, sorted. */
-final class EtcdUrls {
+public final class EtcdUrls {
     private static final Set<String> SCHEMES = Set.of("http", "https", "unix", "unixs");
     private static final Pattern URL = Pattern.compile("([a-z]+)://([^/]*)(.*)", Pattern.DOTALL);
     /** A host and a port; an IPv6 address stands in brackets. The port may be a name, and may be empty. */
@@ -18,17 +18,17 @@ final class EtcdUrls {
     private EtcdUrls() {}
 
     /** An empty text is an empty list. */
-    static List<String> list(String text) throws FlagValueException {
+    public static List<String> list(String text) throws FlagValueException {
         return text.isEmpty() ? List.of() : parsed(text);
     }
 
     /** The same, or {@code *} alone. */
-    static List<String> origins(String text) throws FlagValueException {
+    public static List<String> origins(String text) throws FlagValueException {
         return text.equals("*") ? List.of(text) : list(text);
     }
 
     /** At least one URL. */
-    static List<String> parsed(String text) throws FlagValueException {
+    public static List<String> parsed(String text) throws FlagValueException {
         Set<String> urls = new TreeSet<>();
         for (String element : text.split(",", -1)) {
             urls.add(checked(normalized(element)));
@@ -37,7 +37,7 @@ final class EtcdUrls {
     }
 
     /** Without surrounding white space, and with its scheme in lower case. */
-    static String normalized(String text) {
+    public static String normalized(String text) {
         String url = text.strip();
         int scheme = Math.max(0, url.indexOf("://"));
         return url.substring(0, scheme).toLowerCase(Locale.ROOT) + url.substring(scheme);
@@ -61,12 +61,12 @@ final class EtcdUrls {
     }
 
     /** The host of a checked URL, without brackets. */
-    static String host(String url) {
+    public static String host(String url) {
         Matcher address = ADDRESS.matcher(url.substring(url.indexOf("://") + "://".length()));
         return address.matches() ? address.group(1).replaceAll("[\\[\\]]", "") : "";
     }
 
-    static String scheme(String url) {
+    public static String scheme(String url) {
         return url.substring(0, url.indexOf(':'));
     }
 }

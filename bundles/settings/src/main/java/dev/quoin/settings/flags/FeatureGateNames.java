@@ -1,9 +1,9 @@
-package dev.quoin.launcher.flags;
+package dev.quoin.settings.flags;
 
 import java.util.Set;
 
 /** The features of etcd 3.6 and 3.7 that {@code --feature-gates} switches, and the checks that etcd makes of it. */
-final class FeatureGateNames {
+public final class FeatureGateNames {
 
     private static final Set<String> KNOWN = Set.of(
             "AllAlpha",
@@ -21,7 +21,7 @@ final class FeatureGateNames {
     private FeatureGateNames() {}
 
     /** Whether a checked text switches a gate on. */
-    static boolean isOn(String text, String name) {
+    public static boolean isOn(String text, String name) {
         for (String gate : text.split(",", -1)) {
             String[] parts = gate.split("=", 2);
             if (parts.length == 2 && parts[0].strip().equals(name)) {
@@ -32,7 +32,7 @@ final class FeatureGateNames {
     }
 
     /** The text itself where every gate in it is known and on or off. */
-    static String checked(String text) throws FlagValueException {
+    public static String checked(String text) throws FlagValueException {
         for (String gate : text.split(",", -1)) {
             if (gate.isEmpty()) {
                 continue;

@@ -1,10 +1,10 @@
-package dev.quoin.launcher.flags;
+package dev.quoin.settings.flags;
 
 /** A value that its flag does not take; the message is etcd's reason, without flag and value. */
 public final class FlagValueException extends Exception {
     private static final long serialVersionUID = 1;
 
-    FlagValueException(String reason) {
+    public FlagValueException(String reason) {
         super(reason);
     }
 }

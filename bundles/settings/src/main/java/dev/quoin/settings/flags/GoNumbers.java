@@ -1,4 +1,4 @@
-package dev.quoin.launcher.flags;
+package dev.quoin.settings.flags;
 
 import java.math.BigInteger;
 import java.util.Locale;
@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Numbers and booleans as Go's flag package reads them. */
-final class GoNumbers {
+public final class GoNumbers {
     private static final String PARSE_ERROR = "parse error";
     private static final String RANGE_ERROR = "value out of range";
     private static final BigInteger UINT_MAX = BigInteger.TWO.pow(64).subtract(BigInteger.ONE);
@@ -18,7 +18,7 @@ final class GoNumbers {
 
     private GoNumbers() {}
 
-    static boolean bool(String text) throws FlagValueException {
+    public static boolean bool(String text) throws FlagValueException {
         return switch (text) {
             case "1", "t", "T", "TRUE", "true", "True" -> true;
             case "0", "f", "F", "FALSE", "false", "False" -> false;
@@ -27,7 +27,7 @@ final class GoNumbers {
     }
 
     /** An unsigned number; beyond {@link Long#MAX_VALUE} it is cut to that, which no setting can tell apart. */
-    static long uint(String text) throws FlagValueException {
+    public static long uint(String text) throws FlagValueException {
         BigInteger number = unsigned(text, PARSE_ERROR);
         if (number.compareTo(UINT_MAX) > 0) {
             throw new FlagValueException(RANGE_ERROR);
@@ -35,7 +35,7 @@ final class GoNumbers {
         return number.min(INT_MAX).longValueExact();
     }
 
-    static long uint32(String text) throws FlagValueException {
+    public static long uint32(String text) throws FlagValueException {
         String prefix = "strconv.ParseUint: parsing " + Quoted.text(text) + ": ";
         BigInteger number = unsigned(text, prefix + "invalid syntax");
         if (number.compareTo(UINT32_MAX) > 0) {
@@ -44,7 +44,7 @@ final class GoNumbers {
         return number.longValueExact();
     }
 
-    static long integer(String text) throws FlagValueException {
+    public static long integer(String text) throws FlagValueException {
         boolean signed = text.startsWith("-") || text.startsWith("+");
         BigInteger number = unsigned(signed ? text.substring(1) : text, PARSE_ERROR);
         number = text.startsWith("-") ? number.negate() : number;

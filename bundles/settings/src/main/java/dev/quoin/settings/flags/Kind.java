@@ -1,4 +1,4 @@
-package dev.quoin.launcher.flags;
+package dev.quoin.settings.flags;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.util.Arrays;
@@ -46,11 +46,11 @@ public enum Kind {
     }
 
     /** True if the flag may stand alone. */
-    boolean isBoolean() {
+    public boolean isBoolean() {
         return this == BOOL || this == BOOLS;
     }
 
-    boolean isList() {
+    public boolean isList() {
         return this == STRINGS || this == NAMES;
     }
 

@@ -1,4 +1,4 @@
-package dev.quoin.launcher.flags;
+package dev.quoin.settings.flags;
 
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -6,24 +6,24 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Durations as Go reads them: {@code 1h30m}, {@code 1.5s}, {@code -300ms}, {@code 0}. */
-final class GoDuration {
+public final class GoDuration {
     private static final Pattern PART = Pattern.compile("(\\d+\\.?\\d*|\\.\\d+)([^\\d.]*)");
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private GoDuration() {}
 
     /** Milliseconds, rounded away from zero, so that no duration becomes none. */
-    static long millis(String text) throws FlagValueException {
+    public static long millis(String text) throws FlagValueException {
         return millisOfNanos(nanos(text));
     }
 
-    static long millisOfNanos(BigDecimal nanos) {
+    public static long millisOfNanos(BigDecimal nanos) {
         return nanos.divide(BigDecimal.valueOf(NANOS_PER_MILLI), 0, RoundingMode.UP)
                 .longValueExact();
     }
 
     /** Nanoseconds; the exception's message is that of Go's {@code time.ParseDuration}. */
-    static BigDecimal nanos(String text) throws FlagValueException {
+    public static BigDecimal nanos(String text) throws FlagValueException {
         boolean negative = text.startsWith("-");
         String rest = negative || text.startsWith("+") ? text.substring(1) : text;
         if (rest.equals("0")) {

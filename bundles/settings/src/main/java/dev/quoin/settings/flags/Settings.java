@@ -1,4 +1,4 @@
-package dev.quoin.launcher.flags;
+package dev.quoin.settings.flags;
 
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -13,54 +13,54 @@ public final class Settings {
     /** Given by someone, as against {@link #replace filled in} from other values. */
     private final Set<String> explicit = new LinkedHashSet<>();
 
-    Settings(FlagTable table) {
+    public Settings(FlagTable table) {
         this.table = table;
     }
 
-    FlagTable table() {
+    public FlagTable table() {
         return table;
     }
 
     /** Takes a value that someone gave; the last one counts. */
-    void give(Flag flag, String text) throws FlagValueException {
+    public void give(Flag flag, String text) throws FlagValueException {
         give(flag, flag.parse(text));
     }
 
-    void give(Flag flag, Object value) {
+    public void give(Flag flag, Object value) {
         given.put(flag.name(), value);
         explicit.add(flag.name());
     }
 
     /** Sets a value that follows from others. */
-    void replace(String name, Object value) {
+    public void replace(String name, Object value) {
         given.put(table.get(name).name(), value);
     }
 
     /** Drops a value and its default, where etcd empties it. */
-    void clear(String name) {
+    public void clear(String name) {
         replace(name, table.get(name).kind() == Kind.STRING ? "" : List.of());
     }
 
-    boolean isExplicit(String name) {
+    public boolean isExplicit(String name) {
         return explicit.contains(name);
     }
 
-    Set<String> explicit() {
+    public Set<String> explicit() {
         return explicit;
     }
 
     /** Forgets a flag that the level in force does not know. */
-    void forget(String name) {
+    public void forget(String name) {
         given.remove(name);
         explicit.remove(name);
     }
 
     /** True if there is a value that does not depend on the level, or one was given. */
-    boolean isSettled(Flag flag) {
+    public boolean isSettled(Flag flag) {
         return given.containsKey(flag.name()) || isLevelChosen() || !flag.defaultDependsOnLevel();
     }
 
-    boolean isLevelChosen() {
+    public boolean isLevelChosen() {
         return given.containsKey("compatibility-level");
     }
 
@@ -70,7 +70,7 @@ public final class Settings {
                 .orElse(Level.DEFAULT);
     }
 
-    Object value(Flag flag) {
+    public Object value(Flag flag) {
         Object value = given.get(flag.name());
         if (value != null) {
             return value;
@@ -92,16 +92,16 @@ public final class Settings {
         return (String) value(table.get(name));
     }
 
-    long number(String name) {
+    public long number(String name) {
         return (Long) value(table.get(name));
     }
 
-    boolean isOn(String name) {
+    public boolean isOn(String name) {
         return (Boolean) value(table.get(name));
     }
 
     @SuppressWarnings("unchecked") // The kinds that yield lists yield lists of strings.
-    List<String> list(String name) {
+    public List<String> list(String name) {
         return (List<String>) value(table.get(name));
     }
 }

@@ -1,0 +1,116 @@
+package dev.quoin.settings;
+
+import dev.quoin.api.settings.SettingsCheck;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides which configuration is in force for each PID.
+ *
+ * <p>A changed configuration with an error is rejected whole. If there is no earlier one to keep, it is applied as far as it
+ * can be, and its errors are stored with it: later changes are then accepted as long as they add no others.
+ */
+final class EffectiveSettings implements SettingsCheck {
+    /** The property of an effective configuration that lists the errors in spite of which it was applied. */
+    static final String KNOWN_ERRORS = "quoin.known-errors";
+
+    private static final Logger LOG = LoggerFactory.getLogger(EffectiveSettings.class);
+    private static final int SHOWN_MAX = 20;
+
+    /** The effective configurations, by the PIDs that users write. */
+    interface Store {
+        @Nullable
+        Map<String, Object> read(String pid) throws IOException;
+
+        void write(String pid, Map<String, Object> values) throws IOException;
+
+        void delete(String pid) throws IOException;
+    }
+
+    private final Store store;
+    private final Map<String, List<String>> problems = new ConcurrentSkipListMap<>();
+    private @Nullable Schema schema;
+
+    EffectiveSettings(Store store) {
+        this.store = store;
+    }
+
+    @Override
+    public List<String> problems() {
+        return problems.values().stream().flatMap(List::stream).toList();
+    }
+
+    /** Takes what a user has written; null if the configuration does not exist. */
+    synchronized void updated(String pid, @Nullable Map<String, Object> given) {
+        List<String> found;
+        try {
+            found = apply(pid, given);
+        } catch (IOException e) {
+            found = List.of("cannot store the configuration: " + e);
+        }
+        List<String> lines = new ArrayList<>();
+        found.stream().limit(SHOWN_MAX).forEach(problem -> lines.add(pid + ": " + problem));
+        if (found.size() > SHOWN_MAX) {
+            lines.add(pid + ": " + (found.size() - SHOWN_MAX) + " more problems");
+        }
+        List<String> before = problems.getOrDefault(pid, List.of());
+        if (!lines.equals(before)) {
+            lines.forEach(line -> LOG.warn("bad setting in {}", line));
+            if (lines.isEmpty()) {
+                LOG.info("the configuration {} is valid again", pid);
+            }
+        }
+        problems.put(pid, lines);
+    }
+
+    private List<String> apply(String pid, @Nullable Map<String, Object> given) throws IOException {
+        Map<String, Object> current = store.read(pid);
+        if (given == null) {
+            if (current != null) {
+                store.delete(pid);
+            }
+            return List.of();
+        }
+        if (current != null && same(given, current)) {
+            // So it is after bin/etcd, which has checked its flags and writes both.
+            return List.of();
+        }
+        if (schema == null) {
+            schema = new Schema();
+        }
+        CheckedConfiguration checked = new CheckedConfiguration(schema, pid, given);
+        List<String> errors = checked.errors();
+        boolean accepted = current == null || knownErrors(current).containsAll(errors);
+        if (accepted) {
+            Map<String, Object> values = new TreeMap<>(checked.values());
+            if (!errors.isEmpty()) {
+                values.put(KNOWN_ERRORS, errors.toArray(String[]::new));
+            }
+            if (current == null || !same(values, current)) {
+                store.write(pid, values);
+            }
+        }
+        String outcome = accepted ? " (the other keys are applied)" : " (the previous configuration stays in force)";
+        List<String> found = new ArrayList<>();
+        errors.forEach(error -> found.add(error + outcome));
+        found.addAll(checked.warnings());
+        return found;
+    }
+
+    private static List<String> knownErrors(Map<String, Object> effective) {
+        return effective.get(KNOWN_ERRORS) instanceof String[] errors ? List.of(errors) : List.of();
+    }
+
+    private static boolean same(Map<String, Object> a, Map<String, Object> b) {
+        return a.size() == b.size()
+                && a.entrySet().stream().allMatch(entry -> Objects.deepEquals(entry.getValue(), b.get(entry.getKey())));
+    }
+}
