@@ -1,6 +1,5 @@
 package dev.quoin.tracing;
 
-import dev.quoin.api.settings.SettingsCheck;
 import io.grpc.ServerStreamTracer;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +13,7 @@ import org.osgi.service.component.annotations.Deactivate;
 /** Offers the endpoint a tracer while tracing is enabled. Otherwise no class of OpenTelemetry is loaded. */
 @Component(
         service = {},
-        configurationPid = TracingConfig.PID + SettingsCheck.EFFECTIVE)
+        configurationPid = TracingConfig.PID + ".effective")
 public final class TracingComponent {
 
     private @Nullable CallTracing tracing;

@@ -130,12 +130,22 @@ final class KarafTest {
 
     @Test
     @Order(6)
-    void keepsItsDataWhenKarafIsStartedAnew() throws Exception {
+    void keepsItsDataAndItsLastGoodSettingsWhenKarafIsStartedAnew() throws Exception {
+        String named = "max-wal: unknown key; did you mean max-wals?";
+        karaf.configure(MemberSettings.MEMBER, Map.of("max-wal", "3", "quota-backend-bytes", "1"));
+        SettingsTest.awaitReady(port, named);
+        assertThat(karaf.log()).contains(named);
         long term = client.term();
         karaf = karaf.startedAnew();
         client.putWhenServed("key/4", "4");
         assertThat(client.term()).isGreaterThan(term);
         assertThat(client.range("key/")).isEqualTo(Map.of("key/1", "1", "key/2", "2", "key/3", "3", "key/4", "4"));
+        SettingsTest.awaitReady(port, named, "the previous configuration stays in force");
+
+        karaf.configure(MemberSettings.MEMBER, Map.of("backend-batch-interval", "100ms"));
+        await().atMost(Client.PATIENCE)
+                .ignoreExceptions()
+                .until(() -> SettingsTest.readyz(port).equals("200 ok\n"));
     }
 
     @Test

@@ -55,13 +55,13 @@ final class MetatypeTest {
         }
     }
 
-    private static List<Path> bundles() throws IOException {
+    static List<Path> bundles() throws IOException {
         try (Stream<Path> files = Files.walk(Features.HOME.resolve("system/dev/quoin"))) {
             return files.filter(file -> file.toString().endsWith(".jar")).toList();
         }
     }
 
-    private static List<Element> elements(Path jar, String folder, String name) throws Exception {
+    static List<Element> elements(Path jar, String folder, String name) throws Exception {
         List<Element> found = new ArrayList<>();
         try (JarFile file = new JarFile(jar.toFile())) {
             for (JarEntry entry : file.stream().toList()) {

@@ -1,0 +1,142 @@
+package dev.quoin.itests.osgi;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quoin.env.fixture.Ports;
+import io.grpc.Status;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.w3c.dom.Element;
+import org.w3c.dom.NodeList;
+
+/** Configurations that reach Config Admin without {@code bin/etcd} are checked as its flags are. */
+final class SettingsTest {
+    private static final Path LOG = Path.of(System.getProperty("dev.quoin.log.outputs"));
+
+    @TempDir
+    Path data;
+
+    private final int port = Ports.free();
+
+    @Test
+    void badKeysAreNamedTheLastGoodConfigurationStaysAndMendingIsEnough() throws Exception {
+        try (QuoinFramework framework = QuoinFramework.installed(data, port, "api-v3", "storage-memory");
+                Client client = new Client(port)) {
+            // The release served with these, though bin/etcd refuses them.
+            framework.configureMember(
+                    Map.of("colour", "blue", "election-timeout", "200", "felix.fileinstall.filename", "file:/x.cfg"));
+            for (Bundle bundle : framework.bundles()) {
+                bundle.start(Bundle.START_TRANSIENT);
+            }
+            client.putWhenServed("key", "1");
+            awaitReady(port, "colour: unknown key (the other keys are applied)", "election-timeout");
+            assertThat(readyz(port)).doesNotContain("fileinstall");
+
+            Map<String, String> good = Map.of("grpc-keepalive-timeout", "20s");
+            framework.configureEndpoint(good);
+            framework.configureMember(Map.of("backend-batch-interval", "100ms"));
+            await().atMost(Client.PATIENCE).ignoreExceptions().until(() -> readyz(port).equals("200 ok\n"));
+
+            framework.configureMember(Map.of("backend-batch-interval", "fast", "quota-backend-bytes", "1"));
+            framework.configureEndpoint(Map.of("listen-client-urls", "127.0.0.1"));
+            String named = "dev.quoin.member: backend-batch-interval: invalid value";
+            awaitReady(port, named, "dev.quoin.endpoint: listen-client-urls", "previous configuration stays");
+            assertThat(Files.readString(LOG)).contains(named);
+            assertThat(problems(framework, "dev.quoin.api.operations.Operations", "settingsProblems"))
+                    .hasSize(2);
+
+            // The member and the check start again, and find the last good configuration.
+            for (String bundle : List.of("server", "settings")) {
+                framework.stop(bundle);
+                framework.start(bundle);
+            }
+            client.putWhenServed("key", "2");
+            awaitReady(port, named);
+
+            framework.configureEndpoint(good);
+            framework.configureMember(Map.of("backend-batch-interval", "0.1s", "quota-backend-bytes", "0x1"));
+            await().atMost(Client.PATIENCE)
+                    .until(() -> client.tryPut("key", "3").getCode() == Status.Code.RESOURCE_EXHAUSTED);
+            await().atMost(Client.PATIENCE).until(() -> !readyz(port).contains("settings"));
+            assertThat(framework.failures()).isEmpty();
+        }
+    }
+
+    /** A key that a component reads but the check does not know could never be set. */
+    @Test
+    void everyPidIsCheckedAndKnowsEveryKeyThatItsComponentsDescribe() throws Exception {
+        Map<String, Map<String, Object>> described = describedDefaults();
+        assertThat(described).hasSize(7);
+        try (QuoinFramework framework = QuoinFramework.installed(data, port, "runtime")) {
+            for (Map.Entry<String, Map<String, Object>> configuration : described.entrySet()) {
+                configuration.getValue().put("colour", "blue");
+                framework.configure(configuration.getKey(), configuration.getValue());
+            }
+            framework.start("settings");
+
+            await().atMost(Client.PATIENCE)
+                    .untilAsserted(() -> assertThat(
+                                    problems(framework, "dev.quoin.api.settings.SettingsCheck", "problems"))
+                            .hasSameSizeAs(described.keySet())
+                            .allMatch(problem -> problem.toString().contains("colour: unknown key")));
+        }
+    }
+
+    /** By PID, the keys and defaults of all Metatype descriptions. */
+    private static Map<String, Map<String, Object>> describedDefaults() throws Exception {
+        Map<String, Map<String, Object>> described = new TreeMap<>();
+        for (Path jar : MetatypeTest.bundles()) {
+            for (Element designate : MetatypeTest.elements(jar, "OSGI-INF/metatype/", "Designate")) {
+                Map<String, Object> keys =
+                        described.computeIfAbsent(designate.getAttribute("pid"), pid -> new HashMap<>());
+                NodeList attributes = designate.getOwnerDocument().getElementsByTagName("AD");
+                for (int i = 0; i < attributes.getLength(); i++) {
+                    Element attribute = (Element) attributes.item(i);
+                    keys.put(attribute.getAttribute("id"), attribute.getAttribute("default"));
+                }
+            }
+        }
+        return described;
+    }
+
+    /** By names: the API's classes live inside the framework. */
+    private static List<Object> problems(QuoinFramework framework, String type, String method) throws Exception {
+        BundleContext context = framework.context();
+        Object service = context.getService(context.getAllServiceReferences(type, null)[0]);
+        return List.copyOf((List<?>)
+                framework.bundle("api").loadClass(type).getMethod(method).invoke(service));
+    }
+
+    /** Waits until the member is ready and its page has these texts. */
+    static void awaitReady(int port, String... texts) {
+        await().atMost(Client.PATIENCE)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(readyz(port)).startsWith("200 ").contains(texts));
+    }
+
+    /** The status and the body. */
+    static String readyz(int port) throws IOException {
+        HttpURLConnection connection = (HttpURLConnection)
+                URI.create("http://127.0.0.1:" + port + "/readyz").toURL().openConnection();
+        connection.setRequestProperty("Connection", "close");
+        connection.setReadTimeout((int) Client.PATIENCE.toMillis());
+        int status = connection.getResponseCode();
+        try (InputStream body = status == 200 ? connection.getInputStream() : connection.getErrorStream()) {
+            return status + " " + (body == null ? "" : new String(body.readAllBytes(), StandardCharsets.UTF_8));
+        }
+    }
+}
