@@ -1,5 +1,7 @@
 package dev.quoin.operator;
 
+import dev.quoin.operator.cluster.ClusterReconciler;
+import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.runtime.Events;
 import dev.quoin.operator.runtime.Metrics;
 import dev.quoin.operator.runtime.Scope;
@@ -53,7 +55,7 @@ final class EtcdOperator {
     }
 
     private void registerReconcilers(Operator operator) {
-        // register(operator, EtcdCluster.class, ...);
+        register(operator, EtcdCluster.class, new ClusterReconciler(kubernetes, scope, events, metrics));
     }
 
     private <R extends HasMetadata> void register(Operator operator, Class<R> type, Reconciler<R> reconciler) {

@@ -14,14 +14,17 @@ public final class Labels {
 
     static final String VERSION = "etcd.version";
 
-    /** On a claim: the image that wrote its data, and so can read it. */
+    /** The image of a pod. On a claim: the image that wrote its data, and so can read it. */
     static final String IMAGE = EtcdCluster.GROUP + "/image";
 
     /** A digest of the pod policy and TLS settings that a member was created with. */
     static final String TEMPLATE = EtcdCluster.GROUP + "/template";
 
-    /** On the first member: the UID of the cluster that it bootstraps. */
+    /** On the first member's claim: the UID of the cluster that it bootstraps. */
     static final String SEED = EtcdCluster.GROUP + "/seed";
+
+    /** On the first member's pod: its {@code --initial-cluster-state}, read at each start of the container. */
+    static final String CLUSTER_STATE = EtcdCluster.GROUP + "/initial-cluster-state";
 
     /** On a pod that was created on an existing claim. */
     static final String RESTARTED = EtcdCluster.GROUP + "/restarted";

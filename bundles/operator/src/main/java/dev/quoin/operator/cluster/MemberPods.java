@@ -14,6 +14,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.ContainerPortBuilder;
 import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
@@ -110,9 +111,21 @@ public final class MemberPods {
     /** The first member of a new cluster. */
     public Pod seed(String name, String clusterToken) {
         List<String> bootstrap = List.of(
-                initialCluster(List.of(name)), "--initial-cluster-state=new", "--initial-cluster-token=" + clusterToken);
+                initialCluster(List.of(name)),
+                "--initial-cluster-state=$(INITIAL_CLUSTER_STATE)",
+                "--initial-cluster-token=" + clusterToken);
         Pod pod = pod(name, current(), bootstrap, policy.persistentVolumeClaimSpec() != null);
-        pod.getMetadata().getAnnotations().put(Labels.SEED, cluster.getMetadata().getUid());
+        pod.getMetadata().getAnnotations().put(Labels.CLUSTER_STATE, "new");
+        pod.getSpec()
+                .getContainers()
+                .get(0)
+                .getEnv()
+                .add(new EnvVarBuilder()
+                        .withName("INITIAL_CLUSTER_STATE")
+                        .withNewValueFrom()
+                        .withNewFieldRef("v1", "metadata.annotations['" + Labels.CLUSTER_STATE + "']")
+                        .endValueFrom()
+                        .build());
         return pod;
     }
 
@@ -190,6 +203,7 @@ public final class MemberPods {
 
     private Pod pod(String name, Build build, List<String> bootstrap, boolean claim) {
         Map<String, String> annotations = new HashMap<>(Objects.requireNonNullElse(policy.annotations(), Map.of()));
+        annotations.put(Labels.IMAGE, build.image());
         annotations.put(Labels.VERSION, build.version());
         annotations.put(Labels.TEMPLATE, build.template());
         List<Volume> volumes = new ArrayList<>();
@@ -265,7 +279,7 @@ public final class MemberPods {
     private Container etcd(String name, Build build, List<String> bootstrap, List<VolumeMount> mounts) {
         List<EnvVar> variables = new ArrayList<>(Objects.requireNonNullElse(policy.etcdEnv(), List.of()));
         // Quoin behaves as the etcd version in the spec. etcd logs that it does not know the variable.
-        if (build.version().matches("3\\.[4-7]\\..*") && !userSets(LEVEL_VARIABLE)) {
+        if (build.version().matches("3\\.[3-7]\\..*") && !userSets(LEVEL_VARIABLE)) {
             variables.add(new EnvVar(LEVEL_VARIABLE, build.version().substring(0, 3), null));
         }
         // The flag is new in etcd 3.3.

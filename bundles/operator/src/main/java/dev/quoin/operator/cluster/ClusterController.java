@@ -1,0 +1,227 @@
+package dev.quoin.operator.cluster;
+
+import dev.quoin.operator.model.ClusterSpec;
+import dev.quoin.operator.model.ClusterStatus;
+import dev.quoin.operator.model.EtcdCluster;
+import dev.quoin.operator.model.InvalidSpecException;
+import dev.quoin.operator.plan.ClusterState;
+import dev.quoin.operator.plan.Planner;
+import dev.quoin.operator.plan.Step;
+import dev.quoin.operator.runtime.EtcdConnection;
+import dev.quoin.operator.runtime.Events;
+import dev.quoin.operator.runtime.Scope;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One pass over a cluster: observe, plan, execute one step, write the status. */
+final class ClusterController {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterController.class);
+    private static final Duration AFTER_STEP = Duration.ofMillis(250);
+    private static final Duration WAITING = Duration.ofSeconds(2);
+    private static final Duration IDLE = Duration.ofSeconds(8);
+    private static final String OPERATOR_SECRET = "spec.TLS.static.operatorSecret";
+
+    /** With "-client" it must be the name of a Service. */
+    private static final Pattern NAME = Pattern.compile("[a-z]([a-z0-9-]{0,54}[a-z0-9])?");
+
+    private final KubernetesClient kubernetes;
+    private final Scope scope;
+    private final Events events;
+    private final ClusterMetrics metrics;
+    private final EtcdAdmin.Connector connector;
+    private final InstantSource clock;
+
+    ClusterController(
+            KubernetesClient kubernetes,
+            Scope scope,
+            Events events,
+            ClusterMetrics metrics,
+            EtcdAdmin.Connector connector,
+            InstantSource clock) {
+        this.kubernetes = kubernetes;
+        this.scope = scope;
+        this.events = events;
+        this.metrics = metrics;
+        this.connector = connector;
+        this.clock = clock;
+    }
+
+    /** Returns the time until the next pass, or nothing if the cluster is gone or not this operator's. */
+    Optional<Duration> reconcile(EtcdCluster cached) {
+        long start = System.nanoTime();
+        // A cached status could lack the record that the cluster was bootstrapped.
+        EtcdCluster cluster = kubernetes.resource(cached).get();
+        if (cluster == null || cluster.isMarkedForDeletion() || !scope.manages(cluster)) {
+            metrics.forget(cached);
+            return Optional.empty();
+        }
+        Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
+        StatusDraft status = new StatusDraft(cluster, now);
+        Duration delay;
+        try {
+            delay = control(cluster, status, now);
+        } catch (InvalidSpecException e) {
+            status.invalid(String.valueOf(e.getMessage()));
+            metrics.reconcileFailed("invalid spec");
+            delay = IDLE;
+        } catch (IOException e) {
+            status.reason(String.valueOf(e.getMessage()));
+            metrics.reconcileFailed("etcd request failed");
+            delay = WAITING;
+        } catch (KubernetesClientException e) {
+            status.reason(ClusterObjects.describe(e));
+            metrics.reconcileFailed("Kubernetes request failed");
+            delay = WAITING;
+        }
+        ClusterStatus next = status.build();
+        boolean written = publish(cluster, status.previous(), next);
+        metrics.reconciled(cluster, (System.nanoTime() - start) / 1e9, next.readyMembers());
+        return Optional.of(written ? delay : AFTER_STEP);
+    }
+
+    private Duration control(EtcdCluster cluster, StatusDraft status, Instant now)
+            throws InvalidSpecException, IOException {
+        String restore = Labels.annotation(cluster, EtcdCluster.RESTORE_ANNOTATION);
+        if (!restore.isEmpty()) {
+            status.restoring(restore);
+        }
+        if (!NAME.matcher(cluster.getMetadata().getName()).matches()) {
+            throw new InvalidSpecException(
+                    "metadata.name", "must start with a letter and have at most 56 letters, digits and hyphens");
+        }
+        ClusterSpec spec = ClusterSpec.parse(cluster.getSpec());
+        status.paused(spec.paused());
+        ClusterObjects objects = new ClusterObjects(kubernetes, cluster);
+        if (!restore.isEmpty() || !spec.paused()) {
+            objects.ensureServices();
+        }
+        if (!restore.isEmpty()) {
+            return IDLE;
+        }
+        String tls = status.previous().tls();
+        if (tls != null && !tls.equals(spec.tls().mode())) {
+            throw new InvalidSpecException(
+                    "spec.TLS", "cannot be turned on or off in a running cluster, whose TLS is \"" + tls + "\"");
+        }
+        List<Pod> labeled = objects.labeled(Pod.class);
+        Map<String, Pod> pods = objects.owned(labeled);
+        if (!status.bootstrapped()
+                && labeled.stream()
+                        .anyMatch(pod -> ClusterObjects.isMember(pod)
+                                && !pods.containsKey(pod.getMetadata().getName()))) {
+            status.reason("waiting for the pods of a previous cluster of this name to be deleted");
+            return WAITING;
+        }
+        Map<String, PersistentVolumeClaim> claims = objects.owned(objects.labeled(PersistentVolumeClaim.class));
+        claims.values().removeIf(HasMetadata::isMarkedForDeletion);
+        try (EtcdAdmin etcd = connect(cluster, spec, objects, pods)) {
+            return step(new Observation(cluster, spec, pods, claims, etcd.survey()), objects, etcd, status, now);
+        }
+    }
+
+    private EtcdAdmin connect(EtcdCluster cluster, ClusterSpec spec, ClusterObjects objects, Map<String, Pod> pods)
+            throws InvalidSpecException, IOException {
+        MemberPods template = new MemberPods(cluster, spec);
+        Map<String, String> urls = new TreeMap<>();
+        pods.forEach((name, pod) -> {
+            if (PodStates.phase(pod).equals("Running") && !pod.isMarkedForDeletion()) {
+                urls.put(name, template.clientUrl(name));
+            }
+        });
+        String secret = spec.tls().operatorSecret();
+        if (secret == null) {
+            return connector.connect(urls, null);
+        }
+        try {
+            return connector.connect(urls, objects.secret(OPERATOR_SECRET, secret, EtcdConnection.SECRET_KEYS));
+        } catch (IOException e) {
+            throw new InvalidSpecException(OPERATOR_SECRET, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Duration step(Observation seen, ClusterObjects objects, EtcdAdmin etcd, StatusDraft status, Instant now)
+            throws InvalidSpecException, IOException {
+        ClusterState state = seen.state(status.bootstrapped(), now);
+        Step step = Planner.next(state);
+        status.observed(seen, state, step);
+        if (seen.spec().paused()) {
+            return IDLE;
+        }
+        if (state.quorum()) {
+            // A learner counts, so that the budget is already right when it is promoted.
+            objects.ensureBudget(
+                    seen.spec().disruptionBudget(),
+                    ClusterState.majority(state.members().size()));
+        }
+        if (step instanceof Step.QuorumLost) {
+            metrics.reconcileFailed("lost quorum");
+            return IDLE;
+        }
+        if (step instanceof Step.Done) {
+            return IDLE;
+        }
+        if (step instanceof Step.Wait) {
+            return WAITING;
+        }
+        log(seen.cluster(), "step", step.toString(), "changing the cluster");
+        new StepRunner(seen, state, objects, etcd, events).run(step, now);
+        return AFTER_STEP;
+    }
+
+    /** Returns false if the resource was changed or deleted meanwhile. */
+    private boolean publish(EtcdCluster cluster, ClusterStatus previous, ClusterStatus next) {
+        if (next.equals(previous)) {
+            return true;
+        }
+        cluster.setStatus(next);
+        try {
+            kubernetes.resource(cluster).updateStatus();
+        } catch (KubernetesClientException e) {
+            if (e.getCode() == HttpURLConnection.HTTP_CONFLICT || e.getCode() == HttpURLConnection.HTTP_NOT_FOUND) {
+                return false;
+            }
+            throw e;
+        }
+        boolean failed = StatusDraft.FAILED.equals(next.phase()) && !StatusDraft.FAILED.equals(previous.phase());
+        if (failed) {
+            metrics.clusterFailed();
+        }
+        String reason = next.reason();
+        if (reason != null && !reason.equals(previous.reason())) {
+            if (StatusDraft.byType(next).containsKey(StatusDraft.INVALID_SPEC)) {
+                events.warning(cluster, "Invalid Spec", reason);
+            } else if (failed) {
+                events.warning(cluster, "Quorum Lost", reason);
+            } else {
+                log(cluster, "reason", reason, "the cluster does not match its spec yet");
+            }
+        }
+        return true;
+    }
+
+    private static void log(EtcdCluster cluster, String key, String value, String message) {
+        LOG.atInfo()
+                .addKeyValue(
+                        "name",
+                        cluster.getMetadata().getNamespace() + "/"
+                                + cluster.getMetadata().getName())
+                .addKeyValue(key, value)
+                .log(message);
+    }
+}

@@ -1,0 +1,76 @@
+package dev.quoin.operator.cluster;
+
+import dev.quoin.operator.model.EtcdCluster;
+import dev.quoin.operator.runtime.Metrics;
+import dev.quoin.operator.runtime.Metrics.Family;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** The metrics of coreos's operator, and the members of each cluster. */
+final class ClusterMetrics {
+    private static final String CONTROLLER = "etcd_operator_controller_clusters";
+    private static final String CLUSTER = "etcd_operator_cluster_";
+
+    private final Family total;
+    private final Family created;
+    private final Family deleted;
+    private final Family modified;
+    private final Family failed;
+    private final Family duration;
+    private final Family reconcileFailed;
+    private final Family readyMembers;
+
+    /** By namespace and name. */
+    private final Map<List<String>, Long> generations = new HashMap<>();
+
+    ClusterMetrics(Metrics metrics) {
+        total = metrics.gauge(CONTROLLER, "Number of clusters managed by the controller");
+        created = metrics.counter(CONTROLLER + "_created", "Total number of clusters created");
+        deleted = metrics.counter(CONTROLLER + "_deleted", "Total number of clusters deleted");
+        modified = metrics.counter(CONTROLLER + "_modified", "Total number of clusters modified");
+        failed = metrics.counter(CONTROLLER + "_failed", "Total number of clusters failed");
+        duration = metrics.histogram(CLUSTER + "reconcile_duration", "Duration of a reconcile in seconds");
+        reconcileFailed = metrics.counter(CLUSTER + "reconcile_failed", "Total number of failed reconciles");
+        readyMembers = metrics.gauge(CLUSTER + "ready_members", "Number of healthy voting members");
+        List.of(total, created, deleted, modified, failed).forEach(family -> family.set(0));
+    }
+
+    synchronized void reconciled(EtcdCluster cluster, double seconds, int ready) {
+        List<String> key = key(cluster);
+        long generation = Objects.requireNonNullElse(cluster.getMetadata().getGeneration(), 0L);
+        Long before = generations.put(key, generation);
+        if (before == null) {
+            created.add(1);
+        } else if (before != generation) {
+            modified.add(1);
+        }
+        total.set(generations.size());
+        duration.observe(seconds, "ClusterName", key.get(1));
+        readyMembers.set(ready, "ClusterName", key.get(1), "Namespace", key.get(0));
+    }
+
+    synchronized void forget(EtcdCluster cluster) {
+        List<String> key = key(cluster);
+        if (generations.remove(key) != null) {
+            deleted.add(1);
+            total.set(generations.size());
+            duration.remove("ClusterName", key.get(1));
+            readyMembers.remove("ClusterName", key.get(1), "Namespace", key.get(0));
+        }
+    }
+
+    void clusterFailed() {
+        failed.add(1);
+    }
+
+    /** Takes one of a few fixed reasons. */
+    void reconcileFailed(String reason) {
+        reconcileFailed.add(1, "Reason", reason);
+    }
+
+    private static List<String> key(EtcdCluster cluster) {
+        return List.of(cluster.getMetadata().getNamespace(), cluster.getMetadata().getName());
+    }
+}

@@ -1,0 +1,208 @@
+package dev.quoin.operator.cluster;
+
+import dev.quoin.operator.model.EtcdCluster;
+import dev.quoin.operator.model.InvalidSpecException;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.IntOrString;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.fabric8.kubernetes.api.model.ServicePort;
+import io.fabric8.kubernetes.api.model.ServicePortBuilder;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Reads and writes the Kubernetes objects of one cluster, directly at the API server. */
+final class ClusterObjects {
+    /** Bad Request and Unprocessable Entity. */
+    private static final Set<Integer> INVALID = Set.of(400, 422);
+
+    private final KubernetesClient kubernetes;
+    private final EtcdCluster cluster;
+    private final String name;
+    private final String namespace;
+
+    ClusterObjects(KubernetesClient kubernetes, EtcdCluster cluster) {
+        this.kubernetes = kubernetes;
+        this.cluster = cluster;
+        this.name = cluster.getMetadata().getName();
+        this.namespace = cluster.getMetadata().getNamespace();
+    }
+
+    /** The objects with the cluster's labels, whoever owns them. */
+    <T extends HasMetadata> List<T> labeled(Class<T> type) {
+        return kubernetes
+                .resources(type)
+                .inNamespace(namespace)
+                .withLabels(Labels.of(cluster))
+                .list()
+                .getItems();
+    }
+
+    /** Those that the cluster owns, by name. It adopts members that {@code kubectl delete --cascade=orphan} left. */
+    <T extends HasMetadata> Map<String, T> owned(List<T> objects) {
+        Map<String, T> owned = new TreeMap<>();
+        for (T object : objects) {
+            String objectName = object.getMetadata().getName();
+            if (owns(object)) {
+                owned.put(objectName, object);
+            } else if (isMember(object) && isOrphan(object)) {
+                owned.put(objectName, adopt(object));
+            }
+        }
+        return owned;
+    }
+
+    static boolean isMember(HasMetadata object) {
+        return object.getMetadata().getName().equals(object.getMetadata().getLabels().get(Labels.NODE));
+    }
+
+    private boolean owns(HasMetadata object) {
+        return object.getMetadata().getOwnerReferences().stream()
+                .map(OwnerReference::getUid)
+                .anyMatch(cluster.getMetadata().getUid()::equals);
+    }
+
+    private boolean isOrphan(HasMetadata object) {
+        return object.getMetadata().getOwnerReferences().isEmpty()
+                && !object.isMarkedForDeletion()
+                && name.equals(object.getMetadata().getLabels().get(Labels.CLUSTER));
+    }
+
+    private <T extends HasMetadata> T adopt(T object) {
+        return patchMetadata(
+                object,
+                Map.of(
+                        "resourceVersion", object.getMetadata().getResourceVersion(),
+                        "ownerReferences", List.of(Labels.owner(cluster))));
+    }
+
+    void annotate(HasMetadata object, Map<String, String> annotations) {
+        patchMetadata(object, Map.of("annotations", annotations));
+    }
+
+    private <T extends HasMetadata> T patchMetadata(T object, Map<String, Object> metadata) {
+        String patch = kubernetes.getKubernetesSerialization().asJson(Map.of("metadata", metadata));
+        return kubernetes.resource(object).patch(PatchContext.of(PatchType.JSON_MERGE), patch);
+    }
+
+    void create(HasMetadata object) {
+        kubernetes.resource(object).create();
+    }
+
+    void delete(HasMetadata object) {
+        kubernetes.resource(object).delete();
+    }
+
+    void updateStatus(HasMetadata object) {
+        kubernetes.resource(object).updateStatus();
+    }
+
+    /** Asks the API server whether it would accept an object that was built from the given field of the spec. */
+    void validate(HasMetadata object, String field) throws InvalidSpecException {
+        try {
+            kubernetes.resource(object).dryRun().create();
+        } catch (KubernetesClientException e) {
+            if (!INVALID.contains(e.getCode())) {
+                throw e;
+            }
+            // Without the random name the message is the same at each attempt.
+            throw new InvalidSpecException(field, describe(e).replace(object.getMetadata().getName(), name + "-*"));
+        }
+    }
+
+    static String describe(KubernetesClientException e) {
+        return e.getStatus() != null && e.getStatus().getMessage() != null
+                ? e.getStatus().getMessage()
+                : String.valueOf(e.getMessage());
+    }
+
+    /** The Secret that a field of the spec names. */
+    Secret secret(String field, String secretName, List<String> keys) throws InvalidSpecException {
+        Secret secret =
+                kubernetes.secrets().inNamespace(namespace).withName(secretName).get();
+        if (secret == null) {
+            throw new InvalidSpecException(field, "Secret " + secretName + " does not exist");
+        }
+        for (String key : keys) {
+            if (secret.getData() == null || !secret.getData().containsKey(key)) {
+                throw new InvalidSpecException(field, "Secret " + secretName + " has no key " + key);
+            }
+        }
+        return secret;
+    }
+
+    /** Creates the services that are missing. Users' changes to them, such as another type, are kept. */
+    void ensureServices() {
+        ServicePort client = port("client", MemberPods.CLIENT_PORT);
+        Service peers = service(name, client, port("peer", MemberPods.PEER_PORT));
+        peers.getSpec().setClusterIP("None");
+        peers.getSpec().setPublishNotReadyAddresses(true);
+        for (Service service : List.of(peers, service(name + "-client", client))) {
+            Service existing = kubernetes.resource(service).get();
+            if (existing == null) {
+                create(service);
+            } else if (isOrphan(existing)) {
+                adopt(existing);
+            }
+        }
+    }
+
+    private Service service(String serviceName, ServicePort... ports) {
+        return new ServiceBuilder()
+                .withMetadata(Labels.metadata(cluster, serviceName)
+                        .addToAnnotations("service.alpha.kubernetes.io/tolerate-unready-endpoints", "true")
+                        .build())
+                .withNewSpec()
+                .withSelector(Labels.of(cluster))
+                .withPorts(ports)
+                .endSpec()
+                .build();
+    }
+
+    private static ServicePort port(String portName, int port) {
+        return new ServicePortBuilder()
+                .withName(portName)
+                .withPort(port)
+                .withTargetPort(new IntOrString(port))
+                .withProtocol("TCP")
+                .build();
+    }
+
+    /** Sets the disruption budget, or deletes it if it is not wanted. One that a user made is left alone. */
+    void ensureBudget(boolean wanted, int minAvailable) {
+        PodDisruptionBudget budget = new PodDisruptionBudgetBuilder()
+                .withMetadata(Labels.metadata(cluster, name).build())
+                .withNewSpec()
+                .withMinAvailable(new IntOrString(minAvailable))
+                .withNewSelector()
+                .withMatchLabels(Labels.of(cluster))
+                .endSelector()
+                .endSpec()
+                .build();
+        PodDisruptionBudget existing = kubernetes.resource(budget).get();
+        if (existing == null) {
+            if (wanted) {
+                create(budget);
+            }
+        } else if (isOrphan(existing)) {
+            adopt(existing);
+        } else if (owns(existing) && !wanted) {
+            delete(existing);
+        } else if (owns(existing)
+                && !Objects.equals(existing.getSpec().getMinAvailable(), new IntOrString(minAvailable))) {
+            existing.setSpec(budget.getSpec());
+            kubernetes.resource(existing).update();
+        }
+    }
+}

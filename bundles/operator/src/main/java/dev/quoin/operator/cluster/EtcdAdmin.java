@@ -1,0 +1,45 @@
+package dev.quoin.operator.cluster;
+
+import dev.quoin.rpc.etcdserverpb.Member;
+import io.fabric8.kubernetes.api.model.Secret;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The calls to the members of one cluster during one pass. Each goes to the member of the given name. */
+interface EtcdAdmin extends AutoCloseable {
+    /** Opens the connections of a pass. */
+    interface Connector {
+        /** Takes the client URLs by member name, and the client's certificate if they use TLS. */
+        EtcdAdmin connect(Map<String, String> urls, @Nullable Secret tls) throws IOException;
+    }
+
+    /**
+     * What a member answered.
+     *
+     * @param leader 0 if it knows none
+     * @param linearizable whether it served a linearizable read before it listed the members
+     * @param members empty if it did not list them, as a learner does not
+     */
+    record Report(long id, long leader, String version, boolean linearizable, List<Member> members) {}
+
+    /** The reports by member name, and the errors of those that gave none. */
+    record Survey(Map<String, Report> reports, Map<String, String> errors) {}
+
+    /** Asks all members at once. */
+    Survey survey();
+
+    void add(String via, String peerUrl, boolean learner) throws IOException;
+
+    void promote(String via, long id) throws IOException;
+
+    void remove(String via, long id) throws IOException;
+
+    void moveLeader(String leader, long id) throws IOException;
+
+    void defragment(String member) throws IOException;
+
+    @Override
+    void close();
+}

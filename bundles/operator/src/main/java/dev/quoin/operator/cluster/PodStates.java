@@ -1,0 +1,131 @@
+package dev.quoin.operator.cluster;
+
+import dev.quoin.operator.model.ClusterSpec;
+import dev.quoin.operator.model.Schedule;
+import dev.quoin.operator.plan.ClusterState;
+import dev.quoin.operator.plan.ClusterState.Flag;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodCondition;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.EnumSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads from a pod what the planner needs. */
+final class PodStates {
+    private static final String INITIAL_CLUSTER = "--initial-cluster=";
+
+    private PodStates() {}
+
+    static ClusterState.Pod of(Pod pod, ClusterSpec spec, MemberPods template, Instant now) {
+        Set<Flag> flags = EnumSet.noneOf(Flag.class);
+        Instant created = time(pod.getMetadata().getCreationTimestamp(), now);
+        Instant notReadySince = condition(pod, "Ready")
+                .map(ready -> time(ready.getLastTransitionTime(), created))
+                .orElse(created);
+        boolean ready = isTrue(pod, "Ready");
+        boolean hasGate =
+                pod.getSpec().getReadinessGates().stream().anyMatch(it -> Labels.VOTER_GATE.equals(it.getConditionType()));
+        for (Flag flag : Flag.values()) {
+            boolean holds =
+                    switch (flag) {
+                        case READY -> ready;
+                        case FAILED -> phase(pod).equals("Failed") || phase(pod).equals("Succeeded");
+                        case TERMINATING -> pod.isMarkedForDeletion();
+                        case UNSCHEDULABLE ->
+                            condition(pod, "PodScheduled")
+                                    .filter(it -> "Unschedulable".equals(it.getReason()))
+                                    .isPresent();
+                        case CRASHING -> status(pod).getContainerStatuses().stream().anyMatch(PodStates::crashing);
+                        case OVERDUE -> !ready && now.isAfter(notReadySince.plusSeconds(spec.unhealthyTimeoutInSecond()));
+                        case OUTDATED -> template.outdated(image(pod), Labels.annotation(pod, Labels.TEMPLATE));
+                        case SEED -> Labels.annotation(pod, Labels.CLUSTER_STATE).equals("new");
+                        case RESTARTED -> !Labels.annotation(pod, Labels.RESTARTED).isEmpty();
+                        case GATED -> hasGate && !isTrue(pod, Labels.VOTER_GATE);
+                    };
+            if (holds) {
+                flags.add(flag);
+            }
+        }
+        Instant defragmented = time(Labels.annotation(pod, Labels.DEFRAGMENTED), created);
+        return new ClusterState.Pod(flags, peers(pod), due(spec.defragmentation(), defragmented, now));
+    }
+
+    static String phase(Pod pod) {
+        return Objects.requireNonNullElse(status(pod).getPhase(), "Pending");
+    }
+
+    /** The image that the operator asked for: an admission webhook may rewrite that of the container. */
+    static String image(Pod pod) {
+        String recorded = Labels.annotation(pod, Labels.IMAGE);
+        return recorded.isEmpty() ? etcd(pod).map(Container::getImage).orElse("") : recorded;
+    }
+
+    /** Why a container of the pod does not run, such as {@code ImagePullBackOff}. */
+    static Optional<String> problem(Pod pod) {
+        return Stream.concat(status(pod).getInitContainerStatuses().stream(), status(pod).getContainerStatuses().stream())
+                .filter(it -> it.getState() != null && it.getState().getWaiting() != null)
+                .filter(it -> !Set.of("PodInitializing", "ContainerCreating", "null")
+                        .contains(String.valueOf(it.getState().getWaiting().getReason())))
+                .map(it -> "container " + it.getName() + ": "
+                        + it.getState().getWaiting().getReason())
+                .findFirst();
+    }
+
+    private static Optional<Container> etcd(Pod pod) {
+        return pod.getSpec().getContainers().stream()
+                .filter(container -> MemberPods.CONTAINER.equals(container.getName()))
+                .findFirst();
+    }
+
+    private static Set<String> peers(Pod pod) {
+        return etcd(pod).stream()
+                .flatMap(container -> container.getCommand().stream())
+                .filter(argument -> argument.startsWith(INITIAL_CLUSTER))
+                .flatMap(argument ->
+                        Stream.of(argument.substring(INITIAL_CLUSTER.length()).split(",")))
+                .map(peer -> peer.replaceFirst("=.*", ""))
+                .collect(Collectors.toSet());
+    }
+
+    private static boolean crashing(ContainerStatus container) {
+        return MemberPods.CONTAINER.equals(container.getName())
+                && Objects.requireNonNullElse(container.getRestartCount(), 0) > 0
+                && (container.getState() == null || container.getState().getRunning() == null);
+    }
+
+    private static @Nullable Instant due(@Nullable Schedule schedule, Instant last, Instant now) {
+        Instant next = schedule == null ? Instant.MAX : schedule.next(last);
+        return next.isAfter(now) ? null : next;
+    }
+
+    private static PodStatus status(Pod pod) {
+        return Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new);
+    }
+
+    private static Optional<PodCondition> condition(Pod pod, String type) {
+        return status(pod).getConditions().stream()
+                .filter(condition -> type.equals(condition.getType()))
+                .findFirst();
+    }
+
+    private static boolean isTrue(Pod pod, String type) {
+        return condition(pod, type).filter(it -> "True".equals(it.getStatus())).isPresent();
+    }
+
+    private static Instant time(@Nullable String text, Instant fallback) {
+        try {
+            return text == null || text.isEmpty() ? fallback : Instant.parse(text);
+        } catch (DateTimeParseException e) {
+            return fallback;
+        }
+    }
+}

@@ -1,0 +1,237 @@
+package dev.quoin.operator.cluster;
+
+import dev.quoin.operator.model.ClusterStatus;
+import dev.quoin.operator.model.ClusterStatus.Condition;
+import dev.quoin.operator.model.EtcdCluster;
+import dev.quoin.operator.plan.ClusterState;
+import dev.quoin.operator.plan.ClusterState.Member;
+import dev.quoin.operator.plan.Step;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The next status of a cluster. What a pass does not observe keeps its previous value. */
+final class StatusDraft {
+    static final String FAILED = "Failed";
+    static final String INVALID_SPEC = "InvalidSpec";
+
+    private static final String CREATING = "Creating";
+    private static final String RUNNING = "Running";
+    private static final String AVAILABLE = "Available";
+    private static final String RECOVERING = "Recovering";
+    private static final String SCALING = "Scaling";
+    private static final String UPGRADING = "Upgrading";
+    private static final String STILL_CREATING = "Cluster creating";
+    private static final int MESSAGE_CHARS_MAX = 1024;
+
+    private final EtcdCluster cluster;
+    private final ClusterStatus previous;
+    private final Instant now;
+    private final Map<String, Condition> conditions;
+    private String phase;
+    private @Nullable String reason;
+    private boolean paused;
+    private int size;
+    private ClusterStatus.@Nullable Members members;
+    private int readyMembers;
+    private @Nullable String leader;
+    private @Nullable String currentVersion;
+    private @Nullable String targetVersion;
+    private @Nullable String restore;
+    private boolean bootstrapped;
+    private @Nullable String tls;
+
+    StatusDraft(EtcdCluster cluster, Instant now) {
+        this.cluster = cluster;
+        this.now = now;
+        previous = Objects.requireNonNullElse(cluster.getStatus(), ClusterStatus.EMPTY);
+        conditions = byType(previous);
+        conditions.remove(INVALID_SPEC);
+        // A status that coreos's operator wrote has only the phase and the size.
+        bootstrapped = previous.bootstrapped() || RUNNING.equals(previous.phase()) || previous.size() > 0;
+        phase = bootstrapped ? Objects.requireNonNullElse(previous.phase(), RUNNING) : CREATING;
+        size = previous.size();
+        members = previous.members();
+        readyMembers = previous.readyMembers();
+        leader = previous.leader();
+        currentVersion = previous.currentVersion();
+        targetVersion = previous.targetVersion();
+        tls = previous.tls();
+    }
+
+    static Map<String, Condition> byType(ClusterStatus status) {
+        Map<String, Condition> conditions = new TreeMap<>();
+        if (status.conditions() != null) {
+            status.conditions().forEach(condition -> conditions.put(String.valueOf(condition.type()), condition));
+        }
+        return conditions;
+    }
+
+    ClusterStatus previous() {
+        return previous;
+    }
+
+    boolean bootstrapped() {
+        return bootstrapped;
+    }
+
+    void paused(boolean value) {
+        paused = value;
+    }
+
+    void reason(String text) {
+        reason = shorten(text);
+    }
+
+    /** A cluster that runs keeps its phase. */
+    void invalid(String message) {
+        reason(message);
+        set(INVALID_SPEC, true, "Invalid spec", message);
+        if (!bootstrapped) {
+            phase = FAILED;
+        }
+    }
+
+    /** Forgets the old members. The cluster counts as bootstrapped, so that it never starts empty after a restore. */
+    void restoring(String id) {
+        restore = id;
+        bootstrapped = true;
+        phase = CREATING;
+        size = 0;
+        members = null;
+        readyMembers = 0;
+        leader = null;
+        tls = null;
+        conditions.keySet().removeAll(Set.of(SCALING, UPGRADING));
+        set(AVAILABLE, false, STILL_CREATING, null);
+        set(RECOVERING, true, "Disaster recovery", "Majority is down. Recovering from backup");
+    }
+
+    void observed(Observation seen, ClusterState state, Step step) {
+        if (state.quorum()) {
+            bootstrapped = true;
+            size = state.active().size();
+            // The members' peer URLs show that the spec is the one that they run with.
+            if (tls == null && state.members().stream().noneMatch(Member::foreign)) {
+                tls = seen.spec().tls().mode();
+            }
+            progress(seen, state);
+        }
+        members(state);
+        versions(seen);
+        availability(state, step);
+        if (step instanceof Step.Wait wait) {
+            reason(wait.reason() + seen.problem().map(problem -> " (" + problem + ")").orElse(""));
+        }
+    }
+
+    private void members(ClusterState state) {
+        List<String> ready = state.active().stream()
+                .filter(Member::healthy)
+                .map(Member::name)
+                .toList();
+        Set<String> unready = new TreeSet<>(state.quorum() ? Set.of() : state.pods().keySet());
+        state.members().forEach(member -> unready.add(member.name()));
+        ready.forEach(unready::remove);
+        members = new ClusterStatus.Members(
+                ready.isEmpty() ? null : ready, unready.isEmpty() ? null : List.copyOf(unready));
+        readyMembers = ready.size();
+        leader = state.members().stream()
+                .filter(member -> member.leader() && state.quorum())
+                .map(Member::name)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private void versions(Observation seen) {
+        Set<String> versions = seen.pods().values().stream()
+                .filter(pod -> !pod.isMarkedForDeletion())
+                .map(pod -> Labels.annotation(pod, Labels.VERSION))
+                .collect(Collectors.toSet());
+        if (versions.size() == 1) {
+            currentVersion = versions.iterator().next();
+        }
+        String wanted = seen.spec().version();
+        targetVersion = versions.stream().allMatch(wanted::equals) ? null : wanted;
+    }
+
+    private void progress(Observation seen, ClusterState state) {
+        if (state.upgrading()) {
+            set(UPGRADING, true, "Cluster upgrading", "upgrading to " + seen.spec().version());
+        } else {
+            conditions.remove(UPGRADING);
+        }
+        // An upgrade has one more member for a while.
+        if (size < state.size() || size > state.size() + (state.upgrading() ? 1 : 0)) {
+            String message = "Current cluster size: " + size + ", desired cluster size: " + state.size();
+            set(SCALING, true, size < state.size() ? "Scaling up" : "Scaling down", message);
+        } else {
+            conditions.remove(SCALING);
+        }
+    }
+
+    /** A new cluster is available once it has its size; from then on, whenever it has a quorum. */
+    private void availability(ClusterState state, Step step) {
+        Condition before = conditions.get(AVAILABLE);
+        boolean creating = before == null || STILL_CREATING.equals(before.reason());
+        conditions.remove(RECOVERING);
+        if (step instanceof Step.QuorumLost) {
+            phase = FAILED;
+            reason("lost quorum: too few members have their data; restore the cluster from a backup");
+            set(AVAILABLE, false, "Quorum lost", reason);
+            return;
+        }
+        phase = bootstrapped ? RUNNING : CREATING;
+        if (creating && readyMembers < state.size()) {
+            set(AVAILABLE, false, STILL_CREATING, null);
+        } else if (state.quorum()) {
+            set(AVAILABLE, true, "Cluster available", null);
+        } else {
+            set(AVAILABLE, false, "No quorum", null);
+            set(RECOVERING, true, "Disaster recovery", "Majority is down. Waiting for members to restart");
+        }
+    }
+
+    private void set(String type, boolean holds, String why, @Nullable String text) {
+        String status = holds ? "True" : "False";
+        String message = text == null ? null : shorten(text);
+        Condition before = byType(previous).get(type);
+        if (before == null || !status.equals(before.status())) {
+            conditions.put(type, new Condition(type, status, now.toString(), now.toString(), why, message));
+        } else if (why.equals(before.reason()) && Objects.equals(message, before.message())) {
+            conditions.put(type, before);
+        } else {
+            conditions.put(type, new Condition(type, status, now.toString(), before.lastTransitionTime(), why, message));
+        }
+    }
+
+    private static String shorten(String text) {
+        return text.substring(0, Math.min(text.length(), MESSAGE_CHARS_MAX));
+    }
+
+    ClusterStatus build() {
+        return new ClusterStatus(
+                phase,
+                reason,
+                paused,
+                List.copyOf(conditions.values()),
+                size,
+                cluster.getMetadata().getName() + "-client",
+                MemberPods.CLIENT_PORT,
+                members,
+                currentVersion,
+                targetVersion,
+                readyMembers,
+                leader,
+                restore,
+                bootstrapped,
+                tls,
+                Objects.requireNonNullElse(cluster.getMetadata().getGeneration(), 0L));
+    }
+}

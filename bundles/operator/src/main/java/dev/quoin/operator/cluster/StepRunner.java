@@ -1,0 +1,191 @@
+package dev.quoin.operator.cluster;
+
+import dev.quoin.operator.model.ClusterSpec;
+import dev.quoin.operator.model.EtcdCluster;
+import dev.quoin.operator.model.InvalidSpecException;
+import dev.quoin.operator.plan.ClusterState;
+import dev.quoin.operator.plan.ClusterState.Member;
+import dev.quoin.operator.plan.Step;
+import dev.quoin.operator.runtime.Events;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodConditionBuilder;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** Executes one step and records its events. */
+final class StepRunner {
+    private final Observation seen;
+    private final ClusterState state;
+    private final ClusterObjects objects;
+    private final EtcdAdmin etcd;
+    private final Events events;
+    private final EtcdCluster cluster;
+    private final MemberPods template;
+
+    StepRunner(Observation seen, ClusterState state, ClusterObjects objects, EtcdAdmin etcd, Events events) {
+        this.seen = seen;
+        this.state = state;
+        this.objects = objects;
+        this.etcd = etcd;
+        this.events = events;
+        this.cluster = seen.cluster();
+        this.template = new MemberPods(cluster, seen.spec());
+    }
+
+    /** Does nothing for steps that concern only the status. */
+    void run(Step step, Instant now) throws IOException, InvalidSpecException {
+        if (step instanceof Step.Bootstrap bootstrap) {
+            bootstrap(bootstrap.claim());
+        } else if (step instanceof Step.SealSeed seal) {
+            objects.annotate(pod(seal.name()), Map.of(Labels.CLUSTER_STATE, "existing"));
+        } else if (step instanceof Step.AddMember add) {
+            add(add.learner());
+        } else if (step instanceof Step.StartMember start) {
+            template.claim(start.name()).ifPresent(this::ensureClaim);
+            objects.create(template.joining(start.name(), peers()));
+        } else if (step instanceof Step.Promote promote) {
+            etcd.promote(via(), promote.member().id());
+            events.normal(cluster, "Member Promoted", "Learner " + promote.member().name() + " promoted to a voter");
+        } else if (step instanceof Step.OpenGate gate) {
+            openGate(pod(gate.name()), now);
+        } else if (step instanceof Step.RestartMember restart) {
+            objects.create(template.restarted(claim(restart.name()), peers()));
+            events.normal(cluster, "Member Restarted", "Member " + restart.name() + " restarted on its volume");
+        } else if (step instanceof Step.MoveLeader move) {
+            etcd.moveLeader(via(), move.to().id());
+        } else if (step instanceof Step.RemoveMember remove) {
+            remove(remove.member(), remove.cause());
+        } else if (step instanceof Step.DeletePod delete) {
+            objects.delete(pod(delete.name()));
+        } else if (step instanceof Step.DeleteClaim delete) {
+            objects.delete(claim(delete.name()));
+        } else if (step instanceof Step.Defragment defragment) {
+            defragment(defragment.name(), now);
+        }
+    }
+
+    private void bootstrap(@Nullable String claim) throws InvalidSpecException {
+        String name = claim == null ? template.newName() : claim;
+        validateNewMember();
+        template.claim(name).ifPresent(seed -> {
+            seed.getMetadata().getAnnotations().put(Labels.SEED, cluster.getMetadata().getUid());
+            ensureClaim(seed);
+        });
+        objects.create(template.seed(name, UUID.randomUUID().toString()));
+        added(name);
+    }
+
+    private void add(boolean learner) throws IOException, InvalidSpecException {
+        seen.checkVersionChange();
+        validateNewMember();
+        String name = template.newName();
+        etcd.add(via(), template.peerUrl(name), learner);
+        added(name);
+    }
+
+    private void added(String name) {
+        events.normal(cluster, "New Member Added", "New member " + name + " added to cluster");
+    }
+
+    /** Finds out that a pod could not be created or could not start before its member is added. */
+    private void validateNewMember() throws InvalidSpecException {
+        ClusterSpec.Tls tls = seen.spec().tls();
+        requireSecret("peer", tls.peerSecret());
+        requireSecret("server", tls.serverSecret());
+        String name = template.newName();
+        Optional<PersistentVolumeClaim> claim = template.claim(name);
+        if (claim.isPresent()) {
+            objects.validate(claim.get(), "spec.pod.persistentVolumeClaimSpec");
+        }
+        objects.validate(template.joining(name, List.of()), "spec.pod");
+    }
+
+    private void requireSecret(String kind, @Nullable String name) throws InvalidSpecException {
+        if (name != null) {
+            List<String> keys = List.of(kind + ".crt", kind + ".key", kind + "-ca.crt");
+            objects.secret("spec.TLS.static.member." + kind + "Secret", name, keys);
+        }
+    }
+
+    private void ensureClaim(PersistentVolumeClaim wanted) {
+        PersistentVolumeClaim existing = seen.claims().get(wanted.getMetadata().getName());
+        if (existing == null) {
+            objects.create(wanted);
+        } else {
+            objects.annotate(existing, wanted.getMetadata().getAnnotations());
+        }
+    }
+
+    private void openGate(Pod pod, Instant now) {
+        pod.getStatus().getConditions().removeIf(condition -> Labels.VOTER_GATE.equals(condition.getType()));
+        pod.getStatus()
+                .getConditions()
+                .add(new PodConditionBuilder()
+                        .withType(Labels.VOTER_GATE)
+                        .withStatus("True")
+                        .withLastTransitionTime(now.toString())
+                        .build());
+        objects.updateStatus(pod);
+    }
+
+    private void remove(Member member, Step.Cause cause) throws IOException {
+        etcd.remove(via(), member.id());
+        String name = member.name();
+        if (cause == Step.Cause.DEAD) {
+            events.normal(cluster, "Replacing Dead Member", "The dead member " + name + " is being replaced");
+        } else if (cause == Step.Cause.OUTDATED) {
+            String from = Labels.annotation(pod(name), Labels.VERSION);
+            String to = seen.spec().version();
+            String change = from.equals(to) ? "to the changed spec" : "from " + from + " to " + to;
+            events.normal(cluster, "Member Upgraded", "Member " + name + " upgraded " + change);
+        }
+        events.normal(cluster, "Member Removed", "Existing member " + name + " removed from the cluster");
+    }
+
+    /** The attempt is recorded first: one that fails or hangs waits for the next scheduled time. */
+    private void defragment(String name, Instant now) {
+        objects.annotate(pod(name), Map.of(Labels.DEFRAGMENTED, now.toString()));
+        try {
+            etcd.defragment(name);
+            events.normal(cluster, "Member Defragmented", "Member " + name + " defragmented");
+        } catch (IOException e) {
+            events.warning(cluster, "Defragmentation Failed", "Member " + name + ": " + e.getMessage());
+        }
+    }
+
+    /** The leader if it is healthy, else another healthy voter. */
+    private String via() throws IOException {
+        return state.active().stream()
+                .filter(Member::healthy)
+                .max(Comparator.comparing(Member::leader))
+                .orElseThrow(() -> new IOException("no member is healthy"))
+                .name();
+    }
+
+    private Set<String> peers() {
+        Set<String> peers = new TreeSet<>();
+        state.members().forEach(member -> peers.add(member.name()));
+        if (peers.isEmpty()) {
+            peers.addAll(state.claims().keySet());
+        }
+        return peers;
+    }
+
+    private Pod pod(String name) {
+        return Objects.requireNonNull(seen.pods().get(name), name);
+    }
+
+    private PersistentVolumeClaim claim(String name) {
+        return Objects.requireNonNull(seen.claims().get(name), name);
+    }
+}

@@ -1,0 +1,117 @@
+package dev.quoin.operator.plan;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one pass observed. A member, its pod and its claim have the same name.
+ *
+ * @param size the desired number of members
+ * @param bootstrapped whether the status records that the cluster once had a quorum
+ * @param quorum whether a linearizable read succeeded. If so, {@code members} is current; otherwise it may be stale or
+ *     empty
+ * @param claims without those that are being deleted
+ */
+public record ClusterState(
+        int size,
+        boolean bootstrapped,
+        boolean quorum,
+        List<Member> members,
+        Map<String, Pod> pods,
+        Map<String, Claim> claims,
+        Set<Feature> features) {
+
+    /** What all members support. */
+    public enum Feature {
+        /** etcd 3.3 and later. */
+        LEADER_TRANSFER,
+        /** etcd 3.4 and later. */
+        LEARNERS
+    }
+
+    /**
+     * An entry of etcd's member list.
+     *
+     * @param started whether it has ever joined
+     * @param healthy a voter served a linearizable read; a learner knows the leader
+     * @param foreign whether its peer URL is not that of a pod of this cluster
+     */
+    public record Member(
+            String name, long id, boolean learner, boolean started, boolean healthy, boolean leader, boolean foreign) {
+        /** Added, but not yet a working voter. */
+        public boolean pending() {
+            return learner || !started;
+        }
+    }
+
+    /** What is true of a pod. */
+    public enum Flag {
+        READY,
+        /** It has ended and will not be restarted. */
+        FAILED,
+        TERMINATING,
+        UNSCHEDULABLE,
+        /** The etcd container has exited and waits for its restart. */
+        CRASHING,
+        /** Not ready for longer than the unhealthy timeout. */
+        OVERDUE,
+        /** Its image or policy differs from the spec. */
+        OUTDATED,
+        /** It would start a new cluster if it found no data. */
+        SEED,
+        /** It was created on an existing claim. */
+        RESTARTED,
+        /** Its readiness gate is closed. */
+        GATED
+    }
+
+    /**
+     * A member's pod.
+     *
+     * @param peers the names in its {@code --initial-cluster}
+     * @param defragmentationDue since when it is due; null if it is not
+     */
+    public record Pod(Set<Flag> flags, Set<String> peers, @Nullable Instant defragmentationDue) {
+        public boolean is(Flag flag) {
+            return flags.contains(flag);
+        }
+
+        public boolean alive() {
+            return !is(Flag.FAILED) && !is(Flag.TERMINATING);
+        }
+    }
+
+    /**
+     * A member's PersistentVolumeClaim.
+     *
+     * @param seed whether it was created for this cluster's first member
+     * @param bound false if it has no volume yet, and so no data
+     */
+    public record Claim(boolean seed, boolean bound, boolean outdated) {}
+
+    public static int majority(int voters) {
+        return voters / 2 + 1;
+    }
+
+    /** The voters that have joined. */
+    public List<Member> active() {
+        return members.stream().filter(member -> !member.pending()).toList();
+    }
+
+    /** The members that count for the quorum. Before etcd 3.4 that includes one that has not joined yet. */
+    public List<Member> voters() {
+        return members.stream().filter(member -> !member.learner()).toList();
+    }
+
+    public boolean is(Member member, Flag flag) {
+        Pod pod = pods.get(member.name());
+        return pod != null && pod.is(flag);
+    }
+
+    public boolean upgrading() {
+        return active().stream().anyMatch(member -> is(member, Flag.OUTDATED));
+    }
+}

@@ -1,0 +1,198 @@
+package dev.quoin.operator.plan;
+
+import dev.quoin.operator.plan.ClusterState.Feature;
+import dev.quoin.operator.plan.ClusterState.Flag;
+import dev.quoin.operator.plan.ClusterState.Member;
+import dev.quoin.operator.plan.ClusterState.Pod;
+import dev.quoin.operator.plan.Step.Cause;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Chooses the next step. It keeps these rules:
+ *
+ * <ul>
+ *   <li>Membership changes only with a quorum, and only if the healthy voters are still a majority afterwards. The one
+ *       exception is the second member of a cluster without learners.
+ *   <li>A pod or claim that may hold data is deleted only after its member was removed, as confirmed by a quorum.
+ *   <li>An outdated member is replaced by a new one, which joins first. So an image that does not start harms nothing,
+ *       and no image has to read the data directory of another.
+ * </ul>
+ */
+public final class Planner {
+    private static final int SHRINK_FIRST_SIZE_MIN = 3;
+
+    private final ClusterState state;
+    private final Set<String> names;
+
+    private Planner(ClusterState state) {
+        this.state = state;
+        this.names = state.members().stream().map(Member::name).collect(Collectors.toSet());
+    }
+
+    public static Step next(ClusterState state) {
+        if (!state.quorum()) {
+            return RecoveryPlanner.next(state);
+        }
+        if (!state.bootstrapped()) {
+            return new Step.RecordBootstrap();
+        }
+        Planner planner = new Planner(state);
+        return planner.finishPrevious()
+                .or(planner::repair)
+                .or(planner::join)
+                .or(planner::awaitHealth)
+                .or(planner::resize)
+                .or(planner::defragment)
+                .orElseGet(Step.Done::new);
+    }
+
+    private Optional<Step> finishPrevious() {
+        for (var entry : state.pods().entrySet()) {
+            Pod pod = entry.getValue();
+            if (pod.is(Flag.SEED)) {
+                return Optional.of(new Step.SealSeed(entry.getKey()));
+            }
+            if (!names.contains(entry.getKey()) && !pod.is(Flag.TERMINATING)) {
+                return Optional.of(new Step.DeletePod(entry.getKey()));
+            }
+        }
+        for (Member member : state.active()) {
+            if (member.healthy() && state.is(member, Flag.GATED)) {
+                return Optional.of(new Step.OpenGate(member.name()));
+            }
+        }
+        return state.claims().keySet().stream()
+                .filter(name -> !names.contains(name))
+                .findFirst()
+                .map(Step.DeleteClaim::new);
+    }
+
+    /** A voter with a claim gets one new pod on it. If that fails too, or there is no claim, the voter is replaced. */
+    private Optional<Step> repair() {
+        for (Member member : state.active()) {
+            Pod pod = state.pods().get(member.name());
+            boolean claim = state.claims().containsKey(member.name());
+            if (pod == null && claim) {
+                return Optional.of(new Step.RestartMember(member.name()));
+            }
+            if (pod != null && claim && pod.is(Flag.FAILED) && !pod.is(Flag.TERMINATING) && !pod.is(Flag.RESTARTED)) {
+                return Optional.of(new Step.DeletePod(member.name()));
+            }
+            boolean dead = pod == null
+                    || (pod.is(Flag.TERMINATING) ? !claim : pod.is(Flag.FAILED))
+                    || (!member.healthy() && pod.is(Flag.OVERDUE));
+            if (dead && mayRemove(member)) {
+                return Optional.of(new Step.RemoveMember(member, Cause.DEAD));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Step> join() {
+        return state.members().stream().filter(Member::pending).findFirst().map(this::join);
+    }
+
+    private Step join(Member member) {
+        int active = state.active().size();
+        boolean needed = active < state.size() || (active == state.size() && state.upgrading());
+        if (!needed || !canJoin(member)) {
+            return remove(member, Cause.UNNEEDED);
+        }
+        if (!state.pods().containsKey(member.name())) {
+            return new Step.StartMember(member.name());
+        }
+        if (member.learner() && member.healthy()) {
+            return new Step.Promote(member);
+        }
+        if (!state.is(member, Flag.UNSCHEDULABLE)) {
+            return new Step.Wait("waiting for member " + member.name() + " to join");
+        }
+        // With one node for each member there is no room for another, so the outdated member has to leave first.
+        boolean full = active == state.size() && active >= SHRINK_FIRST_SIZE_MIN && state.is(member, Flag.OVERDUE);
+        return full && awaitHealth().isEmpty()
+                ? retire()
+                : new Step.Wait("waiting for pod " + member.name() + " to be scheduled");
+    }
+
+    /** There is no time limit for a member that runs: it may be receiving a large snapshot. */
+    private boolean canJoin(Member member) {
+        Pod pod = state.pods().get(member.name());
+        if (pod == null) {
+            return !member.foreign() && !member.started() && !state.claims().containsKey(member.name());
+        }
+        // etcd refuses to join if --initial-cluster differs from the member list.
+        boolean stalePeers = !member.started() && !member.healthy() && !pod.peers().equals(names);
+        return pod.alive()
+                && !stalePeers
+                && !pod.is(Flag.OUTDATED)
+                && !(pod.is(Flag.CRASHING) && pod.is(Flag.OVERDUE));
+    }
+
+    private Optional<Step> awaitHealth() {
+        return state.active().stream()
+                .filter(member -> !member.healthy())
+                .findFirst()
+                .map(member -> new Step.Wait("waiting for member " + member.name() + " to become healthy"));
+    }
+
+    private Optional<Step> resize() {
+        if (state.active().size() > state.size()) {
+            return Optional.of(retire());
+        }
+        if (state.active().size() < state.size() || state.upgrading()) {
+            return Optional.of(new Step.AddMember(state.features().contains(Feature.LEARNERS)));
+        }
+        return Optional.empty();
+    }
+
+    /** Outdated members leave first, and the leader last among them. */
+    private Step retire() {
+        Member member = state.active().stream()
+                .min(Comparator.comparing((Member it) -> !state.is(it, Flag.OUTDATED))
+                        .thenComparing(Member::leader))
+                .orElseThrow();
+        return moveLeaderFrom(member)
+                .orElseGet(() -> remove(member, state.is(member, Flag.OUTDATED) ? Cause.OUTDATED : Cause.UNNEEDED));
+    }
+
+    private Optional<Step> moveLeaderFrom(Member member) {
+        if (!member.leader() || !state.features().contains(Feature.LEADER_TRANSFER)) {
+            return Optional.empty();
+        }
+        return state.active().stream()
+                .filter(other -> !other.leader() && other.healthy())
+                .min(Comparator.comparing(other -> state.is(other, Flag.OUTDATED)))
+                .map(Step.MoveLeader::new);
+    }
+
+    private Step remove(Member member, Cause cause) {
+        return mayRemove(member)
+                ? new Step.RemoveMember(member, cause)
+                : new Step.Wait("too few members are healthy to remove member " + member.name());
+    }
+
+    private boolean mayRemove(Member member) {
+        List<Member> others =
+                state.voters().stream().filter(other -> !other.equals(member)).toList();
+        return others.stream().filter(Member::healthy).count() >= ClusterState.majority(others.size());
+    }
+
+    /** The longest due goes first, so that a short interval starves no member. etcd serves nothing meanwhile. */
+    private Optional<Step> defragment() {
+        return state.active().stream()
+                .filter(member -> !due(member).equals(Instant.MAX))
+                .min(Comparator.comparing(this::due).thenComparing(Member::leader))
+                .map(member -> moveLeaderFrom(member).orElseGet(() -> new Step.Defragment(member.name())));
+    }
+
+    private Instant due(Member member) {
+        Pod pod = state.pods().get(member.name());
+        return pod == null ? Instant.MAX : Objects.requireNonNullElse(pod.defragmentationDue(), Instant.MAX);
+    }
+}

@@ -1,0 +1,90 @@
+package dev.quoin.operator.plan;
+
+import dev.quoin.operator.plan.ClusterState.Claim;
+import dev.quoin.operator.plan.ClusterState.Flag;
+import dev.quoin.operator.plan.ClusterState.Member;
+import dev.quoin.operator.plan.ClusterState.Pod;
+import java.util.Optional;
+
+/** Chooses the next step while there is no quorum. It starts what can be started, and deletes no data. */
+final class RecoveryPlanner {
+    private RecoveryPlanner() {}
+
+    static Step next(ClusterState state) {
+        return bootstrap(state)
+                .or(() -> startNewVoter(state))
+                .or(() -> restartOnClaims(state))
+                .orElseGet(() -> recoverable(state) ? new Step.Wait("waiting for a quorum") : new Step.QuorumLost());
+    }
+
+    private static Optional<Step> bootstrap(ClusterState state) {
+        boolean fresh = !state.bootstrapped()
+                && state.pods().values().stream().allMatch(pod -> pod.is(Flag.SEED))
+                && state.claims().values().stream().allMatch(Claim::seed);
+        if (!fresh) {
+            return Optional.empty();
+        }
+        for (var entry : state.pods().entrySet()) {
+            Pod pod = entry.getValue();
+            boolean stuck = pod.is(Flag.FAILED) || (pod.is(Flag.OUTDATED) && !pod.is(Flag.READY));
+            if (stuck && !pod.is(Flag.TERMINATING)) {
+                return Optional.of(new Step.DeletePod(entry.getKey()));
+            }
+        }
+        if (!state.pods().isEmpty()) {
+            return Optional.of(new Step.Wait("waiting for the first member"));
+        }
+        return Optional.of(state.claims().entrySet().stream()
+                .findFirst()
+                .<Step>map(claim -> claim.getValue().outdated() && !claim.getValue().bound()
+                        ? new Step.DeleteClaim(claim.getKey())
+                        : new Step.Bootstrap(claim.getKey()))
+                .orElseGet(() -> new Step.Bootstrap(null)));
+    }
+
+    /** Without learners, a cluster of one has no quorum from adding its second member until that one runs. */
+    private static Optional<Step> startNewVoter(ClusterState state) {
+        for (Member member : state.voters()) {
+            if (member.started() || member.foreign()) {
+                continue;
+            }
+            Pod pod = state.pods().get(member.name());
+            if (pod == null) {
+                return Optional.of(new Step.StartMember(member.name()));
+            }
+            // Of two voters, the one that answered has every committed entry.
+            boolean stuck = pod.is(Flag.FAILED) || (pod.is(Flag.OUTDATED) && state.voters().size() == 2);
+            if (stuck && !pod.is(Flag.TERMINATING)) {
+                return Optional.of(new Step.DeletePod(member.name()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Missing pods come first, so that one that keeps failing does not hold up the others. */
+    private static Optional<Step> restartOnClaims(ClusterState state) {
+        for (String name : state.claims().keySet()) {
+            if (!state.pods().containsKey(name)) {
+                return Optional.of(new Step.RestartMember(name));
+            }
+        }
+        return state.pods().entrySet().stream()
+                .filter(pod -> state.claims().containsKey(pod.getKey()))
+                .filter(pod -> pod.getValue().is(Flag.FAILED) && !pod.getValue().is(Flag.TERMINATING))
+                .findFirst()
+                .map(pod -> new Step.DeletePod(pod.getKey()));
+    }
+
+    private static boolean recoverable(ClusterState state) {
+        if (state.voters().isEmpty()) {
+            return !state.claims().isEmpty() || state.pods().values().stream().anyMatch(Pod::alive);
+        }
+        long withData = state.voters().stream()
+                .filter(member -> {
+                    Pod pod = state.pods().get(member.name());
+                    return !member.started() || state.claims().containsKey(member.name()) || (pod != null && pod.alive());
+                })
+                .count();
+        return withData >= ClusterState.majority(state.voters().size());
+    }
+}

@@ -1,0 +1,57 @@
+package dev.quoin.operator.plan;
+
+import dev.quoin.operator.plan.ClusterState.Member;
+import org.jspecify.annotations.Nullable;
+
+/** One change to a cluster, or the reason for none. */
+public sealed interface Step {
+    /** The cluster matches the spec. */
+    record Done() implements Step {}
+
+    /** Nothing can be done yet. */
+    record Wait(String reason) implements Step {}
+
+    /** Too few members have their data to form a quorum again. */
+    record QuorumLost() implements Step {}
+
+    /** Creates the first member, on the named claim if an interrupted attempt left one. */
+    record Bootstrap(@Nullable String claim) implements Step {}
+
+    /** Writes to the status that the cluster has had a quorum. */
+    record RecordBootstrap() implements Step {}
+
+    /** Keeps the first member from starting a new cluster if it should lose its data directory. */
+    record SealSeed(String name) implements Step {}
+
+    /** Adds a member to etcd's list. Its pod follows with {@link StartMember}. */
+    record AddMember(boolean learner) implements Step {}
+
+    /** Creates the claim and pod of a member that has not joined yet. */
+    record StartMember(String name) implements Step {}
+
+    record Promote(Member member) implements Step {}
+
+    /** Lets the pod of a voter become ready. */
+    record OpenGate(String name) implements Step {}
+
+    /** Creates a pod on its existing claim. */
+    record RestartMember(String name) implements Step {}
+
+    record MoveLeader(Member to) implements Step {}
+
+    /** Removes a member from etcd's list. Its pod and claim follow with {@link DeletePod} and {@link DeleteClaim}. */
+    record RemoveMember(Member member, Cause cause) implements Step {}
+
+    record DeletePod(String name) implements Step {}
+
+    record DeleteClaim(String name) implements Step {}
+
+    record Defragment(String name) implements Step {}
+
+    /** Why a member is removed. */
+    enum Cause {
+        DEAD,
+        OUTDATED,
+        UNNEEDED
+    }
+}

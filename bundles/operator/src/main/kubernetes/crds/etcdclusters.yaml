@@ -1,0 +1,192 @@
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: etcdclusters.etcd.database.coreos.com
+spec:
+  group: etcd.database.coreos.com
+  scope: Namespaced
+  names:
+    kind: EtcdCluster
+    listKind: EtcdClusterList
+    plural: etcdclusters
+    singular: etcdcluster
+    shortNames: [etcd]
+  versions:
+  - name: v1beta2
+    served: true
+    storage: true
+    subresources:
+      status: {}
+      scale:
+        specReplicasPath: .spec.size
+        statusReplicasPath: .status.size
+    additionalPrinterColumns:
+    - {name: Size, type: integer, jsonPath: .spec.size}
+    - {name: Ready, type: integer, jsonPath: .status.readyMembers}
+    - {name: Version, type: string, jsonPath: .status.currentVersion}
+    - {name: Phase, type: string, jsonPath: .status.phase}
+    - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
+    - {name: Leader, type: string, jsonPath: .status.leader, priority: 1}
+    - {name: Paused, type: boolean, jsonPath: .status.controlPaused, priority: 1}
+    - {name: Reason, type: string, jsonPath: .status.reason, priority: 1}
+    schema:
+      openAPIV3Schema:
+        description: A cluster of Quoin or etcd members.
+        type: object
+        required: [spec]
+        properties:
+          apiVersion: {type: string}
+          kind: {type: string}
+          metadata: {type: object}
+          spec:
+            description: The desired cluster. The operator reports an invalid value in the condition InvalidSpec.
+            type: object
+            properties:
+              size:
+                description: The number of members, from 1 to 9.
+                type: integer
+              repository:
+                description: The image without a tag. Default quay.io/coreos/etcd.
+                type: string
+              version:
+                description: Members run the image <repository>:v<version>. Default 3.2.13.
+                type: string
+              paused:
+                description: If true, the operator only reports the status.
+                type: boolean
+              disruptionBudget:
+                description: Whether a PodDisruptionBudget protects the quorum. Default true.
+                type: boolean
+              unhealthyTimeoutInSecond:
+                description: How long a member may be unhealthy before it is replaced. Default 120.
+                type: integer
+              defragmentation:
+                description: Defragments one member at a time. Set one of the two fields.
+                type: object
+                properties:
+                  schedule:
+                    description: Five cron fields, in UTC.
+                    type: string
+                  intervalInSecond: {type: integer}
+              TLS:
+                description: Cannot be turned on or off once the cluster runs.
+                type: object
+                properties:
+                  static:
+                    type: object
+                    properties:
+                      member:
+                        type: object
+                        properties:
+                          peerSecret:
+                            description: A Secret with peer.crt, peer.key and peer-ca.crt.
+                            type: string
+                          serverSecret:
+                            description: A Secret with server.crt, server.key and server-ca.crt.
+                            type: string
+                      operatorSecret:
+                        description: A Secret with etcd-client.crt, etcd-client.key and etcd-client-ca.crt.
+                        type: string
+              pod:
+                description: How pods are made. A change replaces the members one at a time.
+                type: object
+                properties:
+                  labels:
+                    description: The labels app and etcd_* are reserved.
+                    type: object
+                    additionalProperties: {type: string}
+                  annotations:
+                    type: object
+                    additionalProperties: {type: string}
+                  nodeSelector:
+                    type: object
+                    additionalProperties: {type: string}
+                  affinity: {type: object, x-kubernetes-preserve-unknown-fields: true}
+                  antiAffinity:
+                    description: Requires a separate node for each member, unless affinity is set.
+                    type: boolean
+                  resources: {type: object, x-kubernetes-preserve-unknown-fields: true}
+                  tolerations:
+                    type: array
+                    items: {type: object, x-kubernetes-preserve-unknown-fields: true}
+                  topologySpreadConstraints:
+                    type: array
+                    items: {type: object, x-kubernetes-preserve-unknown-fields: true}
+                  priorityClassName: {type: string}
+                  imagePullSecrets:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        name: {type: string}
+                  etcdEnv:
+                    description: Variables of the etcd container.
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        name: {type: string}
+                        value: {type: string}
+                        valueFrom: {type: object, x-kubernetes-preserve-unknown-fields: true}
+                  persistentVolumeClaimSpec:
+                    description: A claim for each member. Without it the data is in an emptyDir.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  securityContext:
+                    description: Of the pod. Default fsGroup 1000 if there is a claim.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  containerSecurityContext: {type: object, x-kubernetes-preserve-unknown-fields: true}
+                  busyboxImage:
+                    description: The image of the init container that waits for DNS. Default busybox:1.28.0-glibc.
+                    type: string
+                  DNSTimeoutInSecond:
+                    description: How long that container waits; 0 is forever.
+                    type: integer
+          status:
+            type: object
+            properties:
+              phase:
+                description: Creating, Running or Failed.
+                type: string
+              reason:
+                description: What the operator waits for, or what failed.
+                type: string
+              controlPaused: {type: boolean}
+              conditions:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    type:
+                      description: Available, Recovering, Scaling, Upgrading or InvalidSpec.
+                      type: string
+                    status: {type: string}
+                    lastUpdateTime: {type: string}
+                    lastTransitionTime: {type: string}
+                    reason: {type: string}
+                    message: {type: string}
+              size:
+                description: The number of voting members.
+                type: integer
+              readyMembers: {type: integer}
+              serviceName: {type: string}
+              clientPort: {type: integer}
+              members:
+                type: object
+                properties:
+                  ready: {type: array, items: {type: string}}
+                  unready: {type: array, items: {type: string}}
+              leader: {type: string}
+              currentVersion: {type: string}
+              targetVersion: {type: string}
+              restore:
+                description: The restore that controls the cluster's pods.
+                type: string
+              bootstrapped:
+                description: Whether the cluster has had a quorum. If so, it is never started empty again.
+                type: boolean
+              tls:
+                description: Which connections use TLS.
+                type: string
+              observedGeneration: {type: integer}

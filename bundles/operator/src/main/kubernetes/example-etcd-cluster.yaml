@@ -1,0 +1,17 @@
+apiVersion: etcd.database.coreos.com/v1beta2
+kind: EtcdCluster
+metadata:
+  name: example
+spec:
+  size: 3
+  # Replace with the name under which you pushed the image. Members run <repository>:v<version>.
+  repository: quoin
+  version: "${project.version}"
+  pod:
+    resources:
+      requests: {cpu: 500m, memory: 1Gi}
+      limits: {memory: 1Gi}
+    persistentVolumeClaimSpec:
+      accessModes: [ReadWriteOnce]
+      resources:
+        requests: {storage: 8Gi}

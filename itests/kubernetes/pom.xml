@@ -1,0 +1,108 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.quoin</groupId>
+    <artifactId>quoin</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>itests.kubernetes</artifactId>
+  <description>The built operator against a real Kubernetes control plane</description>
+
+  <properties>
+    <bnd.skip>true</bnd.skip>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- Scenarios run with -Dfull, or by -Dtest=Name. -->
+    <scenarios>**/*ScenarioTest.*</scenarios>
+    <quoin.home>${project.basedir}/../../distribution/target/quoin</quoin.home>
+    <!-- Where itests/compat/peers/build installs etcd's releases. -->
+    <peers>${project.basedir}/../compat/target/peers</peers>
+  </properties>
+
+  <dependencies>
+    <!-- Built before: the tests start what it left in its target folder. -->
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>distribution</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>operator</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>env</artifactId>
+      <version>${project.version}</version>
+      <classifier>tests</classifier>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <excludes>
+            <exclude>${scenarios}</exclude>
+            <exclude>**/*$*</exclude>
+          </excludes>
+          <!-- Names of pods resolve by a file that the tests write, and no other name resolves. -->
+          <argLine>-XX:TieredStopAtLevel=1 ${test.heap} -XX:+UseSerialGC -Dio.netty.jfr.enabled=false
+            -Djdk.net.hosts.file=target/hosts -Dsun.net.inetaddr.ttl=0 -Dsun.net.inetaddr.negative.ttl=0</argLine>
+          <systemPropertyVariables>
+            <quoin.home>${quoin.home}</quoin.home>
+            <peers>${peers}</peers>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-jar</id>
+            <phase>none</phase>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <profile>
+      <id>full</id>
+      <activation>
+        <property>
+          <name>full</name>
+        </property>
+      </activation>
+      <properties>
+        <scenarios>none</scenarios>
+      </properties>
+    </profile>
+  </profiles>
+</project>

@@ -1,0 +1,114 @@
+package dev.quoin.kubernetes;
+
+import static dev.quoin.kubernetes.Kubernetes.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.client.Client;
+import dev.quoin.operator.model.ClusterStatus;
+import dev.quoin.operator.model.EtcdCluster;
+import dev.quoin.operator.runtime.EtcdConnection;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.client.readiness.Readiness;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** An EtcdCluster as its user sees it. */
+record ManagedCluster(Kubernetes kubernetes, String namespace, String name) {
+    /** Takes the spec in YAML. */
+    void create(String spec) {
+        kubernetes.apply(namespace, """
+                apiVersion: etcd.database.coreos.com/v1beta2
+                kind: EtcdCluster
+                metadata: {name: %s}
+                spec:
+                %s""".formatted(name, spec.indent(2)));
+    }
+
+    /** Merges JSON into the spec. */
+    void patch(String spec) {
+        kubernetes.kubectl("patch", "-n", namespace, "etcd", name, "--type=merge", "-p", "{\"spec\":" + spec + "}");
+    }
+
+    /** Deletes it, and waits until its objects are gone and its processes have ended. */
+    void delete() {
+        List<PodWorker> workers = pods().stream().map(kubernetes::worker).toList();
+        kubernetes.kubectl("delete", "-n", namespace, "etcd", name);
+        eventually("deletion").until(() -> kubernetes
+                .kubectl("get", "pods,services,pvc,pdb", "-n", namespace, "-l", "etcd_cluster=" + name, "-o", "name")
+                .isBlank());
+        workers.forEach(PodWorker::awaitEnd);
+    }
+
+    EtcdCluster resource() {
+        return kubernetes.client().resources(EtcdCluster.class).inNamespace(namespace).withName(name).require();
+    }
+
+    ClusterStatus status() {
+        return Objects.requireNonNullElse(resource().getStatus(), ClusterStatus.EMPTY);
+    }
+
+    List<Pod> pods() {
+        return kubernetes.pods(namespace, Map.of("etcd_cluster", name));
+    }
+
+    Pod pod(String member) {
+        return kubernetes.client().pods().inNamespace(namespace).withName(member).require();
+    }
+
+    List<PersistentVolumeClaim> claims() {
+        return kubernetes.client()
+                .persistentVolumeClaims()
+                .inNamespace(namespace)
+                .withLabel("etcd_cluster", name)
+                .list()
+                .getItems();
+    }
+
+    static List<String> names(List<? extends HasMetadata> objects) {
+        return objects.stream().map(object -> object.getMetadata().getName()).sorted().toList();
+    }
+
+    List<String> events() {
+        return kubernetes.events(namespace, name);
+    }
+
+    /** Waits until the cluster matches its latest spec, with the given number of healthy members and ready pods. */
+    void awaitSteady(int size) {
+        eventually(size + " members of " + name).untilAsserted(() -> {
+            EtcdCluster cluster = resource();
+            ClusterStatus status = Objects.requireNonNullElse(cluster.getStatus(), ClusterStatus.EMPTY);
+            assertThat(status)
+                    .matches(it -> it.observedGeneration() == cluster.getMetadata().getGeneration())
+                    .matches(it -> "Running".equals(it.phase()) && it.size() == size && it.readyMembers() == size)
+                    .matches(it -> it.conditions().size() == 1 && it.conditions().get(0).status().equals("True"));
+            List<Pod> pods = pods();
+            assertThat(names(pods)).isEqualTo(status.members().ready());
+            assertThat(names(pods.stream().filter(Readiness::isPodReady).toList())).hasSize(size);
+        });
+    }
+
+    /** The client URLs of the ready pods, which the client service would route to. */
+    List<String> endpoints() {
+        String scheme = operatorSecret().isEmpty() ? "http://" : "https://";
+        return names(pods().stream().filter(Readiness::isPodReady).toList()).stream()
+                .map(pod -> scheme + String.join(".", pod, name, namespace, "svc") + ":2379")
+                .toList();
+    }
+
+    private String operatorSecret() {
+        return resource().getSpec().at("/TLS/static/operatorSecret").asText();
+    }
+
+    EtcdConnection connect() throws IOException {
+        String secretName = operatorSecret();
+        Secret tls = secretName.isEmpty()
+                ? null
+                : kubernetes.client().secrets().inNamespace(namespace).withName(secretName).require();
+        return EtcdConnection.open(Client.builder().endpoints(endpoints()), tls);
+    }
+}

@@ -1,0 +1,84 @@
+package dev.quoin.kubernetes;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** Finds and runs programs. They inherit almost no variables, so that none finds a user's cluster, proxy or account. */
+final class Programs {
+    static final Path QUOIN = Path.of(System.getProperty("quoin.home")).normalize();
+    static final Path MANIFESTS = QUOIN.resolve("kubernetes");
+    static final Path HOSTS = Path.of(System.getProperty("jdk.net.hosts.file")).toAbsolutePath();
+    static final String API_SERVER = System.getenv().getOrDefault("KUBE_APISERVER", "kube-apiserver");
+    static final String KUBECTL = System.getenv().getOrDefault("KUBECTL", "kubectl");
+
+    private static final Path TARGET = Path.of("target").toAbsolutePath();
+
+    /** How a program ended, and its standard output and error. */
+    record Result(int code, String output) {}
+
+    private Programs() {}
+
+    static String quoin(String program) {
+        return QUOIN.resolve("bin").resolve(program).toString();
+    }
+
+    static String beside(String program, String name) {
+        return Path.of(program).resolveSibling(name).toString();
+    }
+
+    static ProcessBuilder builder(List<String> command, Map<String, String> variables) {
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        Map<String, String> environment = builder.environment();
+        environment.keySet().retainAll(List.of("PATH"));
+        environment.put("HOME", TARGET.resolve("home").toString());
+        environment.put("KUBECONFIG", "/dev/null");
+        environment.put("KUBERNETES_AUTH_TRYSERVICEACCOUNT", "false");
+        environment.put("JAVA_HOME", System.getProperty("java.home"));
+        environment.put(
+                "QUOIN_JAVA_OPTS",
+                "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djdk.net.hosts.file=" + HOSTS + " -Duser.home="
+                        + environment.get("HOME"));
+        environment.putAll(variables);
+        return builder;
+    }
+
+    static Path log(String name) {
+        return TARGET.resolve("logs").resolve(name + ".log");
+    }
+
+    static Process start(String log, List<String> command, Map<String, String> variables) throws IOException {
+        Files.createDirectories(log(log).getParent());
+        return builder(command, variables)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log(log).toFile()))
+                .start();
+    }
+
+    static Result run(List<String> command, Map<String, String> variables, String input) {
+        try {
+            Process process = builder(command, variables).start();
+            try (OutputStream in = process.getOutputStream()) {
+                in.write(input.getBytes(UTF_8));
+            }
+            String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+            return new Result(process.onExit().join().exitValue(), output);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The output of a program that must succeed. */
+    static String output(List<String> command, Map<String, String> variables, String input) {
+        Result result = run(command, variables, input);
+        if (result.code() != 0) {
+            throw new IllegalStateException(command + " failed: " + result.output());
+        }
+        return result.output();
+    }
+}
