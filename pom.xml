@@ -568,6 +568,7 @@ Import-Package: !org.jspecify.annotations,*
         <module>itests/compat</module>
         <module>itests/osgi</module>
         <module>itests/operations</module>
+        <module>itests/kubernetes</module>
       </modules>
     </profile>
     <profile>

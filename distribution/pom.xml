@@ -165,6 +165,26 @@
                 <resource>
                   <directory>../bundles/operator/src/main/kubernetes</directory>
                   <targetPath>kubernetes</targetPath>
+                  <excludes>
+                    <exclude>*.yaml</exclude>
+                    <exclude>**/Chart.yaml</exclude>
+                  </excludes>
+                </resource>
+                <resource>
+                  <directory>../bundles/operator/src/main/kubernetes</directory>
+                  <targetPath>kubernetes</targetPath>
+                  <includes>
+                    <include>*.yaml</include>
+                    <include>**/Chart.yaml</include>
+                  </includes>
+                  <filtering>true</filtering>
+                </resource>
+                <resource>
+                  <directory>../bundles/operator/src/main/kubernetes/rbac</directory>
+                  <targetPath>kubernetes/helm/etcd-operator</targetPath>
+                  <includes>
+                    <include>cluster-role-template.yaml</include>
+                  </includes>
                 </resource>
                 <resource>
                   <directory>../bundles/operator/src/main/kubernetes/crds</directory>
