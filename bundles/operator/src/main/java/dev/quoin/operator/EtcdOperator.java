@@ -2,9 +2,16 @@ package dev.quoin.operator;
 
 import dev.quoin.operator.cluster.ClusterReconciler;
 import dev.quoin.operator.model.EtcdCluster;
+import dev.quoin.operator.backup.BackupReconciler;
+import dev.quoin.operator.backup.EtcdBackup;
+import dev.quoin.operator.restore.EtcdRestore;
+import dev.quoin.operator.restore.OperatorPod;
+import dev.quoin.operator.restore.RestoreReconciler;
 import dev.quoin.operator.runtime.Events;
 import dev.quoin.operator.runtime.Metrics;
 import dev.quoin.operator.runtime.Scope;
+import dev.quoin.operator.storage.Stores;
+import dev.quoin.operator.storage.WorkDirectory;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
@@ -15,7 +22,9 @@ import io.javaoperatorsdk.operator.api.config.LeaderElectionConfiguration;
 import io.javaoperatorsdk.operator.api.config.LeaderElectionConfigurationBuilder;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Wires the reconcilers to the Java Operator SDK. They run only while this process holds the Lease. */
@@ -49,6 +58,7 @@ final class EtcdOperator {
                 metrics,
                 () -> started.get() && operator.getRuntimeInfo().allEventSourcesAreHealthy());
         registerReconcilers(operator);
+        registerBackups(operator, flags.backups());
         operator.start();
         Runtime.getRuntime().addShutdownHook(new Thread(operator::stop, "stop"));
         started.set(true);
@@ -69,6 +79,19 @@ final class EtcdOperator {
                 settings.settingNamespace(scope.namespace());
             }
         });
+    }
+
+    private void registerBackups(Operator operator, Flags.Backups settings) {
+        Stores stores = new Stores(kubernetes, settings.directory(), settings.ambientCredentials());
+        WorkDirectory work = new WorkDirectory(Path.of(
+                System.getProperty("java.io.tmpdir"), "etcd-operator-" + scope.namespace() + "-" + scope.podName()));
+        OperatorPod self = new OperatorPod(kubernetes, scope, settings.restoreImage(), settings.restoreAddress());
+        InstantSource clock = InstantSource.system();
+        register(operator, EtcdBackup.class, new BackupReconciler(kubernetes, scope, metrics, stores, work, clock));
+        register(
+                operator,
+                EtcdRestore.class,
+                new RestoreReconciler(kubernetes, scope, metrics, stores, work, self, clock));
     }
 
     private LeaderElectionConfiguration election() {

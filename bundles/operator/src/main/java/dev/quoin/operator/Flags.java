@@ -1,6 +1,7 @@
 package dev.quoin.operator;
 
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -8,15 +9,30 @@ import java.util.List;
 import java.util.Map;
 
 /** The command line, in the syntax of Go's {@code flag} package. */
-record Flags(boolean help, boolean version, boolean clusterWide, boolean createCrd, String listenAddr) {
+record Flags(boolean help, boolean version, boolean clusterWide, boolean createCrd, String listenAddr, Backups backups) {
+    /** The flags of EtcdBackup and EtcdRestore. */
+    record Backups(Path directory, boolean ambientCredentials, String restoreImage, String restoreListenAddr) {
+        InetSocketAddress restoreAddress() {
+            return socketAddress(restoreListenAddr);
+        }
+    }
+
     static final String USAGE = """
             Usage of etcd-operator:
+              -ambient-credentials
+                    Let backups and restores that name no Secret use the operator's own AWS or Google identity
+              -backup-dir string
+                    Directory for the storage type Volume (default "/var/lib/etcd-operator/backups")
               -cluster-wide
                     Manage annotated clusters in all namespaces, not the clusters in MY_POD_NAMESPACE
               -create-crd
                     Create or update the custom resource definitions at start (default true)
               -listen-addr string
                     Address that serves /metrics and /readyz (default "0.0.0.0:8080")
+              -restore-image string
+                    Quoin image that restores a backup in the first pod (default: the operator's own)
+              -restore-listen-addr string
+                    Address that serves a backup to the restoring pod (default "0.0.0.0:19999")
               -version
                     Print the version and exit
               -chaos-level int, -gc-interval duration
@@ -25,8 +41,8 @@ record Flags(boolean help, boolean version, boolean clusterWide, boolean createC
             The variables MY_POD_NAMESPACE and MY_POD_NAME are required.
             """;
 
-    private static final List<String> SWITCHES = List.of("h", "help", "version", "cluster-wide", "create-crd");
-    private static final List<String> VALUED = List.of("listen-addr", "chaos-level", "gc-interval");
+    private static final List<String> SWITCHES = List.of("h", "help", "version", "cluster-wide", "create-crd", "ambient-credentials");
+    private static final List<String> VALUED = List.of("listen-addr", "chaos-level", "gc-interval", "backup-dir", "restore-image", "restore-listen-addr");
     private static final int PORT_MAX = 65535;
 
     /** Throws {@link IllegalArgumentException} with a message for the user. */
@@ -49,17 +65,26 @@ record Flags(boolean help, boolean version, boolean clusterWide, boolean createC
             }
             given.put(name, parts.length == 2 ? parts[1] : VALUED.contains(name) ? rest.remove() : "true");
         }
-        String address = given.getOrDefault("listen-addr", "0.0.0.0:8080");
-        if (!address.matches(".*:\\d{1,5}") || port(address) > PORT_MAX) {
-            throw new IllegalArgumentException(
-                    "invalid value \"" + address + "\" for flag -listen-addr: expected host:port");
-        }
         return new Flags(
                 given.containsKey("h") || given.containsKey("help"),
                 bool(given, "version", false),
                 bool(given, "cluster-wide", false),
                 bool(given, "create-crd", true),
-                address);
+                address(given, "listen-addr", "0.0.0.0:8080"),
+                new Backups(
+                        Path.of(given.getOrDefault("backup-dir", "/var/lib/etcd-operator/backups")),
+                        bool(given, "ambient-credentials", false),
+                        given.getOrDefault("restore-image", ""),
+                        address(given, "restore-listen-addr", "0.0.0.0:19999")));
+    }
+
+    private static String address(Map<String, String> given, String name, String fallback) {
+        String address = given.getOrDefault(name, fallback);
+        if (!address.matches(".*:\\d{1,5}") || port(address) > PORT_MAX) {
+            throw new IllegalArgumentException(
+                    "invalid value \"" + address + "\" for flag -" + name + ": expected host:port");
+        }
+        return address;
     }
 
     private static boolean bool(Map<String, String> given, String name, boolean fallback) {
@@ -76,6 +101,10 @@ record Flags(boolean help, boolean version, boolean clusterWide, boolean createC
     }
 
     InetSocketAddress socketAddress() {
+        return socketAddress(listenAddr);
+    }
+
+    private static InetSocketAddress socketAddress(String listenAddr) {
         String host = listenAddr.substring(0, listenAddr.lastIndexOf(':'));
         return host.isEmpty() ? new InetSocketAddress(port(listenAddr)) : new InetSocketAddress(host, port(listenAddr));
     }

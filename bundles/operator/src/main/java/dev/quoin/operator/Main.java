@@ -1,9 +1,11 @@
 package dev.quoin.operator;
 
+import dev.quoin.operator.restore.RestoreMember;
 import dev.quoin.operator.runtime.Scope;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.security.Security;
 import java.util.List;
 import java.util.Objects;
@@ -18,6 +20,10 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] arguments) throws IOException {
+        if (arguments.length > 0 && arguments[0].equals(RestoreMember.COMMAND)) {
+            Path etcdutl = Path.of(System.getProperty("quoin.home"), "bin", "etcdutl");
+            System.exit(RestoreMember.run(List.of(arguments).subList(1, arguments.length), etcdutl, System.err));
+        }
         Flags flags;
         try {
             flags = Flags.parse(arguments);

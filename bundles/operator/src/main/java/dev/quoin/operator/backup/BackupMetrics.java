@@ -1,0 +1,45 @@
+package dev.quoin.operator.backup;
+
+import dev.quoin.operator.runtime.Metrics;
+import java.time.OffsetDateTime;
+import java.util.List;
+
+/** The series of each EtcdBackup. */
+final class BackupMetrics {
+    private final Metrics.Family attempts;
+    private final Metrics.Family successes;
+    private final Metrics.Family lastSuccess;
+    private final Metrics.Family size;
+    private final Metrics.Family duration;
+
+    BackupMetrics(Metrics metrics) {
+        attempts = metrics.counter("etcd_operator_backups_attempt_total", "Backups that were attempted");
+        successes = metrics.counter("etcd_operator_backups_success_total", "Backups that were stored and verified");
+        lastSuccess = metrics.gauge("etcd_operator_backups_last_success", "Unix time of the last verified backup, or 0");
+        size = metrics.gauge("etcd_operator_backups_size_bytes", "Size of the last verified backup");
+        duration = metrics.gauge("etcd_operator_backups_duration_seconds", "Duration of the last attempt");
+    }
+
+    void attempted(EtcdBackup backup, boolean succeeded, double seconds) {
+        attempts.add(1, labels(backup));
+        successes.add(succeeded ? 1 : 0, labels(backup));
+        duration.set(seconds, labels(backup));
+    }
+
+    /** From the status, so that an alert on the age of the last backup survives a restart. */
+    void show(EtcdBackup backup, BackupStatus status) {
+        String date = status.lastSuccessDate();
+        lastSuccess.set(date == null ? 0 : OffsetDateTime.parse(date).toEpochSecond(), labels(backup));
+        size.set(status.size() == null ? 0 : status.size().doubleValue(), labels(backup));
+    }
+
+    void forget(EtcdBackup backup) {
+        List.of(attempts, successes, lastSuccess, size, duration).forEach(family -> family.remove(labels(backup)));
+    }
+
+    private static String[] labels(EtcdBackup backup) {
+        return new String[] {
+            "namespace", backup.getMetadata().getNamespace(), "name", backup.getMetadata().getName()
+        };
+    }
+}

@@ -1,0 +1,208 @@
+package dev.quoin.operator.backup;
+
+import dev.quoin.operator.model.InvalidSpecException;
+import dev.quoin.operator.runtime.AbsentException;
+import dev.quoin.operator.runtime.EtcdConnection;
+import dev.quoin.operator.runtime.Events;
+import dev.quoin.operator.runtime.Metrics;
+import dev.quoin.operator.runtime.Scope;
+import dev.quoin.operator.runtime.Statuses;
+import dev.quoin.operator.storage.BackupStore;
+import dev.quoin.operator.storage.Stores;
+import dev.quoin.operator.storage.Transfer;
+import dev.quoin.operator.storage.WorkDirectory;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.javaoperatorsdk.operator.api.reconciler.Context;
+import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
+import io.javaoperatorsdk.operator.api.reconciler.MaxReconciliationInterval;
+import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
+import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/** Runs each EtcdBackup when it is due. Deleting one stops it and leaves its files. */
+@ControllerConfiguration(
+        triggerReconcilerOnAllEvents = true,
+        maxReconciliationInterval = @MaxReconciliationInterval(interval = 1, timeUnit = TimeUnit.MINUTES))
+public final class BackupReconciler implements Reconciler<EtcdBackup> {
+    /** Each needs room for a snapshot in the work directory, and one of the operator's threads. */
+    private static final int CONCURRENT_BACKUPS_MAX = 2;
+
+    private static final Duration POLL = Duration.ofSeconds(2);
+    private static final Duration PAUSE_MIN = Duration.ofMillis(100);
+    private static final Comparator<EtcdBackup> AGE = Comparator.comparing(
+                    (EtcdBackup it) -> it.getMetadata().getCreationTimestamp())
+            .thenComparing(it -> it.getMetadata().getUid());
+
+    private final KubernetesClient kubernetes;
+    private final Scope scope;
+    private final Events events;
+    private final BackupMetrics metrics;
+    private final Stores stores;
+    private final WorkDirectory work;
+    private final InstantSource clock;
+    private final Semaphore slots = new Semaphore(CONCURRENT_BACKUPS_MAX);
+
+    public BackupReconciler(
+            KubernetesClient kubernetes,
+            Scope scope,
+            Metrics metrics,
+            Stores stores,
+            WorkDirectory work,
+            InstantSource clock) {
+        this.kubernetes = kubernetes;
+        this.scope = scope;
+        this.events = new Events(kubernetes, scope.podName());
+        this.metrics = new BackupMetrics(metrics);
+        this.stores = stores;
+        this.work = work;
+        this.clock = clock;
+    }
+
+    @Override
+    public UpdateControl<EtcdBackup> reconcile(EtcdBackup backup, Context<EtcdBackup> context) {
+        UpdateControl<EtcdBackup> control = UpdateControl.noUpdate();
+        return reconcile(backup).map(control::rescheduleAfter).orElse(control);
+    }
+
+    /** Returns when to look again. */
+    Optional<Duration> reconcile(EtcdBackup known) {
+        EtcdBackup backup =
+                Statuses.current(kubernetes, known).filter(this::managed).orElse(null);
+        if (backup == null) {
+            metrics.forget(known);
+            return Optional.empty();
+        }
+        try {
+            BackupSpec spec = BackupSpec.parse(backup.getSpec());
+            if (untilDue(backup, spec).filter(Duration::isZero).isPresent()) {
+                refuseSharedPath(backup, spec);
+                if (!slots.tryAcquire()) {
+                    write(backup, status(backup).progress(BackupStatus.PENDING, "waiting for other backups to finish"));
+                    return Optional.of(POLL);
+                }
+                try {
+                    attempt(backup, spec);
+                } finally {
+                    slots.release();
+                }
+            }
+            Duration least = BackupStatus.PENDING.equals(status(backup).phase()) ? POLL : PAUSE_MIN;
+            return untilDue(backup, spec).map(delay -> delay.compareTo(least) < 0 ? least : delay);
+        } catch (InvalidSpecException e) {
+            if (!Objects.equals(status(backup).reason(), e.getMessage())) {
+                fail(backup, "InvalidSpec", Transfer.describe(e), clock.instant());
+            }
+            return Optional.empty();
+        } finally {
+            metrics.show(backup, status(backup));
+        }
+    }
+
+    /** coreos's backups have no scope annotation, and are in the namespace of their operator. */
+    private boolean managed(EtcdBackup backup) {
+        return scope.manages(backup)
+                || (scope.clusterWide()
+                        && scope.namespace().equals(backup.getMetadata().getNamespace()));
+    }
+
+    private Optional<Duration> untilDue(EtcdBackup backup, BackupSpec spec) {
+        return spec.due(status(backup), backup.getMetadata().getGeneration())
+                .map(due -> Duration.between(clock.instant(), due))
+                .map(delay -> delay.isNegative() ? Duration.ZERO : delay);
+    }
+
+    /** Two periodic backups with one path would delete each other's files. The older one keeps the path. */
+    private void refuseSharedPath(EtcdBackup backup, BackupSpec spec) throws InvalidSpecException {
+        if (!spec.periodic()) {
+            return;
+        }
+        String namespace = backup.getMetadata().getNamespace();
+        var all = kubernetes.resources(EtcdBackup.class);
+        List<EtcdBackup> others = (scope.clusterWide() ? all.inAnyNamespace() : all.inNamespace(namespace))
+                .list()
+                .getItems();
+        for (EtcdBackup other : others) {
+            if (AGE.compare(other, backup) < 0 && series(other).equals(spec.location().identity(namespace))) {
+                throw new InvalidSpecException(
+                        spec.location().type().field() + ".path",
+                        "is also used by the periodic EtcdBackup "
+                                + other.getMetadata().getNamespace() + "/"
+                                + other.getMetadata().getName());
+            }
+        }
+    }
+
+    private static List<String> series(EtcdBackup backup) {
+        try {
+            BackupSpec spec = BackupSpec.parse(backup.getSpec());
+            return spec.periodic()
+                    ? spec.location().identity(backup.getMetadata().getNamespace())
+                    : List.of();
+        } catch (InvalidSpecException e) {
+            return List.of();
+        }
+    }
+
+    private void attempt(EtcdBackup backup, BackupSpec spec) {
+        Instant started = clock.instant();
+        long nanos = System.nanoTime();
+        try {
+            BackupRun.Saved saved = save(backup, spec, started);
+            write(backup, status(backup).saved(saved, clock.instant()));
+            events.normal(backup, "BackupSucceeded", "Saved and verified " + saved.path());
+            if (saved.warning() != null) {
+                events.warning(backup, "RetentionFailed", saved.warning());
+            }
+        } catch (KubernetesClientException e) {
+            throw e;
+        } catch (IOException | RuntimeException e) {
+            // An operator that is stopping leaves the attempt to its successor.
+            if (AbsentException.mayStillAppear(e, backup, started)
+                    || Thread.currentThread().isInterrupted()) {
+                write(backup, status(backup).progress(BackupStatus.PENDING, Transfer.describe(e)));
+                return;
+            }
+            fail(backup, "BackupFailed", Transfer.describe(e), started);
+        }
+        metrics.attempted(backup, status(backup).succeeded(), (System.nanoTime() - nanos) / 1e9);
+    }
+
+    private BackupRun.Saved save(EtcdBackup backup, BackupSpec spec, Instant started) throws IOException {
+        String namespace = backup.getMetadata().getNamespace();
+        Transfer transfer =
+                new Transfer(spec.timeout(), text -> write(backup, status(backup).progress(BackupStatus.RUNNING, text)));
+        Path file = work.newFile();
+        try (BackupStore store = stores.open(spec.location(), namespace);
+                EtcdConnection etcd = BackupRun.connect(kubernetes, namespace, spec)) {
+            write(backup, status(backup).started(backup.getMetadata().getGeneration(), started));
+            return new BackupRun(spec, store, transfer).run(etcd.client(), file, started);
+        } finally {
+            Files.deleteIfExists(file);
+        }
+    }
+
+    private void fail(EtcdBackup backup, String event, String reason, Instant started) {
+        write(backup, status(backup).failed(reason, backup.getMetadata().getGeneration(), started));
+        events.warning(backup, event, reason);
+    }
+
+    private static BackupStatus status(EtcdBackup backup) {
+        return Objects.requireNonNullElse(backup.getStatus(), BackupStatus.EMPTY);
+    }
+
+    private void write(EtcdBackup backup, BackupStatus status) {
+        Statuses.write(kubernetes, backup, status);
+    }
+}

@@ -1,0 +1,114 @@
+package dev.quoin.operator.backup;
+
+import dev.quoin.client.Client;
+import dev.quoin.client.ClientBuilder;
+import dev.quoin.operator.runtime.EtcdConnection;
+import dev.quoin.operator.runtime.SecretData;
+import dev.quoin.operator.storage.BackupSeries;
+import dev.quoin.operator.storage.BackupStore;
+import dev.quoin.operator.storage.Snapshot;
+import dev.quoin.operator.storage.Transfer;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One attempt: take a snapshot, verify it, store it, read it back, and only then delete the oldest. */
+final class BackupRun {
+    private final BackupSpec spec;
+    private final BackupStore store;
+    private final Transfer transfer;
+
+    /**
+     * A verified backup.
+     *
+     * @param warning why older backups could not be deleted
+     */
+    record Saved(
+            String path,
+            Snapshot snapshot,
+            String etcdVersion,
+            @Nullable String warning) {}
+
+    BackupRun(BackupSpec spec, BackupStore store, Transfer transfer) {
+        this.spec = spec;
+        this.store = store;
+        this.transfer = transfer;
+    }
+
+    static EtcdConnection connect(KubernetesClient kubernetes, String namespace, BackupSpec spec) throws IOException {
+        ClientBuilder builder = Client.builder().endpoints(spec.endpoints());
+        if (!spec.authSecret().isEmpty()) {
+            SecretData user = SecretData.read(kubernetes, namespace, spec.authSecret(), "spec.clientAuthSecret");
+            builder.credentials(user.required("username"), user.required("password"));
+        }
+        Secret tls = spec.tlsSecret().isEmpty()
+                ? null
+                : SecretData.read(kubernetes, namespace, spec.tlsSecret(), "spec.clientTLSSecret")
+                        .secret();
+        try {
+            return EtcdConnection.open(builder, tls);
+        } catch (IOException e) {
+            throw new IOException("spec.clientTLSSecret: " + e.getMessage(), e);
+        } catch (IllegalArgumentException e) {
+            throw new IOException("spec.etcdEndpoints: " + e.getMessage(), e);
+        }
+    }
+
+    Saved run(Client client, Path file, Instant started) throws IOException {
+        SnapshotSource.Taken taken = new SnapshotSource(client, transfer).take(file);
+        Snapshot snapshot = taken.snapshot();
+        BackupSeries series = new BackupSeries(spec.location().key());
+        String key = spec.periodic() ? series.name(snapshot.revision(), started) : series.key();
+        transfer.begin("uploading the snapshot");
+        try (InputStream content = transfer.counted(Files.newInputStream(file))) {
+            store.put(key, content, snapshot.size());
+        }
+        readBack(key, snapshot);
+        String warning = null;
+        if (spec.periodic() && spec.maxBackups() > 0) {
+            try {
+                expire(series, key);
+            } catch (IOException e) {
+                warning = "failed to delete old backups: " + Transfer.describe(e);
+            }
+        }
+        return new Saved(spec.location().path(key), snapshot, taken.etcdVersion(), warning);
+    }
+
+    private void readBack(String key, Snapshot snapshot) throws IOException {
+        try {
+            transfer.begin("reading the backup back");
+            if (!Snapshot.sha256(transfer.counted(store.get(key))).equals(snapshot.sha256())) {
+                throw new IOException(spec.location().path(key) + " differs from the snapshot that was uploaded");
+            }
+        } catch (IOException | RuntimeException e) {
+            // Left in the series, an unverified file would later displace a verified one.
+            if (spec.periodic()) {
+                try {
+                    store.delete(key);
+                } catch (IOException alsoFailed) {
+                    e.addSuppressed(alsoFailed);
+                }
+            }
+            throw e;
+        }
+    }
+
+    /** The new backup stays even if others have later times, as after a correction of the clock. */
+    private void expire(BackupSeries series, String kept) throws IOException {
+        List<String> expired = series.newestFirst(store).stream()
+                .filter(key -> !key.equals(kept))
+                .skip(spec.maxBackups() - 1)
+                .toList();
+        for (int i = expired.size() - 1; i >= 0; i--) {
+            transfer.begin("deleting old backups");
+            store.delete(expired.get(i));
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package dev.quoin.operator.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.quoin.operator.model.InvalidSpecException;
+import dev.quoin.operator.runtime.SpecFields;
+import dev.quoin.operator.storage.Location;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A validated spec of an {@link EtcdBackup}.
+ *
+ * @param interval zero for a single backup
+ * @param maxBackups zero to keep all
+ */
+record BackupSpec(
+        List<String> endpoints,
+        String tlsSecret,
+        String authSecret,
+        Location location,
+        Duration timeout,
+        Duration interval,
+        long maxBackups) {
+
+    private static final int ENDPOINTS_MAX = 32;
+    private static final long SECONDS_MAX = 366L * 24 * 3600;
+    private static final long BACKUPS_MAX = 50_000;
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofHours(1);
+    private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
+    private static final Pattern ENDPOINT =
+            Pattern.compile("(https?://)?([\\w.-]{1,253}|\\[[\\p{XDigit}:.]{2,45}]):\\d{1,5}/?");
+
+    static BackupSpec parse(@Nullable JsonNode json) throws InvalidSpecException {
+        SpecFields spec = SpecFields.of(json);
+        List<String> endpoints = spec.texts("etcdEndpoints", ENDPOINTS_MAX);
+        if (endpoints.isEmpty() || !endpoints.stream().allMatch(ENDPOINT.asMatchPredicate())) {
+            throw spec.invalid("etcdEndpoints", "must list client URLs such as http://example-client.default.svc:2379");
+        }
+        SpecFields policy = spec.object("backupPolicy");
+        long timeout = policy.number("timeoutInSecond", SECONDS_MAX);
+        return new BackupSpec(
+                endpoints,
+                spec.name("clientTLSSecret"),
+                spec.name("clientAuthSecret"),
+                Location.parse(spec, "storageType"),
+                timeout == 0 ? DEFAULT_TIMEOUT : Duration.ofSeconds(timeout),
+                Duration.ofSeconds(policy.number("backupIntervalInSecond", SECONDS_MAX)),
+                policy.number("maxBackups", BACKUPS_MAX));
+    }
+
+    boolean periodic() {
+        return !interval.isZero();
+    }
+
+    /** When the next attempt is due; empty for never. It depends only on the status, so a restart keeps the schedule. */
+    Optional<Instant> due(BackupStatus status, long generation) {
+        boolean edited = !Objects.equals(status.observedGeneration(), generation);
+        boolean unfinished = BackupStatus.PENDING.equals(status.phase()) || BackupStatus.RUNNING.equals(status.phase());
+        if (!periodic()) {
+            // A single backup is never repeated over its file, nor after coreos's operator has finished it.
+            boolean done = status.succeeded() || (status.phase() == null && status.reason() != null);
+            return unfinished || (edited && !done) ? Optional.of(Instant.EPOCH) : Optional.empty();
+        }
+        if (edited || unfinished || status.lastExecutionDate() == null) {
+            return Optional.of(Instant.EPOCH);
+        }
+        Duration delay = status.succeeded() || interval.compareTo(RETRY_DELAY) < 0 ? interval : RETRY_DELAY;
+        return Optional.of(
+                OffsetDateTime.parse(status.lastExecutionDate()).toInstant().plus(delay));
+    }
+}

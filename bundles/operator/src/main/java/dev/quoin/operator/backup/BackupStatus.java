@@ -1,0 +1,85 @@
+package dev.quoin.operator.backup;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The status of an {@link EtcdBackup}. The fields from {@code etcdVersion} on describe the last verified backup.
+ *
+ * @param phase null if coreos's operator wrote the status
+ * @param succeeded whether the last finished attempt did
+ * @param reason why it did not
+ * @param message the progress of a running attempt, or a warning
+ * @param lastExecutionDate when the last attempt started
+ */
+@JsonIgnoreProperties(ignoreUnknown = true)
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record BackupStatus(
+        @Nullable String phase,
+        boolean succeeded,
+        @JsonProperty("Reason") @Nullable String reason,
+        @Nullable String message,
+        @Nullable Long observedGeneration,
+        @Nullable String lastExecutionDate,
+        @Nullable String etcdVersion,
+        @Nullable Long etcdRevision,
+        @Nullable String lastSuccessDate,
+        @Nullable String path,
+        @Nullable Long size,
+        @Nullable String sha256) {
+
+    static final String PENDING = "Pending";
+    static final String RUNNING = "Running";
+    static final String SUCCEEDED = "Succeeded";
+    static final String FAILED = "Failed";
+
+    static final BackupStatus EMPTY =
+            new BackupStatus(PENDING, false, null, null, null, null, null, null, null, null, null, null);
+
+    BackupStatus started(long generation, Instant now) {
+        return attempt(RUNNING, succeeded, reason, null, generation, date(now));
+    }
+
+    BackupStatus progress(String next, @Nullable String text) {
+        return attempt(next, succeeded, reason, text, observedGeneration, lastExecutionDate);
+    }
+
+    BackupStatus failed(String why, long generation, Instant started) {
+        return attempt(FAILED, false, why, null, generation, date(started));
+    }
+
+    BackupStatus saved(BackupRun.Saved saved, Instant now) {
+        return new BackupStatus(
+                SUCCEEDED,
+                true,
+                null,
+                saved.warning(),
+                observedGeneration,
+                lastExecutionDate,
+                saved.etcdVersion(),
+                saved.snapshot().revision(),
+                date(now),
+                saved.path(),
+                saved.snapshot().size(),
+                saved.snapshot().sha256());
+    }
+
+    private BackupStatus attempt(
+            String next,
+            boolean good,
+            @Nullable String why,
+            @Nullable String text,
+            @Nullable Long generation,
+            @Nullable String started) {
+        return new BackupStatus(
+                next, good, why, text, generation, started, etcdVersion, etcdRevision, lastSuccessDate, path, size, sha256);
+    }
+
+    private static String date(Instant time) {
+        return time.truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+}

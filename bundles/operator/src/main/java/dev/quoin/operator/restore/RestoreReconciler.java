@@ -1,0 +1,121 @@
+package dev.quoin.operator.restore;
+
+import dev.quoin.operator.model.EtcdCluster;
+import dev.quoin.operator.model.InvalidSpecException;
+import dev.quoin.operator.runtime.Events;
+import dev.quoin.operator.runtime.Metrics;
+import dev.quoin.operator.runtime.Scope;
+import dev.quoin.operator.runtime.Statuses;
+import dev.quoin.operator.storage.Stores;
+import dev.quoin.operator.storage.WorkDirectory;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.javaoperatorsdk.operator.api.reconciler.Context;
+import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
+import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
+import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Runs each EtcdRestore once. It belongs to the operator that manages its cluster, so it needs no scope annotation. */
+@ControllerConfiguration(triggerReconcilerOnAllEvents = true)
+public final class RestoreReconciler implements Reconciler<EtcdRestore>, AutoCloseable {
+    private static final Duration AFTER_CONFLICT = Duration.ofSeconds(1);
+    private static final Duration AFTER_REFUSAL = Duration.ofSeconds(15);
+
+    private final RestoreRun.Services services;
+    private final Scope scope;
+    private final InstantSource clock;
+
+    public RestoreReconciler(
+            KubernetesClient kubernetes,
+            Scope scope,
+            Metrics metrics,
+            Stores stores,
+            WorkDirectory work,
+            OperatorPod operator,
+            InstantSource clock) {
+        this(
+                kubernetes,
+                scope,
+                metrics,
+                new BackupFetch(stores, work),
+                operator,
+                new BackupServer(operator, address -> ServerIdentity.generate(address, work)),
+                clock);
+    }
+
+    RestoreReconciler(
+            KubernetesClient kubernetes,
+            Scope scope,
+            Metrics metrics,
+            BackupFetch backups,
+            OperatorPod operator,
+            BackupServer server,
+            InstantSource clock) {
+        Metrics.Family results = metrics.counter("etcd_operator_restores_total", "Restores that finished, by result");
+        results.add(0, "result", "succeeded");
+        results.add(0, "result", "failed");
+        this.services = new RestoreRun.Services(
+                kubernetes,
+                new Events(kubernetes, scope.podName()),
+                results,
+                backups,
+                server,
+                operator);
+        this.scope = scope;
+        this.clock = clock;
+    }
+
+    @Override
+    public UpdateControl<EtcdRestore> reconcile(EtcdRestore restore, Context<EtcdRestore> context) throws IOException {
+        UpdateControl<EtcdRestore> control = UpdateControl.noUpdate();
+        try {
+            return reconcile(restore).map(control::rescheduleAfter).orElse(control);
+        } catch (KubernetesClientException e) {
+            // The SDK would give up after a few attempts, and leave the cluster without members.
+            if (e.getCode() == HttpURLConnection.HTTP_CONFLICT) {
+                return control.rescheduleAfter(AFTER_CONFLICT);
+            }
+            services.events().warning(restore, "RestoreDelayed", String.valueOf(e.getMessage()));
+            return control.rescheduleAfter(AFTER_REFUSAL);
+        }
+    }
+
+    /** Returns when to look again. */
+    Optional<Duration> reconcile(EtcdRestore known) throws IOException {
+        EtcdRestore restore = Statuses.current(services.kubernetes(), known).orElse(null);
+        if (restore != null && !finished(restore)) {
+            RestoreRun run = new RestoreRun(services, restore);
+            EtcdCluster cluster = cluster(run);
+            if (cluster == null || scope.manages(cluster)) {
+                return run.advance(clock.instant());
+            }
+        }
+        services.server().withdraw(known.getMetadata().getUid());
+        return Optional.empty();
+    }
+
+    private static @Nullable EtcdCluster cluster(RestoreRun run) {
+        try {
+            return run.cluster();
+        } catch (InvalidSpecException e) {
+            // The run reports it.
+            return null;
+        }
+    }
+
+    static boolean finished(EtcdRestore restore) {
+        return restore.getStatus() != null
+                && restore.getStatus().finished(restore.getMetadata().getGeneration());
+    }
+
+    @Override
+    public void close() throws IOException {
+        services.server().close();
+    }
+}

@@ -1,0 +1,284 @@
+package dev.quoin.operator.restore;
+
+import dev.quoin.operator.cluster.MemberPods;
+import dev.quoin.operator.model.ClusterSpec;
+import dev.quoin.operator.model.EtcdCluster;
+import dev.quoin.operator.model.InvalidSpecException;
+import dev.quoin.operator.runtime.AbsentException;
+import dev.quoin.operator.runtime.Events;
+import dev.quoin.operator.runtime.Metrics;
+import dev.quoin.operator.runtime.Statuses;
+import dev.quoin.operator.storage.Snapshot;
+import dev.quoin.operator.storage.Transfer;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One pass over an unfinished restore. Every step is derived from the status and the cluster's objects, and can be
+ * repeated. Until the cluster is claimed, a problem fails the restore and nothing has changed; after that it is retried.
+ */
+final class RestoreRun {
+    /** The highest revision that etcdutl writes. */
+    private static final long REVISION_MAX = 1L << 44;
+
+    private static final Duration POLL = Duration.ofSeconds(2);
+    private static final Duration RETRY = Duration.ofSeconds(30);
+    private static final int MESSAGE_CHARS_MAX = 1024;
+
+    private final Services services;
+    private final KubernetesClient kubernetes;
+    private final EtcdRestore restore;
+    private final String id;
+    private final String namespace;
+    private RestoreStatus.@Nullable Plan plan;
+
+    /** What all passes share. */
+    record Services(
+            KubernetesClient kubernetes,
+            Events events,
+            Metrics.Family results,
+            BackupFetch backups,
+            BackupServer server,
+            OperatorPod operator) {}
+
+    RestoreRun(Services services, EtcdRestore restore) {
+        this.services = services;
+        this.kubernetes = services.kubernetes();
+        this.restore = restore;
+        this.id = restore.getMetadata().getUid();
+        this.namespace = restore.getMetadata().getNamespace();
+        RestoreStatus status = restore.getStatus();
+        this.plan = status == null || RestoreStatus.FAILED.equals(status.phase()) ? null : status.plan();
+    }
+
+    /** The cluster that the plan names, or else the spec; null if there is none. */
+    @Nullable
+    EtcdCluster cluster() throws InvalidSpecException {
+        return kubernetes
+                .resources(EtcdCluster.class)
+                .inNamespace(namespace)
+                .withName(plan == null ? RestoreSpec.cluster(restore.getSpec()) : plan.cluster())
+                .get();
+    }
+
+    /** Returns when to look again. */
+    Optional<Duration> advance(Instant now) throws IOException {
+        try {
+            if (plan == null) {
+                plan = verify();
+                write(RestoreStatus.VERIFIED, null);
+                services.events().normal(restore, "BackupVerified", "The backup has revision " + plan.backupRevision());
+            }
+            return replaceMembers(plan);
+        } catch (InvalidSpecException | IOException e) {
+            if (AbsentException.mayStillAppear(e, restore, now) && plan == null) {
+                write(RestoreStatus.PENDING, Transfer.describe(e));
+                return Optional.of(POLL);
+            }
+            // An operator that is stopping leaves the restore to its successor.
+            if (!Thread.currentThread().isInterrupted()) {
+                finish(Transfer.describe(e));
+            }
+            return Optional.empty();
+        }
+    }
+
+    private RestoreStatus.Plan verify() throws InvalidSpecException, IOException {
+        RestoreSpec spec = RestoreSpec.parse(restore.getSpec());
+        EtcdCluster cluster = cluster();
+        if (cluster == null || cluster.isMarkedForDeletion()) {
+            throw new AbsentException("spec.etcdCluster.name", "EtcdCluster", spec.cluster());
+        }
+        ClusterSpec clusterSpec = specOf(cluster);
+        RestoreTarget target = new RestoreTarget(kubernetes, cluster);
+        refuseSecondRestore(target);
+        services.operator().image();
+        write(RestoreStatus.VERIFYING, null);
+        Snapshot snapshot = services.backups().fetch(spec.location(), namespace, text -> write(RestoreStatus.VERIFYING, text));
+        // Clients may have seen the revisions of an earlier restore of the same backup.
+        long revision = Math.max(snapshot.revision(), target.restoredRevision()) + spec.revisionBump();
+        try {
+            if (revision > REVISION_MAX) {
+                throw new InvalidSpecException("spec.revisionBump", "would raise the revision above " + REVISION_MAX);
+            }
+            refuseNewerFormat(snapshot.storageVersion(), clusterSpec.version());
+            services.server().offer(id, snapshot);
+        } catch (InvalidSpecException | IOException | RuntimeException e) {
+            Files.deleteIfExists(snapshot.file());
+            throw e;
+        }
+        String member = new MemberPods(cluster, clusterSpec).newName();
+        return new RestoreStatus.Plan(
+                spec.cluster(), cluster.getMetadata().getUid(), member, snapshot.sha256(), snapshot.revision(), revision);
+    }
+
+    static void refuseNewerFormat(String storage, String cluster) throws IOException {
+        String minor = "3\\.\\d\\..*";
+        if (storage.matches(minor) && cluster.matches(minor) && storage.charAt(2) > Math.max('5', cluster.charAt(2))) {
+            throw new IOException("the backup has storage version " + storage
+                    + ", which etcd " + cluster + " cannot read: raise spec.version of the EtcdCluster");
+        }
+    }
+
+    /** The claim of a restore that was deleted or has failed is taken over. */
+    private void refuseSecondRestore(RestoreTarget target) throws IOException {
+        if (target.claimedBy().isEmpty() || target.claimedBy().equals(id)) {
+            return;
+        }
+        for (EtcdRestore other :
+                kubernetes.resources(EtcdRestore.class).inNamespace(namespace).list().getItems()) {
+            if (other.getMetadata().getUid().equals(target.claimedBy()) && !RestoreReconciler.finished(other)) {
+                throw new IOException("EtcdRestore " + other.getMetadata().getName()
+                        + " is restoring this cluster; delete it first to use another backup");
+            }
+        }
+    }
+
+    private Optional<Duration> replaceMembers(RestoreStatus.Plan planned) throws InvalidSpecException, IOException {
+        EtcdCluster cluster = cluster();
+        if (cluster == null
+                || cluster.isMarkedForDeletion()
+                || !cluster.getMetadata().getUid().equals(planned.clusterUID())) {
+            throw new IOException("EtcdCluster " + planned.cluster() + " was deleted during the restore");
+        }
+        RestoreTarget target = new RestoreTarget(kubernetes, cluster);
+        if (target.restoredBy(id)) {
+            finish(null);
+            return Optional.empty();
+        }
+        if (!target.claimedBy().equals(id)) {
+            if (RestoreStatus.RESTORING.equals(restore.getStatus().phase())) {
+                throw new IOException(
+                        "the annotation " + EtcdCluster.RESTORE_ANNOTATION + " was removed from the EtcdCluster");
+            }
+            refuseSecondRestore(target);
+            offer(planned, RestoreStatus.VERIFIED);
+            target.claim(id);
+        }
+        if (!target.acknowledged(id)) {
+            write(RestoreStatus.RESTORING, "waiting for the cluster's reconciler to pause");
+            return Optional.of(POLL);
+        }
+        try {
+            return seed(planned, target);
+        } catch (InvalidSpecException | IOException e) {
+            write(RestoreStatus.RESTORING, "will retry: " + Transfer.describe(e));
+            return Optional.of(RETRY);
+        }
+    }
+
+    private Optional<Duration> seed(RestoreStatus.Plan planned, RestoreTarget target)
+            throws InvalidSpecException, IOException {
+        Pod pod = kubernetes
+                .pods()
+                .inNamespace(namespace)
+                .withName(planned.member())
+                .get();
+        if (SeedPod.ready(pod)) {
+            target.release(id, planned.newRevision());
+            finish(null);
+            return Optional.empty();
+        }
+        // All that can fail without Kubernetes comes before the first deletion.
+        ClusterSpec spec = specOf(target.cluster());
+        Pod wanted = SeedPod.pod(target.cluster(), spec, planned, id, services.operator().image());
+        publish(SeedPod.secret(restore, planned, offer(planned, RestoreStatus.RESTORING)));
+        if (pod == null) {
+            List<String> retained = target.removeMembersExcept(planned.member());
+            if (!retained.isEmpty()) {
+                services.events().normal(restore, "VolumesRetained", "Kept the old claims " + String.join(", ", retained));
+            }
+            new MemberPods(target.cluster(), spec).claim(planned.member()).ifPresent(this::createIfAbsent);
+            kubernetes.resource(wanted).create();
+            services.events().normal(target.cluster(), "Restoring", "Replaced all members by " + planned.member());
+        } else if (SeedPod.ended(pod)) {
+            kubernetes.resource(pod).delete();
+        }
+        String problem = pod == null ? "" : SeedPod.problem(pod);
+        write(RestoreStatus.RESTORING, "waiting for pod " + planned.member() + (problem.isEmpty() ? "" : ": " + problem));
+        return Optional.of(POLL);
+    }
+
+    /** A new operator process downloads the backup again, and accepts only the same bytes. */
+    private Ticket offer(RestoreStatus.Plan planned, String phase) throws InvalidSpecException, IOException {
+        Optional<Ticket> ticket = services.server().ticket(id);
+        if (ticket.isPresent()) {
+            return ticket.get();
+        }
+        RestoreSpec spec = RestoreSpec.parse(restore.getSpec());
+        Snapshot snapshot = services.backups().fetch(spec.location(), namespace, text -> write(phase, text));
+        try {
+            if (!snapshot.sha256().equals(planned.sha256())) {
+                throw new IOException("the backup has changed since it was verified; create a new EtcdRestore");
+            }
+            return services.server().offer(id, snapshot);
+        } catch (IOException | RuntimeException e) {
+            Files.deleteIfExists(snapshot.file());
+            throw e;
+        }
+    }
+
+    private void publish(Secret secret) {
+        Secret stored = kubernetes.resource(secret).get();
+        if (stored != null && secret.getData().equals(stored.getData())) {
+            return;
+        }
+        if (stored != null) {
+            kubernetes.resource(stored).delete();
+        }
+        kubernetes.resource(secret).create();
+    }
+
+    private void createIfAbsent(HasMetadata object) {
+        if (kubernetes.resource(object).get() == null) {
+            kubernetes.resource(object).create();
+        }
+    }
+
+    private static ClusterSpec specOf(EtcdCluster cluster) throws IOException {
+        try {
+            return ClusterSpec.parse(cluster.getSpec());
+        } catch (InvalidSpecException e) {
+            throw new IOException("EtcdCluster " + cluster.getMetadata().getName() + " is invalid: " + e.getMessage(), e);
+        }
+    }
+
+    private void finish(@Nullable String failure) throws IOException {
+        services.server().withdraw(id);
+        if (plan != null) {
+            kubernetes
+                    .secrets()
+                    .inNamespace(namespace)
+                    .withName(SeedPod.secretName(plan))
+                    .delete();
+        }
+        String phase = failure == null ? RestoreStatus.SUCCEEDED : RestoreStatus.FAILED;
+        Statuses.write(kubernetes, restore, new RestoreStatus(phase, failure == null, failure, null, generation(), plan));
+        services.results().add(1, "result", failure == null ? "succeeded" : "failed");
+        if (failure == null) {
+            long revision = Objects.requireNonNull(plan).newRevision();
+            services.events().normal(restore, "RestoreSucceeded", "The cluster serves from revision " + revision);
+        } else {
+            services.events().warning(restore, "RestoreFailed", failure);
+        }
+    }
+
+    private void write(String phase, @Nullable String message) {
+        String text = message == null ? null : message.substring(0, Math.min(message.length(), MESSAGE_CHARS_MAX));
+        Statuses.write(kubernetes, restore, new RestoreStatus(phase, false, null, text, generation(), plan));
+    }
+
+    private Long generation() {
+        return restore.getMetadata().getGeneration();
+    }
+}

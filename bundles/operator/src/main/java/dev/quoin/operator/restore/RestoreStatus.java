@@ -1,0 +1,49 @@
+package dev.quoin.operator.restore;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The status of an {@link EtcdRestore}. With the cluster's objects it is all that a restarted operator needs.
+ *
+ * @param phase null if coreos's operator wrote the status
+ * @param reason why the restore failed
+ * @param message what it is doing or waiting for
+ * @param plan set once the backup is verified
+ */
+@JsonIgnoreProperties(ignoreUnknown = true)
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record RestoreStatus(
+        @Nullable String phase,
+        boolean succeeded,
+        @Nullable String reason,
+        @Nullable String message,
+        @Nullable Long observedGeneration,
+        @Nullable Plan plan) {
+
+    static final String PENDING = "Pending";
+    static final String VERIFYING = "Verifying";
+
+    /** The plan is recorded; the cluster may not have been claimed yet. */
+    static final String VERIFIED = "Verified";
+
+    static final String RESTORING = "Restoring";
+    static final String SUCCEEDED = "Succeeded";
+    static final String FAILED = "Failed";
+
+    /**
+     * What is restored, and into what.
+     *
+     * @param member the name of the new cluster's first member
+     */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record Plan(
+            String cluster, String clusterUID, String member, String sha256, long backupRevision, long newRevision) {}
+
+    /** A failed restore runs again only after an edit: days later it would replace a healthy cluster. */
+    boolean finished(long generation) {
+        boolean edited = observedGeneration != null && observedGeneration != generation;
+        return succeeded || (reason != null && !reason.isEmpty() && !edited);
+    }
+}

@@ -1,0 +1,129 @@
+package dev.quoin.operator.restore;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.quoin.operator.cluster.Labels;
+import dev.quoin.operator.model.EtcdCluster;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import java.net.HttpURLConnection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The EtcdCluster that is restored. An annotation claims it for one restore; once the cluster's reconciler has
+ * acknowledged that in the status, it changes no pod or claim until the annotation is removed.
+ */
+record RestoreTarget(KubernetesClient kubernetes, EtcdCluster cluster) {
+    /** The UID of the last restore that finished. */
+    static final String RESTORED_BY = EtcdCluster.GROUP + "/restored-by";
+
+    /** The revision at which that restore started the cluster. */
+    static final String RESTORED_REVISION = EtcdCluster.GROUP + "/restored-revision";
+
+    /** Label of a claim that belonged to the named cluster before a restore. */
+    static final String RETAINED_FROM = EtcdCluster.GROUP + "/retained-from";
+
+    /** The UID of the restore that controls the cluster, or empty. */
+    String claimedBy() {
+        return annotation(EtcdCluster.RESTORE_ANNOTATION);
+    }
+
+    boolean acknowledged(String id) {
+        return cluster.getStatus() != null && id.equals(cluster.getStatus().restore());
+    }
+
+    boolean restoredBy(String id) {
+        return id.equals(annotation(RESTORED_BY));
+    }
+
+    long restoredRevision() {
+        String revision = annotation(RESTORED_REVISION);
+        return revision.matches("\\d{1,18}") ? Long.parseLong(revision) : 0;
+    }
+
+    void claim(String id) {
+        ObjectNode metadata = unchanged();
+        metadata.putObject("annotations").put(EtcdCluster.RESTORE_ANNOTATION, id);
+        patch(cluster, metadata);
+    }
+
+    /** Hands the cluster back to its reconciler, which adds the other members. */
+    void release(String id, long revision) {
+        ObjectNode metadata = unchanged();
+        metadata.putObject("annotations")
+                .put(RESTORED_BY, id)
+                .put(RESTORED_REVISION, Long.toString(revision))
+                .putNull(EtcdCluster.RESTORE_ANNOTATION);
+        patch(cluster, metadata);
+    }
+
+    /**
+     * Deletes the pods of all other members. Their claims hold what was written after the backup, so they are kept,
+     * without an owner.
+     *
+     * @return the names of those claims
+     */
+    List<String> removeMembersExcept(String member) {
+        String namespace = cluster.getMetadata().getNamespace();
+        Map<String, String> labels = Labels.of(cluster);
+        for (Pod pod :
+                kubernetes.pods().inNamespace(namespace).withLabels(labels).list().getItems()) {
+            if (!pod.getMetadata().getName().equals(member)) {
+                kubernetes.resource(pod).delete();
+                // On a lost node the pod stays Terminating; it must not count as a member meanwhile.
+                detach(pod, JsonNodeFactory.instance.objectNode());
+            }
+        }
+        List<String> retained = new ArrayList<>();
+        for (PersistentVolumeClaim claim : kubernetes
+                .persistentVolumeClaims()
+                .inNamespace(namespace)
+                .withLabels(labels)
+                .list()
+                .getItems()) {
+            if (!claim.getMetadata().getName().equals(member)) {
+                ObjectNode metadata = JsonNodeFactory.instance.objectNode().putNull("ownerReferences");
+                metadata.putObject("labels")
+                        .put(RETAINED_FROM, cluster.getMetadata().getName());
+                detach(claim, metadata);
+                retained.add(claim.getMetadata().getName());
+            }
+        }
+        return retained;
+    }
+
+    private void detach(HasMetadata object, ObjectNode metadata) {
+        Labels.of(cluster).keySet().forEach(metadata.withObjectProperty("labels")::putNull);
+        try {
+            patch(object, metadata);
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != HttpURLConnection.HTTP_NOT_FOUND) {
+                throw e;
+            }
+        }
+    }
+
+    /** Metadata for a patch that fails if the cluster has changed since it was read. */
+    private ObjectNode unchanged() {
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("resourceVersion", cluster.getMetadata().getResourceVersion());
+    }
+
+    private void patch(HasMetadata object, ObjectNode metadata) {
+        ObjectNode patch = JsonNodeFactory.instance.objectNode().set("metadata", metadata);
+        kubernetes.resource(object).patch(PatchContext.of(PatchType.JSON_MERGE), patch.toString());
+    }
+
+    private String annotation(String key) {
+        Map<String, String> annotations = cluster.getMetadata().getAnnotations();
+        return annotations == null ? "" : annotations.getOrDefault(key, "");
+    }
+}
