@@ -1,0 +1,313 @@
+package dev.quoin.operator.backup;
+
+import static dev.quoin.operator.fixture.MockApiServer.NAMESPACE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.quoin.env.fixture.EtcdProcess;
+import dev.quoin.env.fixture.Etcdctl;
+import dev.quoin.operator.fixture.MockApiServer;
+import dev.quoin.operator.fixture.MockS3;
+import dev.quoin.operator.runtime.Metrics;
+import dev.quoin.operator.runtime.Scope;
+import dev.quoin.operator.storage.Stores;
+import dev.quoin.operator.storage.Transfer;
+import dev.quoin.operator.storage.WorkDirectory;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Backups of real etcd servers into a mock of S3. Each pass is that of a newly started operator. */
+final class BackupReconcilerTest {
+    private static final MockApiServer API = new MockApiServer();
+    private static final MockS3 S3 = new MockS3();
+    private static final String HOURLY = "{backupIntervalInSecond: 3600, maxBackups: 2}";
+    private static final String OLD = "etcd/db_v900_2020-01-01-00:00:00";
+
+    private static EtcdProcess etcd;
+    private static EtcdProcess lagging;
+
+    @TempDir
+    Path directory;
+
+    private final Metrics metrics = new Metrics();
+    private Instant now = MockApiServer.START;
+    private Scope scope = new Scope(NAMESPACE, "operator", false);
+
+    @BeforeAll
+    static void start(@TempDir Path data) throws IOException {
+        EtcdProcess.assumeInstalled();
+        etcd = EtcdProcess.start(data.resolve("a"));
+        lagging = EtcdProcess.start(data.resolve("b"));
+        etcd.post("/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"YQ==\"}");
+        etcd.post("/v3/kv/put", "{\"key\":\"Yg==\",\"value\":\"Yg==\"}");
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        API.close();
+        S3.close();
+        for (EtcdProcess server : Arrays.asList(etcd, lagging)) {
+            if (server != null) {
+                server.close();
+            }
+        }
+    }
+
+    @BeforeEach
+    void reset() {
+        API.clear();
+        API.secret("store", S3.secret());
+        S3.reset();
+    }
+
+    @Test
+    void singleBackupIsTakenOnceFromTheMemberWithTheHighestRevision() throws IOException {
+        create("b", "{}");
+        API.apply("EtcdBackup", "b", "spec: {etcdEndpoints: ['" + lagging.url() + "', '" + etcd.url() + "']}");
+        assertThat(reconcile("b")).isEmpty();
+
+        JsonNode status = status("b");
+        assertThat(status.path("succeeded").asBoolean()).as(status.toString()).isTrue();
+        assertThat(status.path("etcdRevision").asLong()).isEqualTo(3);
+        assertThat(status.path("etcdVersion").asText()).startsWith("3.");
+        assertThat(status.path("path").asText()).isEqualTo("backups/etcd/db");
+        assertThat(status.path("lastSuccessDate").asText()).isEqualTo("2030-01-02T03:04:05Z");
+        Path file = Files.write(directory.resolve("db"), S3.objects.get("etcd/db"));
+        assertThat(Etcdctl.print("snapshot", "status", "-w", "json", file.toString()))
+                .contains("\"revision\":3");
+        assertThat(directory.resolve("work")).isEmptyDirectory();
+        assertThat(metrics.text())
+                .contains("etcd_operator_backups_success_total{namespace=\"team\",name=\"b\"} 1")
+                .contains("_last_success{namespace=\"team\",name=\"b\"} " + now.getEpochSecond());
+
+        S3.objects.clear();
+        API.apply("EtcdBackup", "b", "spec: {backupPolicy: {timeoutInSecond: 5}}");
+        assertThat(reconcile("b")).isEmpty();
+        assertThat(S3.objects).isEmpty();
+    }
+
+    @Test
+    void periodicBackupKeepsItsScheduleAndDeletesOnlyItsOwnOldestFiles() {
+        List<String> others = List.of(
+                "etcd/db",
+                "etcd/db2_v1_2019-01-01-00:00:00",
+                "etcd/db_v1_2019-01-01-00:00:00.keep",
+                "etcd/db_v1_2019-01-01-00:00:00/file",
+                "etcd/db_v2_v1_2019-01-01-00:00:00");
+        others.forEach(key -> S3.objects.put(key, new byte[1]));
+        S3.objects.put(OLD, new byte[1]);
+        create("b", HOURLY);
+
+        assertThat(reconcile("b")).contains(Duration.ofHours(1));
+        assertThat(S3.objects).containsKeys(OLD, "etcd/db_v3_2030-01-02-03:04:05");
+        now = now.plus(Duration.ofMinutes(45));
+        assertThat(reconcile("b")).contains(Duration.ofMinutes(15));
+        now = now.plus(Duration.ofMinutes(15));
+        reconcile("b");
+
+        assertThat(S3.objects.keySet().stream().filter(key -> !others.contains(key)))
+                .containsExactly("etcd/db_v3_2030-01-02-03:04:05", "etcd/db_v3_2030-01-02-04:04:05");
+        assertThat(S3.objects.keySet()).containsAll(others);
+    }
+
+    @Test
+    void newBackupSurvivesFilesFromTheFuture() {
+        S3.objects.put("etcd/db_v1_2099-01-01-00:00:00", new byte[1]);
+        create("b", "{backupIntervalInSecond: 60, maxBackups: 1}");
+        reconcile("b");
+        assertThat(S3.objects).containsOnlyKeys("etcd/db_v3_2030-01-02-03:04:05");
+    }
+
+    @Test
+    void backupThatTheStoreDamagesDoesNotCountAndDisplacesNothing() {
+        S3.objects.put(OLD, new byte[1]);
+        S3.damage = bytes -> Arrays.copyOf(bytes, bytes.length - 1);
+        create("b", "{backupIntervalInSecond: 3600, maxBackups: 1}");
+
+        assertThat(reconcile("b")).contains(Duration.ofMinutes(1));
+        assertThat(status("b").path("Reason").asText()).contains("differs from the snapshot");
+        assertThat(status("b").has("lastSuccessDate")).isFalse();
+        assertThat(S3.objects).containsOnlyKeys(OLD);
+        assertThat(API.events()).singleElement().asString().startsWith("BackupFailed");
+
+        S3.damage = bytes -> bytes;
+        now = now.plusSeconds(60);
+        reconcile("b");
+        assertThat(status("b").has("Reason")).isFalse();
+        assertThat(S3.objects).containsOnlyKeys("etcd/db_v3_2030-01-02-03:05:05");
+    }
+
+    @Test
+    void failureToDeleteIsAWarning() {
+        S3.objects.put(OLD, new byte[1]);
+        S3.refused = request -> request.method.equals("DELETE");
+        create("b", "{backupIntervalInSecond: 3600, maxBackups: 1}");
+        reconcile("b");
+        assertThat(status("b").path("succeeded").asBoolean()).isTrue();
+        assertThat(API.events()).last().asString().startsWith("RetentionFailed: failed to delete old backups");
+    }
+
+    @Test
+    void secondPeriodicBackupOfOnePathIsRefused() {
+        create("first", HOURLY);
+        create("second", "{backupIntervalInSecond: 60, maxBackups: 1}");
+        reconcile("second");
+        assertThat(status("second").path("Reason").asText())
+                .isEqualTo("spec.s3.path: is also used by the periodic EtcdBackup team/first");
+        assertThat(S3.objects).isEmpty();
+        reconcile("first");
+        assertThat(S3.objects).hasSize(1);
+    }
+
+    @Test
+    void interruptedBackupIsRepeated() {
+        create("b", "{}");
+        EtcdBackup backup = read("b");
+        API.cutOffAfter(1);
+        assertThatThrownBy(() -> reconciler().reconcile(backup)).isInstanceOf(KubernetesClientException.class);
+        assertThat(status("b").path("phase").asText()).isEqualTo("Running");
+
+        API.cutOffAfter(Integer.MAX_VALUE);
+        reconcile("b");
+        assertThat(status("b").path("phase").asText()).isEqualTo("Succeeded");
+    }
+
+    @Test
+    void waitsAMinuteForItsSecretThenFailsUntilEdited() {
+        API.remove("secrets/store");
+        create("b", "{}");
+        assertThat(reconcile("b")).isPresent();
+        assertThat(status("b").path("phase").asText()).isEqualTo("Pending");
+        now = now.plusSeconds(90);
+        assertThat(reconcile("b")).isEmpty();
+        assertThat(status("b").path("Reason").asText()).isEqualTo("spec.s3.awsSecret: Secret store does not exist");
+
+        API.secret("store", S3.secret());
+        reconcile("b");
+        assertThat(S3.objects).isEmpty();
+        API.apply("EtcdBackup", "b", "spec: {backupPolicy: {timeoutInSecond: 600}}");
+        reconcile("b");
+        assertThat(S3.objects).containsOnlyKeys("etcd/db");
+    }
+
+    @Test
+    void authenticatesWithAPassword() throws IOException {
+        try (EtcdProcess guarded = EtcdProcess.start(directory.resolve("guarded"), "--bcrypt-cost=4")) {
+            Etcdctl.print("--endpoints=" + guarded.url(), "user", "add", "root:hunter2");
+            Etcdctl.print("--endpoints=" + guarded.url(), "auth", "enable");
+            create("b", "{}");
+            API.apply("EtcdBackup", "b", "spec: {etcdEndpoints: ['" + guarded.url() + "']}");
+            reconcile("b");
+            assertThat(status("b").path("Reason").asText()).contains(guarded.url(), "user name is empty");
+            assertThat(S3.objects).isEmpty();
+
+            API.secret("root", Map.of("username", "root", "password", "hunter2"));
+            API.apply("EtcdBackup", "b", "spec: {clientAuthSecret: root}");
+            reconcile("b");
+            assertThat(S3.objects).containsOnlyKeys("etcd/db");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'{succeeded: true}'", "'{succeeded: false, Reason: failed}'"})
+    void leavesWhatCoreosOperatorFinished(String status) {
+        create("b", "{}");
+        API.apply("EtcdBackup", "b", "status: " + status);
+        assertThat(reconcile("b")).isEmpty();
+        assertThat(S3.objects).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            etcdEndpoints: []                            | spec.etcdEndpoints: must list
+            etcdEndpoints: ['unix://socket:1']           | spec.etcdEndpoints: must list
+            etcdEndpoints: one                           | spec.etcdEndpoints: must be a list
+            backupPolicy: {maxBackups: -1}               | spec.backupPolicy.maxBackups: must be an integer
+            backupPolicy: {backupIntervalInSecond: 1.5}  | spec.backupPolicy.backupIntervalInSecond: must be
+            clientTLSSecret: store                       | spec.clientTLSSecret: Secret store has no key
+            """)
+    void invalidSpecGetsAReasonAndOneEvent(String spec, String reason) {
+        create("b", "{}");
+        API.apply("EtcdBackup", "b", "spec: {" + spec + "}");
+        reconcile("b");
+        reconcile("b");
+        assertThat(status("b").path("Reason").asText()).startsWith(reason);
+        assertThat(API.events()).singleElement().asString().contains(reason);
+    }
+
+    @Test
+    void clusterWideOperatorNeedsTheAnnotationInOtherNamespaces() {
+        scope = new Scope("elsewhere", "operator", true);
+        create("b", HOURLY);
+        assertThat(reconcile("b")).isEmpty();
+        assertThat(S3.objects).isEmpty();
+        API.apply("EtcdBackup", "b", "metadata: {annotations: {" + Scope.ANNOTATION + ": clusterwide}}");
+        reconcile("b");
+        assertThat(S3.objects).hasSize(1);
+    }
+
+    @Test
+    void deletedBackupKeepsItsFilesAndLosesItsMetrics() {
+        create("b", HOURLY);
+        EtcdBackup backup = read("b");
+        reconcile("b");
+        API.remove("etcdbackups/b");
+        assertThat(reconciler().reconcile(backup)).isEmpty();
+        assertThat(S3.objects).hasSize(1);
+        assertThat(metrics.text()).doesNotContain("name=\"b\"");
+    }
+
+    @Test
+    void transferEndsAtItsLimits() {
+        assertThatThrownBy(() -> new Transfer(Duration.ofSeconds(-1), text -> {}).begin("uploading"))
+                .hasMessageContainingAll("timed out", "while uploading");
+        assertThatThrownBy(() -> new Transfer(Duration.ofDays(1), text -> {}).advance(Transfer.BYTES_MAX + 1))
+                .hasMessage("the snapshot is larger than 64 GiB");
+    }
+
+    private static void create(String name, String policy) {
+        API.apply(
+                "EtcdBackup",
+                name,
+                "spec: {etcdEndpoints: ['" + etcd.url() + "'], backupPolicy: " + policy + ", "
+                        + S3.spec("storageType", "etcd/db") + "}");
+    }
+
+    private Optional<Duration> reconcile(String name) {
+        return reconciler().reconcile(read(name));
+    }
+
+    private static EtcdBackup read(String name) {
+        return API.client()
+                .resources(EtcdBackup.class)
+                .inNamespace(NAMESPACE)
+                .withName(name)
+                .get();
+    }
+
+    private BackupReconciler reconciler() {
+        Stores stores = new Stores(API.client(), directory, false);
+        WorkDirectory work = new WorkDirectory(directory.resolve("work"));
+        return new BackupReconciler(API.client(), scope, metrics, stores, work, () -> now);
+    }
+
+    private static JsonNode status(String name) {
+        return API.get("etcdbackups/" + name).path("status");
+    }
+}
