@@ -13,6 +13,13 @@ replicas: 1
 # true: manage the clusters in all namespaces that are annotated etcd.database.coreos.com/scope=clusterwide.
 clusterWide: false
 
+# For backups with the storage type Volume. With several replicas the claim must be ReadWriteMany.
+backupVolume:
+  existingClaim: ""
+
+# Whether backups and restores that name no Secret use the AWS or Google identity of the service account.
+ambientCredentials: false
+
 rbac:
   create: true
 serviceAccount:

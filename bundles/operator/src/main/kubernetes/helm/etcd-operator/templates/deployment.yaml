@@ -6,6 +6,10 @@ metadata:
   labels: {{- include "etcd-operator.labels" . | nindent 4 }}
 spec:
   replicas: {{ .Values.replicas }}
+  {{- if .Values.backupVolume.existingClaim }}
+  # A new pod on another node could not mount a ReadWriteOnce claim beside the old one.
+  strategy: {type: Recreate}
+  {{- end }}
   selector:
     matchLabels: {{- include "etcd-operator.selector" . | nindent 6 }}
   template:
@@ -31,6 +35,10 @@ spec:
         - etcd-operator
         - -create-crd=false
         - -cluster-wide={{ .Values.clusterWide }}
+        - -ambient-credentials={{ .Values.ambientCredentials }}
+        {{- if .Values.backupVolume.existingClaim }}
+        - -backup-dir=/var/lib/etcd-operator/backups
+        {{- end }}
         {{- range .Values.extraArgs }}
         - {{ quote . }}
         {{- end }}
@@ -54,5 +62,11 @@ spec:
         securityContext: {{- toYaml .Values.securityContext | nindent 10 }}
         volumeMounts:
         - {name: tmp, mountPath: /tmp}
+        {{- if .Values.backupVolume.existingClaim }}
+        - {name: backups, mountPath: /var/lib/etcd-operator/backups}
+        {{- end }}
       volumes:
       - {name: tmp, emptyDir: {}}
+      {{- with .Values.backupVolume.existingClaim }}
+      - {name: backups, persistentVolumeClaim: {claimName: {{ quote . }}}}
+      {{- end }}

@@ -140,7 +140,7 @@ final class PodWorker {
 
     private int runOnce(Container container, boolean init, Map<String, Object> status)
             throws IOException, Sandbox.WaitingException, InterruptedException {
-        Process running = sandbox.start(pod, container);
+        Process running = sandbox.start(pod, latest(container));
         process = running;
         phase = init ? "Pending" : "Running";
         status.put("state", Map.of("running", Map.of("startedAt", text(Instant.now()))));
@@ -165,6 +165,14 @@ final class PodWorker {
         }
         status.put("ready", false);
         return running.exitValue();
+    }
+
+    /** An init container's image can be changed in a pod. */
+    private Container latest(Container container) {
+        return pod.getSpec().getInitContainers().stream()
+                .filter(it -> it.getName().equals(container.getName()))
+                .findFirst()
+                .orElse(container);
     }
 
     private boolean succeeds(Probe probe) {

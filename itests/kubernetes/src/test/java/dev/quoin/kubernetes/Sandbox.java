@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  */
 final class Sandbox {
     /** The flags of the operator whose defaults listen on all addresses. */
-    private static final List<String> OPERATOR_LISTENERS = List.of("-listen-addr=0.0.0.0:8080");
+    private static final List<String> OPERATOR_LISTENERS = List.of("-listen-addr=0.0.0.0:8080", "-restore-listen-addr=0.0.0.0:19999");
 
     /** Go resolves names only by /etc/hosts, so etcd gets a mount namespace with the tests' file there. */
     private static final String WITH_HOSTS =

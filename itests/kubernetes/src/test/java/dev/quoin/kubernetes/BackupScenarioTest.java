@@ -1,0 +1,278 @@
+package dev.quoin.kubernetes;
+
+import static dev.quoin.kubernetes.Kubernetes.eventually;
+import static dev.quoin.kubernetes.ManagedCluster.names;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.client.Client;
+import dev.quoin.client.Keys;
+import dev.quoin.operator.runtime.EtcdConnection;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import dev.quoin.rpc.etcdserverpb.RangeResponse;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Backups and restores of Quoin and etcd clusters, by the operator that the chart installs. */
+final class BackupScenarioTest {
+    @RegisterExtension
+    static final Kubernetes KUBERNETES = new Kubernetes();
+
+    private static final String NAMESPACE = "backups";
+    private static final long BUMP = 1_000_000_000;
+    private static final String CLAIM = "{accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}";
+    private static final RangeRequest ALL = RangeRequest.newBuilder()
+            .setKey(Keys.of("k"))
+            .setRangeEnd(Keys.of("l"))
+            .build();
+
+    private static Minio s3;
+
+    @BeforeAll
+    static void install() throws IOException {
+        s3 = new Minio(KUBERNETES.directory().resolve("minio"));
+        s3.createBucket();
+        KUBERNETES.createNamespace(NAMESPACE);
+        KUBERNETES.apply(
+                NAMESPACE, "apiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: {name: files}\nspec: " + CLAIM);
+        KUBERNETES.run(
+                Programs.beside(Programs.KUBECTL, "helm"),
+                "install",
+                "etcd-operator",
+                Programs.MANIFESTS.resolve("helm/etcd-operator").toString(),
+                "--namespace=" + NAMESPACE,
+                "--set=backupVolume.existingClaim=files");
+        KUBERNETES.awaitOperator(NAMESPACE);
+        String profile = "[default]\naws_access_key_id=" + Minio.USER + "\naws_secret_access_key=" + Minio.PASSWORD;
+        kubectl("create", "secret", "generic", "aws", "--from-literal=credentials=" + profile);
+    }
+
+    @AfterAll
+    static void stop() {
+        if (s3 != null) {
+            s3.close();
+        }
+    }
+
+    @Test
+    void restoresFromS3AfterTheLossOfAllMembersAndAKillOfTheOperator() throws Exception {
+        ManagedCluster cluster = KUBERNETES.cluster(NAMESPACE, "example");
+        cluster.create("size: 3\nrepository: quoin\nversion: 3.5.33");
+        cluster.awaitSteady(3);
+        // More than one part of an upload.
+        RangeResponse saved = fill(cluster, 1 << 20);
+        String path = backUpPeriodically(cluster);
+        String service = kubectl("get", "service", "example-client", "-o", "jsonpath={.spec.clusterIP}");
+        refuseDamagedCopy(cluster, path);
+
+        kubectl("delete", "pods", "-l", "etcd_cluster=example", "--force", "--grace-period=0");
+        eventually("the failure").until(() -> "Failed".equals(cluster.status().phase()));
+        cluster.patch("{\"pod\":{\"busyboxImage\":\"missing\"}}");
+        KUBERNETES.apply(NAMESPACE, example("restore").replaceFirst("path: my-bucket.*", "path: " + path));
+        killOperatorWhileTheSeedWaits(cluster);
+        awaitPhase("etcdrestore/example", "Succeeded");
+
+        cluster.awaitSteady(3);
+        assertRestored(cluster, saved);
+        assertThat(kubectl("get", "service", "example-client", "-o", "jsonpath={.spec.clusterIP}"))
+                .isEqualTo(service);
+        assertThat(kubectl("get", "secrets", "-o", "name")).doesNotContain("-restore");
+        assertThat(kubectl("get", "etcdrestore", "example")).containsPattern("example +example +S3 +Succeeded +10000000");
+        assertThat(Files.readString(Programs.log(Sandbox.logName(KUBERNETES.awaitOperator(NAMESPACE)))))
+                .doesNotContain(Minio.PASSWORD);
+        cluster.delete();
+    }
+
+    /** Returns the path of the last backup. */
+    private static String backUpPeriodically(ManagedCluster cluster) throws IOException {
+        String old = "etcd/example_v1_2020-01-01-00:00:00";
+        String foreign = "etcd/example_v1_2020-01-01-00:00:00.keep";
+        s3.put(old, new byte[1]);
+        s3.put(foreign, new byte[1]);
+        KUBERNETES.apply(
+                NAMESPACE,
+                example("backup")
+                        .replace("http://example-client.default.svc:2379", String.join("\n  - ", cluster.endpoints()))
+                        .replace("3600", "10")
+                        .replace("maxBackups: 24", "maxBackups: 2"));
+        eventually("two backups").untilAsserted(() -> assertThat(s3.keys()).doesNotContain(old));
+        kubectl("patch", "etcdbackup", "example-hourly", "--type=merge", "-p", """
+                {"spec": {"backupPolicy": {"backupIntervalInSecond": 3600}}}""");
+        eventually("the edit")
+                .until(() -> status("etcdbackup/example-hourly", "observedGeneration")
+                        .equals("2"));
+        awaitPhase("etcdbackup/example-hourly", "Succeeded");
+        assertThat(s3.keys()).filteredOn(key -> key.startsWith("etcd/")).hasSize(3).contains(foreign);
+        assertThat(kubectl("get", "etcdbackups")).containsPattern("example-hourly +S3 +3600 +Succeeded +11 ");
+        String metrics = "http://" + KUBERNETES.awaitOperator(NAMESPACE).getStatus().getPodIP() + ":8080/metrics";
+        String path = status("etcdbackup/example-hourly", "path");
+        assertThat(Http.get(metrics)).contains("etcd_operator_backups_last_success{namespace=\"backups\"");
+        kubectl("delete", "etcdbackup", "example-hourly");
+        eventually("its metrics to go").until(() -> !Http.get(metrics).contains("example-hourly"));
+        return path;
+    }
+
+    private static void refuseDamagedCopy(ManagedCluster cluster, String path) throws IOException {
+        byte[] bytes = s3.get(path.substring(Minio.BUCKET.length() + 1));
+        bytes[bytes.length / 2] ^= 1;
+        s3.put("damaged", bytes);
+        List<String> before = names(cluster.pods());
+        KUBERNETES.apply(NAMESPACE, example("restore").replaceFirst("path: my-bucket.*", "path: my-bucket/damaged"));
+        eventually("the refusal").until(() -> status("etcdrestore/example", "reason").contains("SHA-256"));
+        assertThat(names(cluster.pods())).isEqualTo(before);
+        kubectl("delete", "etcdrestore", "example");
+    }
+
+    /** The seed cannot start its init containers before its ticket has died with the operator. */
+    private static void killOperatorWhileTheSeedWaits(ManagedCluster cluster) {
+        Pod operator = KUBERNETES.awaitOperator(NAMESPACE);
+        Pod seed = eventually("the seed").until(cluster::pods, pods -> pods.size() == 1).get(0);
+        KUBERNETES.worker(operator).hold(true);
+        KUBERNETES.worker(operator).kill();
+        assertThat(status("etcdrestore/example", "phase")).isEqualTo("Restoring");
+        kubectl("set", "image", "pod/" + seed.getMetadata().getName(), "check-dns=busybox");
+        eventually("a failed download").until(() -> Files.exists(Programs.log(Sandbox.logName(seed)))
+                && Files.readString(Programs.log(Sandbox.logName(seed))).contains("Failed to restore the backup"));
+        cluster.patch("{\"pod\":null}");
+        kubectl("delete", "pod", operator.getMetadata().getName());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3.4.23, old", "3.7.1, new"})
+    void restoresARunningEtcdClusterFromAVolumeAndKeepsItsClaims(String version, String name) throws IOException {
+        ManagedCluster cluster = KUBERNETES.cluster(NAMESPACE, name);
+        cluster.create("size: 2\nversion: " + version + "\npod: {persistentVolumeClaimSpec: " + CLAIM + "}");
+        cluster.awaitSteady(2);
+        RangeResponse saved = fill(cluster, 10);
+        String volume = "volume: {path: " + name + "/db}";
+        create("EtcdBackup", name, "etcdEndpoints: " + quoted(cluster.endpoints()), "storageType: Volume", volume);
+        awaitPhase("etcdbackup/" + name, "Succeeded");
+        assertThat(status("etcdbackup/" + name, "etcdVersion")).isEqualTo(version);
+        try (EtcdConnection etcd = cluster.connect()) {
+            etcd.client().put("k-later", "lost").join();
+        }
+        List<String> claims = names(cluster.claims());
+
+        create("EtcdRestore", name, "etcdCluster: {name: " + name + "}", "backupStorageType: Volume", volume);
+        awaitPhase("etcdrestore/" + name, "Succeeded");
+        cluster.awaitSteady(2);
+        assertRestored(cluster, saved);
+        cluster.delete();
+        String retained = kubectl("get", "pvc", "-o", "name", "-l", "etcd.database.coreos.com/retained-from=" + name);
+        assertThat(retained).contains(claims);
+    }
+
+    @Test
+    void backsUpAndRestoresAClusterWithTls() throws IOException {
+        ManagedCluster cluster = KUBERNETES.cluster(NAMESPACE, "secure");
+        Path files = KUBERNETES.directory().resolve("secure");
+        Programs.output(List.of("sh", "-ec", """
+                openssl req -x509 -noenc -newkey rsa:2048 -subj /CN=secure -keyout "$0.key" -out "$0.crt" \\
+                  -addext 'subjectAltName=IP:127.0.0.1,DNS:*.secure.backups.svc'""", files.toString()), Map.of(), "");
+        for (String kind : List.of("peer", "server", "etcd-client")) {
+            String keys = "%1$s.crt=%2$s.crt,%1$s-ca.crt=%2$s.crt,%1$s.key=%2$s.key".formatted(kind, files);
+            kubectl("create", "secret", "generic", kind, "--from-file=" + keys);
+        }
+        cluster.create("""
+                size: 1
+                repository: quoin
+                version: 3.6.14
+                TLS: {static: {member: {peerSecret: peer, serverSecret: server}, operatorSecret: etcd-client}}
+                """);
+        cluster.awaitSteady(1);
+        RangeResponse saved = fill(cluster, 10);
+        String file = "s3: {path: my-bucket/secure, awsSecret: aws, forcePathStyle: true, endpoint: '" + s3.url() + "'}";
+        String endpoints = "etcdEndpoints: " + quoted(cluster.endpoints());
+        create("EtcdBackup", "secure", endpoints, "clientTLSSecret: etcd-client", "storageType: S3", file);
+        awaitPhase("etcdbackup/secure", "Succeeded");
+        create("EtcdRestore", "secure", "etcdCluster: {name: secure}", "backupStorageType: S3", file);
+        awaitPhase("etcdrestore/secure", "Succeeded");
+        cluster.awaitSteady(1);
+        assertRestored(cluster, saved);
+        cluster.delete();
+    }
+
+    private static RangeResponse fill(ManagedCluster cluster, int valueBytes) throws IOException {
+        try (EtcdConnection etcd = cluster.connect()) {
+            for (int i = 0; i < 10; i++) {
+                etcd.client().put("k" + i, Integer.toString(i).repeat(valueBytes)).join();
+            }
+            return etcd.client().range(ALL).join();
+        }
+    }
+
+    /** Every member has the saved keys and no others, at a raised revision before which all is compacted. */
+    private static void assertRestored(ManagedCluster cluster, RangeResponse saved) throws IOException {
+        long revision = saved.getHeader().getRevision();
+        try (EtcdConnection etcd = cluster.connect()) {
+            for (String endpoint : cluster.endpoints()) {
+                Client member = etcd.client().forEndpoint(endpoint);
+                RangeResponse now = member.range(ALL).join();
+                assertThat(summary(now)).isEqualTo(summary(saved));
+                assertThat(now.getHeader().getRevision()).isEqualTo(revision + BUMP);
+                assertThat(now.getHeader().getClusterId())
+                        .isNotEqualTo(saved.getHeader().getClusterId());
+                assertThatThrownBy(() -> member.range(
+                                        ALL.toBuilder().setRevision(revision).build())
+                                .join())
+                        .hasMessageContaining("compacted");
+            }
+            assertThat(etcd.client().put("after", "").join().getHeader().getRevision())
+                    .isEqualTo(revision + BUMP + 1);
+        }
+    }
+
+    private static List<String> summary(RangeResponse range) {
+        return range.getKvsList().stream()
+                .map(pair -> pair.getKey().toStringUtf8() + " " + pair.getModRevision() + " "
+                        + pair.getValue().hashCode())
+                .toList();
+    }
+
+    private static String example(String kind) throws IOException {
+        return Files.readString(Programs.MANIFESTS.resolve("example-etcd-" + kind + ".yaml"))
+                .replace("# endpoint: https://s3.example.com", "endpoint: " + s3.url())
+                .replace("# forcePathStyle", "forcePathStyle");
+    }
+
+    private static void create(String kind, String name, String... spec) {
+        KUBERNETES.apply(NAMESPACE, """
+                apiVersion: etcd.database.coreos.com/v1beta2
+                kind: %s
+                metadata: {name: %s}
+                spec: {%s}
+                """.formatted(kind, name, String.join(", ", spec)));
+    }
+
+    private static String quoted(List<String> words) {
+        return "['" + String.join("', '", words) + "']";
+    }
+
+    private static void awaitPhase(String resource, String phase) {
+        eventually(resource + " to be " + phase)
+                .failFast(() -> assertThat(kubectl("get", resource, "-o", "jsonpath={.status}"))
+                        .doesNotContain("\"Failed\""))
+                .until(() -> status(resource, "phase").equals(phase));
+    }
+
+    private static String status(String resource, String field) {
+        return kubectl("get", resource, "-o", "jsonpath={.status." + field + "}");
+    }
+
+    private static String kubectl(String... arguments) {
+        String[] all = Arrays.copyOf(arguments, arguments.length + 1);
+        all[arguments.length] = "--namespace=" + NAMESPACE;
+        return KUBERNETES.kubectl(all);
+    }
+}
