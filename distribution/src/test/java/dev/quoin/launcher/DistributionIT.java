@@ -74,7 +74,9 @@ class DistributionIT {
     /** A bundle on the class path cannot see a library that is not. */
     @Test
     void sharesEveryBundleButScr() throws IOException {
-        List<String> shared = Files.readAllLines(HOME.resolve("shared/bundles.path"));
+        Process list = new ProcessBuilder("sh", "-c", "home=$0; . \"$0/lib/class-archive.sh\"; shared_bundles", HOME.toString())
+                .start();
+        List<String> shared = list.inputReader(StandardCharsets.UTF_8).lines().toList();
         try (Stream<Path> files = Files.walk(HOME.resolve("system"))) {
             assertThat(files.map(file -> HOME.relativize(file).toString()))
                     .filteredOn(file -> file.endsWith(".jar") && !file.contains("felix.scr"))
@@ -87,13 +89,14 @@ class DistributionIT {
     void takesTheClassesOfBundlesFromTheArchive() throws Exception {
         Path classes = directory.resolve("classes");
         Process etcd = start(
-                "http://127.0.0.1:" + Ports.free(), Map.of("QUOIN_JAVA_OPTS", "-Xlog:class+load:file=" + classes));
+                "https://127.0.0.1:" + Ports.free(),
+                Map.of("QUOIN_JAVA_OPTS", "-Xlog:class+load:file=" + classes, "ETCD_AUTO_TLS", "true"));
         try {
             awaitLog("ready to serve client requests");
         } finally {
             etcd.destroyForcibly().waitFor();
         }
-        for (String name : List.of("dev.quoin.server.MemberComponent", "io.netty.channel.Channel", "io.grpc.Server")) {
+        for (String name : List.of("dev.quoin.server.MemberComponent", "dev.quoin.peer.HttpTransport", "io.netty.handler.ssl.SslContext", "sun.security.ssl.SSLContextImpl", "io.grpc.Server")) {
             assertThat(Files.readAllLines(classes))
                     .anyMatch(line -> line.contains(name + " source: shared objects file"));
         }

@@ -1,0 +1,69 @@
+package dev.quoin.ctl.training;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.security.GeneralSecurityException;
+import java.util.List;
+
+/**
+ * Records a member that restarts in a cluster with TLS and then serves requests. A restart loads nearly all that a first start does,
+ * and the recovery besides.
+ */
+public final class Training {
+    private static final String RECORDED = "recorded";
+
+    /** Adapters are machine code for this processor, and an image runs on others. */
+    private static final String RECORDING = Runtime.version().feature() >= 25
+            ? "-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:AOTCacheOutput=" + RECORDED
+            : TrainingMember.SHORT_LIVED + " -XX:ArchiveClassesAtExit=" + RECORDED;
+
+    private Training() {}
+
+    /** Takes an empty directory, the archive to write, the features, and the number of members. */
+    public static void main(String[] arguments) throws InterruptedException {
+        Path work = Path.of(arguments[0]).toAbsolutePath();
+        try {
+            Path server = Path.of(System.getProperty("quoin.home"), "bin", "etcd");
+            train(work, TrainingMember.cluster(server, work, arguments[2], Integer.parseInt(arguments[3])));
+            keep(work.resolve(RECORDED), Path.of(arguments[1]));
+        } catch (IOException | GeneralSecurityException e) {
+            System.err.println("share-classes: " + e.getMessage());
+            System.exit(1);
+        }
+        System.exit(0);
+    }
+
+    private static void train(Path work, List<TrainingMember> members)
+            throws IOException, InterruptedException, GeneralSecurityException {
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> members.forEach(TrainingMember::kill)));
+        TrainingCertificate.write(work);
+        TrainingMember recorded = members.get(0);
+        for (TrainingMember member : members) {
+            member.start(TrainingMember.SHORT_LIVED);
+        }
+        recorded.awaitReady(members);
+        TrainingRequests.send(work, recorded.clientUrl(), 1);
+        recorded.kill();
+
+        recorded.start(RECORDING);
+        recorded.awaitReady(members);
+        // Java 25 also records which methods are hot.
+        TrainingRequests.send(work, recorded.clientUrl(), Runtime.version().feature() >= 25 ? 100 : 2);
+        recorded.stop();
+        if (!Files.exists(work.resolve(RECORDED))) {
+            throw new IOException("this JVM wrote no archive:\n" + recorded.lastLines());
+        }
+    }
+
+    /** A JVM maps the archive unchecked, so it must be on the disk before it gets its name. */
+    private static void keep(Path recorded, Path archive) throws IOException {
+        Files.move(recorded, archive, StandardCopyOption.REPLACE_EXISTING);
+        try (FileChannel file = FileChannel.open(archive, StandardOpenOption.READ)) {
+            file.force(true);
+        }
+    }
+}

@@ -1,0 +1,180 @@
+package dev.quoin.launcher;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** When the scripts use and make a class archive. The JVM is a mock; {@link DistributionIT} has the real one. */
+class ClassArchiveIT {
+    private static final Path BUILT = Path.of(System.getProperty("quoin.home"));
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final String BUNDLE = "system/dev/quoin/server/1/server-1.jar";
+
+    /** A member prints its options and lives until its input ends. A training run is counted, and writes its archive. */
+    private static final String MOCK_JAVA = """
+            #!/bin/sh
+            case "$*" in
+              *launcher.Main*) echo "$*"; cat ;;
+              *ctl.training.Training*)
+                shift $(($# - 3))
+                echo "features=$2" >>"$TRAININGS"
+                [ "$2" != "${FAILING:-none}" ] && echo classes >"$1" ;;
+            esac
+            """;
+
+    @TempDir
+    Path directory;
+
+    private Path home;
+    private Path etcd;
+    private Path java17;
+
+    @BeforeEach
+    void install() throws IOException {
+        home = directory.toRealPath().resolve("my programs");
+        for (String part : List.of("bin", "lib")) {
+            Files.createDirectories(home.resolve(part));
+            try (Stream<Path> files = Files.list(BUILT.resolve(part))) {
+                for (Path file : files.filter(name -> !name.toString().endsWith(".jar")).toList()) {
+                    Files.copy(file, home.resolve(part).resolve(file.getFileName()));
+                }
+            }
+        }
+        executable(home.resolve("bin/etcdctl"), "#!/bin/sh\n");
+        Files.createDirectories(home.resolve(BUNDLE).getParent());
+        Files.writeString(home.resolve(BUNDLE), "one");
+        etcd = Files.createSymbolicLink(directory.resolve("etcd"), home.resolve("bin/etcd"));
+        java17 = jvm("17.0.1");
+    }
+
+    @Test
+    void concurrentFirstStartsMakeOneArchiveForLaterStarts() throws Exception {
+        List<Process> members = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            members.add(start(etcd, Map.of("QUOIN_SHARE_CLASSES", "auto")));
+        }
+        long end = System.nanoTime() + PATIENCE.toNanos();
+        Path log = home.resolve("shared/share-classes.log");
+        while (!Files.exists(log) || !Files.readString(log).contains("wrote ")) {
+            assertThat(System.nanoTime()).isLessThan(end);
+            TimeUnit.MILLISECONDS.sleep(50);
+        }
+        for (Process member : members) {
+            assertThat(member.children().map(child -> child.info().commandLine().orElse("")))
+                    .noneMatch(line -> line.contains("share-classes"));
+            assertThat(finish(member, 0)).doesNotContain("SharedArchiveFile", BUNDLE);
+        }
+        assertThat(trainings()).containsExactly("features=quoin");
+        assertThat(options(Map.of())).contains("-XX:SharedArchiveFile=" + home.resolve("shared/classes-17-"), BUNDLE);
+    }
+
+    @Test
+    void anArchiveBelongsToOneJvmAndOneSetOfJars() throws Exception {
+        share(Map.of());
+        share(Map.of(), "--if-missing");
+        assertThat(trainings()).hasSize(1);
+        assertThat(options(Map.of("JAVA_HOME", jvm("17.0.2").toString()))).doesNotContain("SharedArchiveFile");
+
+        Map<String, String> on25 = Map.of("JAVA_HOME", jvm("25.0.1").toString());
+        share(on25);
+        assertThat(options(on25)).contains("-XX:AOTCache=").doesNotContain("SharedArchiveFile");
+        assertThat(options(Map.of())).contains("SharedArchiveFile");
+
+        Files.writeString(home.resolve(BUNDLE), "another");
+        assertThat(options(Map.of())).doesNotContain("SharedArchiveFile", BUNDLE);
+        share(Map.of(), "--if-missing");
+        assertThat(options(Map.of())).contains("SharedArchiveFile");
+        assertThat(home.resolve("shared").toFile().list()).hasSize(2);
+    }
+
+    @Test
+    void aReadOnlyInstallationUsesTheCacheOfTheUser() throws Exception {
+        Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("r-xr-xr-x"));
+        share(Map.of());
+        assertThat(home.resolve("shared")).doesNotExist();
+        assertThat(options(Map.of())).contains("-XX:SharedArchiveFile=" + directory.resolve("cache/quoin"));
+
+        Map<String, String> nowhere = Map.of("XDG_CACHE_HOME", home.resolve("cache").toString());
+        assertThat(options(nowhere)).doesNotContain("SharedArchiveFile");
+        assertThat(finish(start(home.resolve("bin/share-classes"), nowhere), 1)).contains("set XDG_CACHE_HOME");
+    }
+
+    @Test
+    void theUserCanDoWithoutIt() throws Exception {
+        share(Map.of());
+        assertThat(options(Map.of("QUOIN_SHARE_CLASSES", "off"))).doesNotContain("SharedArchiveFile", BUNDLE);
+        assertThat(options(Map.of("QUOIN_JAVA_OPTS", "-Xshare:off"))).doesNotContain("SharedArchiveFile", BUNDLE);
+        assertThat(finish(start(etcd, Map.of("QUOIN_SHARE_CLASSES", "no")), 2)).contains("give auto, use or off");
+    }
+
+    @Test
+    void aCustomDistributionTrainsWithItsOwnFeatures() throws Exception {
+        share(Map.of("FAILING", "quoin"));
+        assertThat(trainings()).containsExactly("features=quoin", "features=");
+        assertThat(options(Map.of())).contains("SharedArchiveFile");
+    }
+
+    private Path jvm(String version) throws IOException {
+        Path jvm = directory.resolve(version);
+        Files.createDirectories(jvm.resolve("bin"));
+        executable(jvm.resolve("bin/java"), MOCK_JAVA);
+        Files.writeString(
+                jvm.resolve("release"), "JAVA_VERSION=\"" + version + "\"\nJAVA_RUNTIME_VERSION=\"" + version + "+1\"\n");
+        return jvm;
+    }
+
+    private static void executable(Path file, String text) throws IOException {
+        Files.setPosixFilePermissions(Files.writeString(file, text), PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+
+    private List<String> trainings() throws IOException {
+        return Files.readAllLines(directory.resolve("trainings"));
+    }
+
+    private void share(Map<String, String> variables, String... arguments) throws Exception {
+        finish(start(home.resolve("bin/share-classes"), variables, arguments), 0);
+    }
+
+    /** What bin/etcd gives to the JVM. */
+    private String options(Map<String, String> variables) throws Exception {
+        return finish(start(etcd, variables), 0);
+    }
+
+    private Process start(Path script, Map<String, String> variables, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>();
+        if (System.getProperty("user.name").equals("root")) {
+            // So that file modes hold for root too.
+            command.addAll(List.of("setpriv", "--bounding-set=-dac_override", "--inh-caps=-dac_override"));
+        }
+        command.add(script.toString());
+        command.addAll(List.of(arguments));
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().keySet().retainAll(List.of("PATH"));
+        builder.environment().put("JAVA_HOME", java17.toString());
+        builder.environment().put("QUOIN_SHARE_CLASSES", "use");
+        builder.environment().put("XDG_CACHE_HOME", directory.resolve("cache").toString());
+        builder.environment().put("TRAININGS", directory.resolve("trainings").toString());
+        builder.environment().putAll(variables);
+        return builder.start();
+    }
+
+    private static String finish(Process process, int status) throws Exception {
+        process.getOutputStream().close();
+        String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).describedAs(printed).isEqualTo(status);
+        return printed;
+    }
+}
