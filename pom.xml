@@ -462,6 +462,12 @@
         <plugin>
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.4</version>
+          <configuration>
+            <!-- A test that copies the distribution leaves no training run behind. -->
+            <environmentVariables>
+              <QUOIN_SHARE_CLASSES>use</QUOIN_SHARE_CLASSES>
+            </environmentVariables>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.karaf.tooling</groupId>
@@ -496,6 +502,10 @@
           <argLine>${test.compiler} ${test.heap} -XX:+UseSerialGC -Dio.netty.jfr.enabled=false</argLine>
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
+          <!-- A test that copies the distribution leaves no training run behind. -->
+          <environmentVariables>
+            <QUOIN_SHARE_CLASSES>use</QUOIN_SHARE_CLASSES>
+          </environmentVariables>
         </configuration>
       </plugin>
       <plugin>
