@@ -33,7 +33,7 @@ find_archive() {
   # shellcheck disable=SC2086 # Maven coordinates have no spaces
   key=$(cd "$home" && set -- "$jvm/lib/modules" lib/*.jar $bundles && {
     echo "$home $build"
-    stat -L -c '%s %Y' "$@" || stat -L -f '%z %m' "$@"
+    if [ -d /proc/self ]; then stat -L -c '%s %Y' "$@"; else stat -L -f '%z %m' "$@"; fi
   } 2>/dev/null | cksum)
   name=classes-$version-${key%% *}.jsa
   [ "$version" -lt 25 ] || name=${name%.jsa}.aot

@@ -1,5 +1,6 @@
 package dev.quoin.ctl.training;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -17,18 +18,20 @@ public final class Training {
     private static final String RECORDED = "recorded";
 
     /** Adapters are machine code for this processor, and an image runs on others. */
-    private static final String RECORDING = Runtime.version().feature() >= 25
-            ? "-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:AOTCacheOutput=" + RECORDED
-            : TrainingMember.SHORT_LIVED + " -XX:ArchiveClassesAtExit=" + RECORDED;
+    private static final String RECORD_AOT =
+            "-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:AOTCacheOutput=" + RECORDED;
+
+    private static final String RECORD_CLASSES = TrainingMember.SHORT_LIVED + " -XX:ArchiveClassesAtExit=" + RECORDED;
 
     private Training() {}
 
-    /** Takes an empty directory, the archive to write, the features, and the number of members. */
+    /** Takes an empty directory, the archive to write (.aot in its name: an ahead-of-time cache), the features, and the number of members. */
     public static void main(String[] arguments) throws InterruptedException {
         Path work = Path.of(arguments[0]).toAbsolutePath();
         try {
             Path server = Path.of(System.getProperty("quoin.home"), "bin", "etcd");
-            train(work, TrainingMember.cluster(server, work, arguments[2], Integer.parseInt(arguments[3])));
+            boolean aot = new File(arguments[1]).getName().contains(".aot");
+            train(work, aot, TrainingMember.cluster(server, work, arguments[2], Integer.parseInt(arguments[3])));
             keep(work.resolve(RECORDED), Path.of(arguments[1]));
         } catch (IOException | GeneralSecurityException e) {
             System.err.println("share-classes: " + e.getMessage());
@@ -37,7 +40,7 @@ public final class Training {
         System.exit(0);
     }
 
-    private static void train(Path work, List<TrainingMember> members)
+    private static void train(Path work, boolean aot, List<TrainingMember> members)
             throws IOException, InterruptedException, GeneralSecurityException {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> members.forEach(TrainingMember::kill)));
         TrainingCertificate.write(work);
@@ -49,10 +52,10 @@ public final class Training {
         TrainingRequests.send(work, recorded.clientUrl(), 1);
         recorded.kill();
 
-        recorded.start(RECORDING);
+        recorded.start(aot ? RECORD_AOT : RECORD_CLASSES);
         recorded.awaitReady(members);
-        // Java 25 also records which methods are hot.
-        TrainingRequests.send(work, recorded.clientUrl(), Runtime.version().feature() >= 25 ? 100 : 2);
+        // An ahead-of-time cache also records which methods are hot.
+        TrainingRequests.send(work, recorded.clientUrl(), aot ? 200 : 2);
         recorded.stop();
         if (!Files.exists(work.resolve(RECORDED))) {
             throw new IOException("this JVM wrote no archive:\n" + recorded.lastLines());

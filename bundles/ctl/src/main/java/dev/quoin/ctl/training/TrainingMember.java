@@ -23,7 +23,7 @@ final class TrainingMember {
     private static final int LOG_LINES = 10;
 
     /** All else is dropped: {@code ETCD_WAL_DIR} or {@code NOTIFY_SOCKET} would lead to the real member's. */
-    private static final Set<String> INHERITED = Set.of("PATH", "LD_LIBRARY_PATH");
+    private static final Set<String> INHERITED = Set.of("QUOIN_JAVA", "JAVA_HOME", "HOME", "PATH", "LD_LIBRARY_PATH");
 
     private final Path work;
     private final Path log;
@@ -97,7 +97,6 @@ final class TrainingMember {
                 .redirectOutput(log.toFile());
         Map<String, String> variables = builder.environment();
         variables.keySet().retainAll(INHERITED);
-        variables.put("JAVA_HOME", System.getProperty("java.home"));
         variables.put("TMPDIR", work.toString());
         variables.put("QUOIN_SHARE_CLASSES", "train");
         variables.put("QUOIN_FEATURES", features);
