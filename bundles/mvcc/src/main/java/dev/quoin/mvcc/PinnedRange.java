@@ -9,6 +9,7 @@ import dev.quoin.api.mvcc.KeyRange;
 import dev.quoin.api.mvcc.RangeContent;
 import dev.quoin.mvcc.index.KeyIndex;
 import dev.quoin.mvcc.index.KeyRevision;
+import dev.quoin.mvcc.values.RecordSizes;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -112,15 +113,33 @@ final class PinnedRange implements KeyRange {
 
         @Override
         public @Nullable KeyValue next() throws CompactedException, BackendException {
+            KeyRevision found = advance();
+            return found == null ? null : keyValue(found);
+        }
+
+        @Override
+        public int skip() throws CompactedException, BackendException {
+            KeyRevision found = advance();
+            if (found == null) {
+                return END;
+            }
+            int size = values ? store.values.size(found.main(), position) : RecordSizes.UNKNOWN;
+            return size != RecordSizes.UNKNOWN ? size : keyValue(found).getSerializedSize();
+        }
+
+        private @Nullable KeyRevision advance() throws CompactedException {
             while (page.isEmpty() && next != null) {
                 next = store.index.page(next, end, revision, changes, page);
                 verify();
             }
             KeyRevision found = page.poll();
-            if (found == null) {
-                return null;
+            if (found != null) {
+                position = found.sub();
             }
-            position = found.sub();
+            return found;
+        }
+
+        private KeyValue keyValue(KeyRevision found) throws CompactedException, BackendException {
             if (values) {
                 return read(found.main(), position);
             }

@@ -7,6 +7,7 @@ import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.CorruptRecordException;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
+import dev.quoin.mvcc.values.RecordSizes;
 import dev.quoin.mvcc.values.ValueRing;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import java.io.IOException;
@@ -23,6 +24,7 @@ final class RevisionValues {
     private final StateStore store;
     private final ValueRing recent;
     private final ValueRing reread;
+    private final RecordSizes sizes;
     private final ReentrantLock rereadLock = new ReentrantLock();
 
     /** Transaction that holds what {@link #unstored} lists. */
@@ -42,6 +44,7 @@ final class RevisionValues {
         this.store = store;
         this.recent = recent;
         this.reread = reread;
+        this.sizes = new RecordSizes(recent.slotCount());
     }
 
     /** A transaction begins; if its store transaction is a new one, all earlier ones have ended. */
@@ -55,6 +58,7 @@ final class RevisionValues {
     /** Keeps the record of a change. */
     void append(long main, int sub, boolean tombstone, byte[] record) {
         recent.append(main, sub, tombstone, record);
+        sizes.put(main, sub, record.length);
     }
 
     /** A transaction ends; its revision is published right after. */
@@ -84,7 +88,15 @@ final class RevisionValues {
             return null;
         }
         keep(main, sub, record);
-        return parse(record);
+        KeyValue keyValue = parse(record);
+        // Not the record's length: another program may have encoded it otherwise.
+        sizes.put(main, sub, keyValue.getSerializedSize());
+        return keyValue;
+    }
+
+    /** The serialized size of the put of a revision if it was written or read lately, else {@link RecordSizes#UNKNOWN}. */
+    int size(long main, int sub) {
+        return sizes.get(main, sub);
     }
 
     /** A change of a published revision if it is among the recent ones, or null. */

@@ -15,6 +15,7 @@ import java.util.function.LongConsumer;
 
 /** A store in memory whose transactions are seen when they end, all at once; snapshots are whole copies. */
 final class MapStore implements StateStore {
+    final AtomicInteger gets = new AtomicInteger();
 
     /** Its own monitor guards it. */
     private final Pairs pairs;
@@ -99,6 +100,7 @@ final class MapStore implements StateStore {
 
     @Override
     public byte[] get(Bucket bucket, byte[] key) {
+        gets.incrementAndGet();
         synchronized (pairs) {
             return pairs.get(bucket, key);
         }

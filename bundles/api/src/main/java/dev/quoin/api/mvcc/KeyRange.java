@@ -35,9 +35,18 @@ public interface KeyRange extends AutoCloseable {
     /** One pass over a range. */
     @ProviderType
     interface Cursor {
+        /** What {@link #skip} returns at the end. */
+        int END = -1;
+
         /** The next key-value, or null at the end. */
         @Nullable
         KeyValue next() throws CompactedException, BackendException;
+
+        /** Passes the next key-value and returns its serialized size, or {@link #END}. May do without reading the value. */
+        default int skip() throws CompactedException, BackendException {
+            KeyValue keyValue = next();
+            return keyValue == null ? END : keyValue.getSerializedSize();
+        }
 
         /** With its modification revision, identifies the last key-value to {@link KeyRange#read}. */
         int position();

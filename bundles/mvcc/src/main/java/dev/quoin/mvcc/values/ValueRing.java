@@ -138,6 +138,11 @@ public final class ValueRing {
         return address < floor ? null : new Copy(bytes, (head & TOMBSTONE) != 0, (head & LAST) != 0);
     }
 
+    /** How many records it can find at most; a power of two. */
+    public int slotCount() {
+        return slots.length;
+    }
+
     /** Bytes of direct memory in use. */
     public long allocatedBytes() {
         long bytes = 0;

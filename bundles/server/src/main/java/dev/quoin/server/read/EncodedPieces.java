@@ -2,9 +2,11 @@ package dev.quoin.server.read;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.UnsafeByteOperations;
 import dev.quoin.api.mvcc.CompactedException;
 import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.Reply;
+import dev.quoin.rpc.mvccpb.KeyValue;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -52,16 +54,15 @@ final class EncodedPieces implements Pieces<ByteString> {
     }
 
     private ByteString encode() throws CompactedException, IOException {
-        ByteString.Output bytes = ByteString.newOutput((int) Math.min(PIECE_BYTES, bytesLeft));
-        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
-        while (out.getTotalBytesWritten() < PIECE_BYTES && (left > 0 || !segments.isEmpty())) {
+        // A rope of arrays of the exact sizes: each value is copied once.
+        ByteString bytes = ByteString.EMPTY;
+        while (bytes.size() < PIECE_BYTES && (left > 0 || !segments.isEmpty())) {
             if (left > 0) {
-                out.writeMessage(field, Objects.requireNonNull(pass).next());
-                left--;
+                bytes = bytes.concat(keyValues(Objects.requireNonNull(pass), PIECE_BYTES - bytes.size()));
                 continue;
             }
             Answer.Segment segment = segments.remove();
-            out.writeRawBytes(segment.bytes());
+            bytes = bytes.concat(segment.bytes());
             Listing listing = segment.listing();
             if (listing != null) {
                 pass = listing.again();
@@ -69,13 +70,28 @@ final class EncodedPieces implements Pieces<ByteString> {
                 left = listing.listed();
             }
         }
-        out.flush();
         long remaining = bytesLeft - bytes.size();
         if (remaining < 0 || (remaining > 0 && left == 0 && segments.isEmpty())) {
             throw new IllegalStateException("a response differs from its measured length by " + remaining + " bytes");
         }
         bytesLeft = remaining;
-        return bytes.toByteString();
+        return bytes;
+    }
+
+    private ByteString keyValues(Listing.Pass from, int bytesWanted) throws CompactedException, IOException {
+        List<KeyValue> read = new ArrayList<>();
+        int size = 0;
+        for (; left > 0 && size < bytesWanted; left--) {
+            KeyValue keyValue = from.next();
+            read.add(keyValue);
+            size += CodedOutputStream.computeMessageSize(field, keyValue);
+        }
+        byte[] bytes = new byte[size];
+        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+        for (KeyValue keyValue : read) {
+            out.writeMessage(field, keyValue);
+        }
+        return UnsafeByteOperations.unsafeWrap(bytes);
     }
 
     @Override

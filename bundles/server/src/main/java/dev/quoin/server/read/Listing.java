@@ -69,15 +69,19 @@ public final class Listing extends Answer {
         }
         Pass pass = measuring == null ? new Pass() : measuring;
         measuring = pass;
+        boolean asStored = ranking == null && !query.filtered() && !query.request().getKeysOnly();
         while (!allowance.sliceEnded()) {
-            KeyValue keyValue = pass.read();
-            if (keyValue == null) {
+            // What is not kept is read again in the second pass; now only its size counts.
+            boolean skips = asStored && !allowance.keeping();
+            KeyValue keyValue = skips ? null : pass.read();
+            int size = skips ? pass.skip() : keyValue == null ? KeyRange.Cursor.END : keyValue.getSerializedSize();
+            if (size == KeyRange.Cursor.END) {
                 measured(pass, false);
                 return true;
             }
-            int bytes = CodedOutputStream.computeMessageSize(field, keyValue);
+            int bytes = CodedOutputStream.computeTagSize(field) + CodedOutputStream.computeUInt32SizeNoTag(size) + size;
             allowance.read(bytes);
-            if (!query.passes(keyValue)) {
+            if (keyValue != null && !query.passes(keyValue)) {
                 continue;
             }
             if (listed == query.limit()) {
@@ -86,7 +90,7 @@ public final class Listing extends Answer {
             }
             listed++;
             listedBytes += bytes;
-            if (allowance.keep(bytes)) {
+            if (allowance.keep(bytes) && keyValue != null) {
                 kept.add(keyValue);
             }
         }
@@ -176,6 +180,12 @@ public final class Listing extends Answer {
             }
             seen++;
             return query.shown(keyValue);
+        }
+
+        private int skip() throws CompactedException, BackendException {
+            int size = cursor.skip();
+            seen += size == KeyRange.Cursor.END ? 0 : 1;
+            return size;
         }
 
         /** The next one that passes the filters; the first pass has shown that there is one. */
