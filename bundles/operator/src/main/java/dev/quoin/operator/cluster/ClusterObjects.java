@@ -144,8 +144,8 @@ final class ClusterObjects {
 
     /** Creates the services that are missing. Users' changes to them, such as another type, are kept. */
     void ensureServices() {
-        ServicePort client = port("client", MemberPods.CLIENT_PORT);
-        Service peers = service(name, client, port("peer", MemberPods.PEER_PORT));
+        ServicePort client = port("client", EtcdContainer.CLIENT_PORT);
+        Service peers = service(name, client, port("peer", EtcdContainer.PEER_PORT));
         peers.getSpec().setClusterIP("None");
         peers.getSpec().setPublishNotReadyAddresses(true);
         for (Service service : List.of(peers, service(name + "-client", client))) {

@@ -42,22 +42,15 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the pods and claims of a cluster's members. The etcd container needs no shell and no etcdctl. */
+/** Builds the pods and claims of a cluster's members. */
 public final class MemberPods {
     public static final String DATA_VOLUME = "etcd-data";
     public static final String DATA_MOUNT = "/var/etcd";
     public static final String DATA_DIR = DATA_MOUNT + "/data";
 
-    static final String CONTAINER = "etcd";
-    static final int CLIENT_PORT = 2379;
-    static final int PEER_PORT = 2380;
 
-    private static final int METRICS_PORT = 2381;
     private static final long IMAGE_GROUP = 1000;
-    private static final String PEER_TLS = "/etc/etcdtls/member/peer-tls";
-    private static final String SERVER_TLS = "/etc/etcdtls/member/server-tls";
     private static final String OPERATOR_TLS = "/etc/etcdtls/operator/etcd-tls";
-    private static final String LEVEL_VARIABLE = "ETCD_COMPATIBILITY_LEVEL";
     private static final String NAME_CHARACTERS = "bcdfghjklmnpqrstvwxz2456789";
     private static final int SUFFIX_LENGTH = 10;
     private static final int PREFIX_LENGTH_MAX = 63 - SUFFIX_LENGTH - 1;
@@ -81,7 +74,11 @@ public final class MemberPods {
     private final PodPolicy policy;
 
     /** What a member runs. A member that restarts on its claim keeps what it was created with. */
-    private record Build(String image, String version, String template) {}
+    private record Build(String image, String version, String template) {
+        Map<String, String> annotations() {
+            return Map.of(Labels.IMAGE, image, Labels.VERSION, version, Labels.TEMPLATE, template);
+        }
+    }
 
     public MemberPods(EtcdCluster cluster, ClusterSpec spec) {
         this.cluster = cluster;
@@ -101,20 +98,24 @@ public final class MemberPods {
     }
 
     public String peerUrl(String name) {
-        return url(spec.tls().peer(), host(name), PEER_PORT);
+        return EtcdContainer.url(spec.tls().peer(), host(name), EtcdContainer.PEER_PORT);
     }
 
     public String clientUrl(String name) {
-        return url(spec.tls().client(), host(name), CLIENT_PORT);
+        return EtcdContainer.url(spec.tls().client(), host(name), EtcdContainer.CLIENT_PORT);
     }
 
     /** The first member of a new cluster. */
     public Pod seed(String name, String clusterToken) {
+        return seed(name, clusterToken, policy.persistentVolumeClaimSpec() != null);
+    }
+
+    Pod seed(String name, String clusterToken, boolean claim) {
         List<String> bootstrap = List.of(
                 initialCluster(List.of(name)),
                 "--initial-cluster-state=$(INITIAL_CLUSTER_STATE)",
                 "--initial-cluster-token=" + clusterToken);
-        Pod pod = pod(name, current(), bootstrap, policy.persistentVolumeClaimSpec() != null);
+        Pod pod = pod(name, current(), bootstrap, claim);
         pod.getMetadata().getAnnotations().put(Labels.CLUSTER_STATE, "new");
         pod.getSpec()
                 .getContainers()
@@ -130,8 +131,8 @@ public final class MemberPods {
     }
 
     /** A member that was added to the given ones. It is not ready before it votes. */
-    Pod joining(String name, Collection<String> members) {
-        Pod pod = pod(name, current(), existing(name, members), policy.persistentVolumeClaimSpec() != null);
+    Pod joining(String name, Collection<String> members, boolean claim) {
+        Pod pod = pod(name, current(), existing(name, members), claim);
         pod.getSpec().setReadinessGates(List.of(new PodReadinessGate(Labels.VOTER_GATE)));
         return pod;
     }
@@ -153,12 +154,15 @@ public final class MemberPods {
         return Optional.ofNullable(policy.persistentVolumeClaimSpec()).map(claim -> new PersistentVolumeClaimBuilder()
                 .withMetadata(Labels.metadata(cluster, name)
                         .addToLabels(Labels.NODE, name)
-                        .addToAnnotations(Labels.IMAGE, spec.image())
-                        .addToAnnotations(Labels.VERSION, spec.version())
-                        .addToAnnotations(Labels.TEMPLATE, template())
+                        .addToAnnotations(annotations())
                         .build())
                 .withSpec(claim)
                 .build());
+    }
+
+    /** What a new member's claim records about it. */
+    Map<String, String> annotations() {
+        return current().annotations();
     }
 
     /** Whether a pod or claim differs from the spec. What coreos's operator created records no template. */
@@ -197,15 +201,9 @@ public final class MemberPods {
                 + cluster.getMetadata().getNamespace() + ".svc";
     }
 
-    private static String url(boolean tls, String host, int port) {
-        return (tls ? "https://" : "http://") + host + ":" + port;
-    }
-
     private Pod pod(String name, Build build, List<String> bootstrap, boolean claim) {
         Map<String, String> annotations = new HashMap<>(Objects.requireNonNullElse(policy.annotations(), Map.of()));
-        annotations.put(Labels.IMAGE, build.image());
-        annotations.put(Labels.VERSION, build.version());
-        annotations.put(Labels.TEMPLATE, build.template());
+        annotations.putAll(build.annotations());
         List<Volume> volumes = new ArrayList<>();
         List<VolumeMount> mounts = new ArrayList<>();
         VolumeBuilder data = new VolumeBuilder().withName(DATA_VOLUME);
@@ -216,9 +214,15 @@ public final class MemberPods {
         mounts.add(mount(DATA_VOLUME, DATA_MOUNT));
         volumes.add(new VolumeBuilder().withName("tmp").withNewEmptyDir().endEmptyDir().build());
         mounts.add(mount("tmp", "/tmp"));
-        addSecret("member-peer-tls", spec.tls().peerSecret(), PEER_TLS, volumes, mounts);
-        addSecret("member-server-tls", spec.tls().serverSecret(), SERVER_TLS, volumes, mounts);
+        addSecret("member-peer-tls", spec.tls().peerSecret(), EtcdContainer.PEER_TLS, volumes, mounts);
+        addSecret("member-server-tls", spec.tls().serverSecret(), EtcdContainer.SERVER_TLS, volumes, mounts);
         addSecret("etcd-client-tls", spec.tls().operatorSecret(), OPERATOR_TLS, volumes, mounts);
+        List<String> identity = new ArrayList<>(List.of(
+                "--data-dir=" + DATA_DIR,
+                "--name=" + name,
+                "--initial-advertise-peer-urls=" + peerUrl(name),
+                "--advertise-client-urls=" + clientUrl(name)));
+        identity.addAll(bootstrap);
         return new PodBuilder()
                 .withMetadata(Labels.metadata(cluster, name)
                         .addToLabels(policy.labels())
@@ -227,7 +231,7 @@ public final class MemberPods {
                         .build())
                 .withNewSpec()
                 .withInitContainers(checkDns(name))
-                .withContainers(etcd(name, build, bootstrap, mounts))
+                .withContainers(new EtcdContainer(spec, build.image(), build.version()).build(identity, mounts))
                 .withVolumes(volumes)
                 // An emptyDir outlives a restart of the container, but not a failed pod.
                 .withRestartPolicy("Always")
@@ -273,92 +277,6 @@ public final class MemberPods {
                 .withCommand("/bin/sh", "-c", CHECK_DNS, "check-dns", host(name), Long.toString(timeout))
                 .withResources(policy.resources())
                 .withSecurityContext(policy.containerSecurityContext())
-                .build();
-    }
-
-    private Container etcd(String name, Build build, List<String> bootstrap, List<VolumeMount> mounts) {
-        List<EnvVar> variables = new ArrayList<>(Objects.requireNonNullElse(policy.etcdEnv(), List.of()));
-        // Quoin behaves as the etcd version in the spec. etcd logs that it does not know the variable.
-        if (build.version().matches("3\\.[3-7]\\..*") && !userSets(LEVEL_VARIABLE)) {
-            variables.add(new EnvVar(LEVEL_VARIABLE, build.version().substring(0, 3), null));
-        }
-        // The flag is new in etcd 3.3.
-        boolean metricsPort = !build.version().matches("3\\.[0-2]\\..*") && !userSets("ETCD_LISTEN_METRICS_URLS");
-        List<String> command = command(name, bootstrap);
-        ContainerBuilder container = new ContainerBuilder()
-                .withName(CONTAINER)
-                .withImage(build.image())
-                .withEnv(variables)
-                .withVolumeMounts(mounts)
-                .withResources(policy.resources())
-                .withSecurityContext(policy.containerSecurityContext())
-                .withTerminationMessagePolicy("FallbackToLogsOnError")
-                .withReadinessProbe(readiness(metricsPort));
-        addPort(container, "server", PEER_PORT);
-        addPort(container, "client", CLIENT_PORT);
-        if (metricsPort) {
-            command.add("--listen-metrics-urls=" + url(false, "0.0.0.0", METRICS_PORT));
-            addPort(container, "metrics", METRICS_PORT);
-        }
-        return container.withCommand(command).build();
-    }
-
-    private static void addPort(ContainerBuilder container, String name, int port) {
-        container.addToPorts(new ContainerPortBuilder()
-                .withName(name)
-                .withContainerPort(port)
-                .withProtocol("TCP")
-                .build());
-    }
-
-    private boolean userSets(String variable) {
-        return policy.etcdEnv() != null && policy.etcdEnv().stream().anyMatch(it -> variable.equals(it.getName()));
-    }
-
-    private List<String> command(String name, List<String> bootstrap) {
-        List<String> command = new ArrayList<>(List.of(
-                "/usr/local/bin/etcd",
-                "--data-dir=" + DATA_DIR,
-                "--name=" + name,
-                "--initial-advertise-peer-urls=" + peerUrl(name),
-                "--listen-peer-urls=" + url(spec.tls().peer(), "0.0.0.0", PEER_PORT),
-                "--listen-client-urls=" + url(spec.tls().client(), "0.0.0.0", CLIENT_PORT),
-                "--advertise-client-urls=" + clientUrl(name)));
-        command.addAll(bootstrap);
-        if (spec.tls().peer()) {
-            command.addAll(tlsFlags("--peer-", PEER_TLS + "/peer"));
-        }
-        if (spec.tls().client()) {
-            command.addAll(tlsFlags("--", SERVER_TLS + "/server"));
-        }
-        return command;
-    }
-
-    private static List<String> tlsFlags(String prefix, String files) {
-        return List.of(
-                prefix + "client-cert-auth=true",
-                prefix + "trusted-ca-file=" + files + "-ca.crt",
-                prefix + "cert-file=" + files + ".crt",
-                prefix + "key-file=" + files + ".key");
-    }
-
-    /** A full cluster stays ready, so that clients can reach it to free space. */
-    private Probe readiness(boolean metricsPort) {
-        ProbeBuilder probe = new ProbeBuilder()
-                .withInitialDelaySeconds(1)
-                .withTimeoutSeconds(5)
-                .withPeriodSeconds(5)
-                .withFailureThreshold(3);
-        if (!metricsPort && spec.tls().client()) {
-            return probe.withNewTcpSocket()
-                    .withPort(new IntOrString(CLIENT_PORT))
-                    .endTcpSocket()
-                    .build();
-        }
-        return probe.withNewHttpGet()
-                .withPath("/health?exclude=NOSPACE")
-                .withPort(new IntOrString(metricsPort ? METRICS_PORT : CLIENT_PORT))
-                .endHttpGet()
                 .build();
     }
 

@@ -39,6 +39,7 @@ final class PodStates {
                     switch (flag) {
                         case READY -> ready;
                         case FAILED -> phase(pod).equals("Failed") || phase(pod).equals("Succeeded");
+                        case PENDING -> phase(pod).equals("Pending");
                         case TERMINATING -> pod.isMarkedForDeletion();
                         case UNSCHEDULABLE ->
                             condition(pod, "PodScheduled")
@@ -82,7 +83,7 @@ final class PodStates {
 
     private static Optional<Container> etcd(Pod pod) {
         return pod.getSpec().getContainers().stream()
-                .filter(container -> MemberPods.CONTAINER.equals(container.getName()))
+                .filter(container -> EtcdContainer.NAME.equals(container.getName()))
                 .findFirst();
     }
 
@@ -97,7 +98,7 @@ final class PodStates {
     }
 
     private static boolean crashing(ContainerStatus container) {
-        return MemberPods.CONTAINER.equals(container.getName())
+        return EtcdContainer.NAME.equals(container.getName())
                 && Objects.requireNonNullElse(container.getRestartCount(), 0) > 0
                 && (container.getState() == null || container.getState().getRunning() == null);
     }

@@ -223,7 +223,7 @@ final class StatusDraft {
                 List.copyOf(conditions.values()),
                 size,
                 cluster.getMetadata().getName() + "-client",
-                MemberPods.CLIENT_PORT,
+                EtcdContainer.CLIENT_PORT,
                 members,
                 currentVersion,
                 targetVersion,

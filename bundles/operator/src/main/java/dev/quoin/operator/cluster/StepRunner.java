@@ -51,8 +51,7 @@ final class StepRunner {
         } else if (step instanceof Step.AddMember add) {
             add(add.learner());
         } else if (step instanceof Step.StartMember start) {
-            template.claim(start.name()).ifPresent(this::ensureClaim);
-            objects.create(template.joining(start.name(), peers()));
+            start(start.name());
         } else if (step instanceof Step.Promote promote) {
             etcd.promote(via(), promote.member().id());
             events.normal(cluster, "Member Promoted", "Learner " + promote.member().name() + " promoted to a voter");
@@ -77,11 +76,8 @@ final class StepRunner {
     private void bootstrap(@Nullable String claim) throws InvalidSpecException {
         String name = claim == null ? template.newName() : claim;
         validateNewMember();
-        template.claim(name).ifPresent(seed -> {
-            seed.getMetadata().getAnnotations().put(Labels.SEED, cluster.getMetadata().getUid());
-            ensureClaim(seed);
-        });
-        objects.create(template.seed(name, UUID.randomUUID().toString()));
+        boolean onClaim = ensureClaim(name, Map.of(Labels.SEED, cluster.getMetadata().getUid()));
+        objects.create(template.seed(name, UUID.randomUUID().toString(), onClaim));
         added(name);
     }
 
@@ -91,6 +87,14 @@ final class StepRunner {
         String name = template.newName();
         etcd.add(via(), template.peerUrl(name), learner);
         added(name);
+        if (!learner) {
+            // A new voter counts for the quorum at once, and the next pass may wait for probes to time out.
+            start(name);
+        }
+    }
+
+    private void start(String name) {
+        objects.create(template.joining(name, peers(), ensureClaim(name, Map.of())));
     }
 
     private void added(String name) {
@@ -107,7 +111,7 @@ final class StepRunner {
         if (claim.isPresent()) {
             objects.validate(claim.get(), "spec.pod.persistentVolumeClaimSpec");
         }
-        objects.validate(template.joining(name, List.of()), "spec.pod");
+        objects.validate(template.joining(name, List.of(), claim.isPresent()), "spec.pod");
     }
 
     private void requireSecret(String kind, @Nullable String name) throws InvalidSpecException {
@@ -117,13 +121,19 @@ final class StepRunner {
         }
     }
 
-    private void ensureClaim(PersistentVolumeClaim wanted) {
-        PersistentVolumeClaim existing = seen.claims().get(wanted.getMetadata().getName());
-        if (existing == null) {
-            objects.create(wanted);
-        } else {
-            objects.annotate(existing, wanted.getMetadata().getAnnotations());
+    /** Returns whether the member has a claim. One that an interrupted attempt left is used in any case. */
+    private boolean ensureClaim(String name, Map<String, String> annotations) {
+        PersistentVolumeClaim existing = seen.claims().get(name);
+        if (existing != null) {
+            objects.annotate(existing, template.annotations());
+            return true;
         }
+        Optional<PersistentVolumeClaim> wanted = template.claim(name);
+        wanted.ifPresent(claim -> {
+            claim.getMetadata().getAnnotations().putAll(annotations);
+            objects.create(claim);
+        });
+        return wanted.isPresent();
     }
 
     private void openGate(Pod pod, Instant now) {

@@ -54,6 +54,8 @@ public record ClusterState(
         FAILED,
         TERMINATING,
         UNSCHEDULABLE,
+        /** Its containers have not started yet. */
+        PENDING,
         /** The etcd container has exited and waits for its restart. */
         CRASHING,
         /** Not ready for longer than the unhealthy timeout. */

@@ -53,7 +53,8 @@ final class RecoveryPlanner {
                 return Optional.of(new Step.StartMember(member.name()));
             }
             // Of two voters, the one that answered has every committed entry.
-            boolean stuck = pod.is(Flag.FAILED) || (pod.is(Flag.OUTDATED) && state.voters().size() == 2);
+            boolean expendable = pod.is(Flag.PENDING) || state.voters().size() == 2;
+            boolean stuck = pod.is(Flag.FAILED) || (pod.is(Flag.OUTDATED) && expendable);
             if (stuck && !pod.is(Flag.TERMINATING)) {
                 return Optional.of(new Step.DeletePod(member.name()));
             }

@@ -1,0 +1,334 @@
+package dev.quoin.operator.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.operator.model.EtcdCluster;
+import dev.quoin.operator.runtime.Scope;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.base.CustomResourceDefinitionContext;
+import io.fabric8.kubernetes.client.server.mock.KubernetesCrudDispatcher;
+import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
+import io.fabric8.mockwebserver.Context;
+import io.fabric8.mockwebserver.MockWebServer;
+import io.fabric8.mockwebserver.http.MockResponse;
+import io.fabric8.mockwebserver.http.RecordedRequest;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+
+/** The reconciler against a mock API server and a fake etcd. */
+final class ClusterReconcilerTest {
+    private static final String SPEC = "repository: quoin, version: 3.5.33, ";
+    private static final String CLAIMS = "pod: {persistentVolumeClaimSpec: {resources: {requests: {storage: 1Gi}}}}";
+    private static final String AVAILABLE = "Available=True Cluster available";
+
+    private static KubernetesMockServer server;
+    private static KubernetesClient client;
+    private MockCluster cluster;
+
+    /** Adds dry runs, which refuse the priority class "invalid". */
+    private static final class Dispatcher extends KubernetesCrudDispatcher {
+        Dispatcher() {
+            super(List.of(context(EtcdCluster.class), context(Pod.class)));
+        }
+
+        private static CustomResourceDefinitionContext context(Class<?> type) {
+            return new CustomResourceDefinitionContext.Builder()
+                    .withGroup(HasMetadata.getGroup(type))
+                    .withVersion(HasMetadata.getVersion(type))
+                    .withKind(HasMetadata.getKind(type))
+                    .withPlural(HasMetadata.getPlural(type))
+                    .withScope("Namespaced")
+                    .withStatusSubresource(true)
+                    .build();
+        }
+
+        @Override
+        public MockResponse dispatch(RecordedRequest request) {
+            if (!request.getPath().contains("dryRun")) {
+                return super.dispatch(request);
+            }
+            String body = request.getUtf8Body();
+            return body.contains("\"priorityClassName\":\"invalid\"")
+                    ? new MockResponse()
+                            .setResponseCode(422)
+                            .setBody("{\"kind\":\"Status\",\"code\":422,\"message\":\"priorityClassName: Invalid\"}")
+                    : new MockResponse().setResponseCode(201).setBody(body);
+        }
+    }
+
+    @BeforeAll
+    static void startServer() {
+        server = new KubernetesMockServer(new Context(), new MockWebServer(), new HashMap<>(), new Dispatcher(), false);
+        server.init(InetAddress.getLoopbackAddress(), 0);
+        client = server.createClient(builder -> builder.editOrNewConfig().withRequestTimeout(60_000).endConfig());
+    }
+
+    @AfterAll
+    static void stopServer() {
+        client.close();
+        server.destroy();
+    }
+
+    @BeforeEach
+    void createNamespace(TestInfo test) {
+        cluster = new MockCluster(client, test.getTestMethod().orElseThrow().getName().toLowerCase(Locale.ROOT));
+    }
+
+    private List<String> running(String fields) {
+        cluster.apply(fields);
+        cluster.settle();
+        assertThat(cluster.conditions()).containsExactly(AVAILABLE);
+        cluster.etcd.calls.clear();
+        return cluster.names(Pod.class);
+    }
+
+    private void deleteAll(Class<? extends HasMetadata> type) {
+        cluster.all(type).forEach(object -> client.resource(object).delete());
+    }
+
+    private List<String> verbs() {
+        return cluster.etcd.calls.stream().map(call -> call.replaceFirst(" .*", "")).toList();
+    }
+
+    @Test
+    void createsAClusterThroughLearners() {
+        cluster.apply(SPEC + "size: 3");
+        cluster.pass();
+        assertThat(cluster.status().phase()).isEqualTo("Creating");
+        cluster.pass();
+        assertThat(cluster.conditions())
+                .containsExactly(
+                        "Available=False Cluster creating",
+                        "Scaling=True Scaling up: Current cluster size: 1, desired cluster size: 3");
+        cluster.settle();
+
+        assertThat(verbs()).containsExactly("learner", "promote", "learner", "promote");
+        List<String> pods = cluster.names(Pod.class);
+        assertThat(cluster.status())
+                .matches(it -> it.phase().equals("Running") && it.size() == 3 && it.members().ready().equals(pods))
+                .matches(it -> it.serviceName().equals("db-client") && it.currentVersion().equals("3.5.33"));
+        assertThat(cluster.conditions()).containsExactly(AVAILABLE);
+        assertThat(cluster.names(Service.class)).containsExactly("db", "db-client");
+        assertThat(cluster.all(PodDisruptionBudget.class).get(0).getSpec().getMinAvailable().getIntVal()).isEqualTo(2);
+        assertThat(pods).hasSize(3).allSatisfy(name -> {
+            Pod pod = cluster.pod(name);
+            assertThat(cluster.events()).contains("New Member Added: New member " + name + " added to cluster");
+            assertThat(pod.getMetadata().getLabels())
+                    .isEqualTo(Map.of("app", "etcd", "etcd_cluster", "db", "etcd_node", name));
+            assertThat(pod.getMetadata().getAnnotations()).containsEntry("etcd.version", "3.5.33").doesNotContainValue("new");
+            assertThat(pod.getStatus().getConditions()).hasSameSizeAs(pod.getSpec().getReadinessGates());
+        });
+        assertThat(cluster.metrics.text()).contains("\netcd_operator_controller_clusters_created 1\n");
+        String version = cluster.resource().getMetadata().getResourceVersion();
+        cluster.clockOffset = Duration.ofHours(1);
+        cluster.pass();
+        assertThat(cluster.resource().getMetadata().getResourceVersion()).isEqualTo(version);
+    }
+
+    @Test
+    void addsVotersBeforeEtcd34() {
+        cluster.etcd.version = "3.3.18";
+        cluster.apply("size: 2, version: v3.3.18");
+        cluster.settle();
+        assertThat(verbs()).containsExactly("voter");
+        assertThat(cluster.status().readyMembers()).isEqualTo(2);
+    }
+
+    @Test
+    void upgradesTheLeaderLast() {
+        List<String> old = running(SPEC + "size: 2, " + CLAIMS);
+        String leader = cluster.etcd.leader;
+        cluster.apply("repository: quoin, version: 3.6.14, size: 2, " + CLAIMS);
+        cluster.pass();
+        assertThat(cluster.conditions()).contains("Upgrading=True Cluster upgrading: upgrading to 3.6.14");
+        assertThat(cluster.status().targetVersion()).isEqualTo("3.6.14");
+        cluster.settle();
+
+        assertThat(verbs()).containsExactly("learner", "promote", "remove", "learner", "promote", "move", "remove");
+        assertThat(cluster.etcd.calls).endsWith("move " + leader, "remove " + leader);
+        assertThat(cluster.names(PersistentVolumeClaim.class))
+                .isEqualTo(cluster.names(Pod.class))
+                .doesNotContainAnyElementsOf(old);
+        assertThat(cluster.events()).contains("Member Upgraded: Member " + leader + " upgraded from 3.5.33 to 3.6.14");
+        assertThat(cluster.status()).matches(it -> it.currentVersion().equals("3.6.14") && it.targetVersion() == null);
+    }
+
+    @Test
+    void replacesAMemberAfterTheTimeoutAndScalesDown() {
+        String dead = running(SPEC + "size: 3, unhealthyTimeoutInSecond: 3600").get(0);
+        cluster.etcd.down.add(dead);
+        cluster.settle();
+        assertThat(cluster.etcd.calls).isEmpty();
+        assertThat(cluster.status().members().unready()).containsExactly(dead);
+
+        cluster.clockOffset = Duration.ofHours(2);
+        cluster.settle();
+        assertThat(verbs()).containsExactly("remove", "learner", "promote");
+        assertThat(cluster.events()).contains("Replacing Dead Member: The dead member " + dead + " is being replaced");
+
+        String leader = cluster.etcd.leader;
+        assertThat(running(SPEC + "size: 1, disruptionBudget: false")).containsExactly(leader);
+        assertThat(cluster.all(PodDisruptionBudget.class)).isEmpty();
+    }
+
+    @Test
+    void restartsOnAClaimWithTheImageThatWroteIt() {
+        String name = running(SPEC + "size: 1, " + CLAIMS).get(0);
+        deleteAll(Pod.class);
+        cluster.apply("repository: etcd, version: 3.5.33, size: 1, " + CLAIMS);
+        cluster.pass();
+        Container etcd = cluster.pod(name).getSpec().getContainers().get(0);
+        assertThat(etcd.getImage()).isEqualTo("quoin:v3.5.33");
+        assertThat(etcd.getCommand()).contains("--initial-cluster-state=existing");
+        assertThat(cluster.conditions()).anyMatch(condition -> condition.startsWith("Recovering=True"));
+    }
+
+    @Test
+    void neverStartsEmptyAfterLosingAllMembers() {
+        running(SPEC + "size: 1");
+        deleteAll(Pod.class);
+        cluster.settle();
+        cluster.settle();
+        assertThat(cluster.all(Pod.class)).isEmpty();
+        assertThat(cluster.status().phase()).isEqualTo("Failed");
+        assertThat(cluster.events()).filteredOn(event -> event.startsWith("Quorum Lost")).hasSize(1);
+        assertThat(cluster.metrics.text()).contains("clusters_failed 1\n", "reconcile_failed{Reason=\"lost quorum\"} 2");
+    }
+
+    @Test
+    void adoptsOrphansButNotThePodsOfAnotherCluster() {
+        List<String> pods = running(SPEC + "size: 1, " + CLAIMS);
+        deleteAll(EtcdCluster.class);
+        assertThat(cluster.pass()).isEmpty();
+        cluster.apply(SPEC + "size: 1, " + CLAIMS);
+        cluster.settle();
+        assertThat(cluster.status().reason()).contains("previous cluster");
+
+        deleteAll(Pod.class);
+        PersistentVolumeClaim claim = cluster.all(PersistentVolumeClaim.class).get(0);
+        claim.getMetadata().setOwnerReferences(List.of());
+        client.resource(claim).update();
+        assertThat(running(SPEC + "size: 1, " + CLAIMS)).isEqualTo(pods);
+    }
+
+    @Test
+    void changesNothingWhilePausedOrRestoring() {
+        running(SPEC + "size: 1");
+        cluster.apply(SPEC + "size: 2, paused: true");
+        cluster.settle();
+        assertThat(cluster.status().controlPaused()).isTrue();
+
+        cluster.apply(SPEC + "size: 2");
+        cluster.edit(it -> it.getMetadata().setAnnotations(Map.of(EtcdCluster.RESTORE_ANNOTATION, "r1")));
+        cluster.settle();
+        assertThat(cluster.status().restore()).isEqualTo("r1");
+        assertThat(cluster.etcd.calls).isEmpty();
+
+        cluster.edit(it -> it.getMetadata().setAnnotations(Map.of()));
+        assertThat(running(SPEC + "size: 2")).hasSize(2);
+        assertThat(cluster.status()).matches(it -> it.restore() == null && !it.controlPaused());
+    }
+
+    @Test
+    void reportsAnInvalidSpecOnceAndGoesOnWhenItIsFixed() {
+        cluster.apply("size: 0");
+        cluster.settle();
+        cluster.settle();
+        String message = "spec.size: must be between 1 and 9, not 0";
+        assertThat(cluster.status().phase()).isEqualTo("Failed");
+        assertThat(cluster.conditions()).containsExactly("InvalidSpec=True Invalid spec: " + message);
+        assertThat(cluster.events()).containsExactly("Invalid Spec: " + message);
+        assertThat(running(SPEC + "size: 1")).hasSize(1);
+    }
+
+    @Test
+    void refusesChangesThatCannotWork() {
+        running(SPEC + "size: 1");
+        Map.of(
+                        "version: 3.4.23", "spec.version: cannot downgrade",
+                        "version: 3.7.1", "spec.version: cannot skip",
+                        SPEC + "TLS: {static: {member: {peerSecret: p}}}", "spec.TLS: cannot be turned on",
+                        SPEC + "pod: {priorityClassName: invalid}", "spec.pod: priorityClassName")
+                .forEach((fields, reason) -> {
+                    cluster.apply("size: 1, " + fields);
+                    cluster.settle();
+                    assertThat(cluster.status().reason()).startsWith(reason);
+                    assertThat(cluster.status().phase()).isEqualTo("Running");
+                });
+        assertThat(cluster.etcd.calls).isEmpty();
+    }
+
+    @Test
+    void showsWhatEtcdRefuses() {
+        cluster.etcd.refusal = "etcdserver: unhealthy cluster";
+        cluster.apply(SPEC + "size: 2");
+        cluster.settle();
+        assertThat(cluster.status().reason()).isEqualTo(cluster.etcd.refusal);
+    }
+
+    @Test
+    void appliesThePodPolicyOnceTheSecretExists() {
+        String fields = SPEC + """
+                size: 1, TLS: {static: {member: {peerSecret: peer}}},
+                pod: {labels: {team: a}, annotations: {note: b}, nodeSelector: {disk: ssd}, antiAffinity: true,
+                  etcdEnv: [{name: ETCD_SNAPSHOT_COUNT, value: "5"}], resources: {limits: {memory: 1Gi}},
+                  tolerations: [{key: k}], busyboxImage: "box:1", securityContext: {runAsUser: 7}}""";
+        cluster.apply(fields);
+        cluster.settle();
+        assertThat(cluster.status().reason()).isEqualTo("spec.TLS.static.member.peerSecret: Secret peer does not exist");
+        client.resource(new SecretBuilder()
+                        .withNewMetadata()
+                        .withName("peer")
+                        .withNamespace(cluster.namespace)
+                        .endMetadata()
+                        .withData(Map.of("peer.crt", "AA==", "peer.key", "AA==", "peer-ca.crt", "AA=="))
+                        .build())
+                .create();
+
+        Pod pod = cluster.pod(running(fields).get(0));
+        assertThat(client.getKubernetesSerialization().asJson(pod))
+                .contains("\"team\":\"a\"", "\"note\":\"b\"", "\"disk\":\"ssd\"", "kubernetes.io/hostname", "box:1")
+                .contains("ETCD_SNAPSHOT_COUNT", "\"memory\":\"1Gi\"", "\"key\":\"k\"", "\"runAsUser\":7")
+                .contains("--listen-peer-urls=https://0.0.0.0:2380", "--listen-client-urls=http://0.0.0.0:2379")
+                .contains("--peer-trusted-ca-file=/etc/etcdtls/member/peer-tls/peer-ca.crt");
+    }
+
+    @Test
+    void defragmentsEachMemberOnceAndNeverAsLeader() {
+        List<String> pods = running(SPEC + "size: 2");
+        cluster.apply(SPEC + "size: 2, defragmentation: {schedule: '0 0 1 1 *'}");
+        cluster.clockOffset = Duration.ofDays(400);
+        cluster.settle();
+        assertThat(verbs()).containsExactly("defragment", "move", "defragment");
+        assertThat(cluster.etcd.calls).contains("defragment " + pods.get(0), "defragment " + pods.get(1));
+    }
+
+    @Test
+    void managesOnlyItsScope() {
+        cluster.apply("size: 1");
+        cluster.clusterWide = true;
+        assertThat(cluster.pass()).isEmpty();
+        cluster.edit(it -> it.getMetadata().setAnnotations(Map.of(Scope.ANNOTATION, "clusterwide")));
+        cluster.clusterWide = false;
+        assertThat(cluster.pass()).isEmpty();
+        assertThat(cluster.all(Service.class)).isEmpty();
+        cluster.clusterWide = true;
+        assertThat(cluster.pass()).isPresent();
+    }
+}

@@ -1,0 +1,115 @@
+package dev.quoin.operator.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.quoin.operator.model.ClusterStatus;
+import dev.quoin.operator.model.EtcdCluster;
+import dev.quoin.operator.runtime.Events;
+import dev.quoin.operator.runtime.Metrics;
+import dev.quoin.operator.runtime.Scope;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatusBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** One EtcdCluster in a namespace of a mock API server. Each pass has a new controller, as after a kill. */
+final class MockCluster {
+    private static final int PASSES_MAX = 100;
+
+    final FakeEtcd etcd = new FakeEtcd();
+    final Metrics metrics = new Metrics();
+    final String namespace;
+    Duration clockOffset = Duration.ZERO;
+    boolean clusterWide;
+
+    private final KubernetesClient client;
+    private final ClusterMetrics clusterMetrics = new ClusterMetrics(metrics);
+    private final EtcdCluster template = new EtcdCluster();
+
+    MockCluster(KubernetesClient client, String namespace) {
+        this.client = client;
+        this.namespace = namespace;
+        template.setMetadata(new ObjectMetaBuilder().withName("db").withNamespace(namespace).build());
+    }
+
+    /** Creates the cluster or replaces its spec, which is given as the fields of a YAML flow mapping. */
+    void apply(String fields) {
+        JsonNode spec = client.getKubernetesSerialization().unmarshal("---\n{" + fields + "}", JsonNode.class);
+        if (resource() == null) {
+            template.setSpec(spec);
+            client.resource(template).create();
+        } else {
+            edit(cluster -> cluster.setSpec(spec));
+        }
+    }
+
+    void edit(Consumer<EtcdCluster> change) {
+        EtcdCluster cluster = resource();
+        change.accept(cluster);
+        client.resource(cluster).update();
+    }
+
+    EtcdCluster resource() {
+        return client.resource(template).get();
+    }
+
+    ClusterStatus status() {
+        return resource().getStatus();
+    }
+
+    /** As {@code type=status reason: message}. */
+    List<String> conditions() {
+        return status().conditions().stream()
+                .map(it -> it.type() + "=" + it.status() + " " + it.reason()
+                        + (it.message() == null ? "" : ": " + it.message()))
+                .toList();
+    }
+
+    <T extends HasMetadata> List<T> all(Class<T> type) {
+        return client.resources(type).inNamespace(namespace).list().getItems();
+    }
+
+    List<String> names(Class<? extends HasMetadata> type) {
+        return all(type).stream().map(it -> it.getMetadata().getName()).sorted().toList();
+    }
+
+    Pod pod(String name) {
+        return client.pods().inNamespace(namespace).withName(name).require();
+    }
+
+    List<String> events() {
+        return client.v1().events().inNamespace(namespace).list().getItems().stream()
+                .map(event -> event.getReason() + ": " + event.getMessage())
+                .toList();
+    }
+
+    /** Starts the new pods, then reconciles once. */
+    Optional<Duration> pass() {
+        for (Pod pod : all(Pod.class)) {
+            if (pod.getStatus() == null) {
+                pod.setStatus(new PodStatusBuilder().withPhase("Running").build());
+                client.resource(pod).updateStatus();
+            }
+        }
+        Scope scope = new Scope(namespace, "operator", clusterWide);
+        return new ClusterController(
+                        client, scope, new Events(client, "operator"), clusterMetrics, etcd, () -> Instant.now()
+                                .plus(clockOffset))
+                .reconcile(template);
+    }
+
+    /** Reconciles until a pass changes nothing. */
+    void settle() {
+        for (int i = 0; i < PASSES_MAX; i++) {
+            if (pass().orElseThrow().toSeconds() > 0) {
+                return;
+            }
+        }
+        throw new AssertionError("does not settle: " + etcd.calls);
+    }
+}

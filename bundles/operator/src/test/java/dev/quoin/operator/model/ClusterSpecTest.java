@@ -1,0 +1,67 @@
+package dev.quoin.operator.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class ClusterSpecTest {
+    private static final YAMLMapper YAML = new YAMLMapper();
+
+    private static ClusterSpec parse(String fields) throws InvalidSpecException, JsonProcessingException {
+        return ClusterSpec.parse(YAML.readTree("{size: 3, " + fields + "}"));
+    }
+
+    @Test
+    void fillsInTheDefaultsOfCoreosOperator() throws Exception {
+        assertThat(parse("unknown: 1, TLS: {}").image()).isEqualTo("quay.io/coreos/etcd:v3.2.13");
+        assertThat(parse("version: v3.3.18, repository: 'host.example:5000/a/etcd'").image())
+                .isEqualTo("host.example:5000/a/etcd:v3.3.18");
+        assertThat(parse("version: 0.1.0-SNAPSHOT, repository: quoin").image()).isEqualTo("quoin:v0.1.0-SNAPSHOT");
+    }
+
+    @Test
+    void schedulesAreInUtc() throws Exception {
+        Instant noon = Instant.parse("2026-03-01T12:00:10Z");
+        assertThat(parse("defragmentation: {schedule: '30 3 * * *'}").defragmentation().next(noon))
+                .isEqualTo("2026-03-02T03:30:00Z");
+        assertThat(parse("defragmentation: {intervalInSecond: 3600}").defragmentation().next(noon))
+                .isEqualTo("2026-03-01T13:00:00Z");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            spec.size                           | size: 0
+            spec.size                           | size: 10
+            spec.size                           | size: 2.5
+            spec.size                           | size: 99999999999
+            spec.version                        | version: latest
+            spec.version                        | version: 3.5
+            spec.repository                     | repository: "etcd:v3.5.0"
+            spec.unhealthyTimeoutInSecond       | unhealthyTimeoutInSecond: 0
+            spec.TLS.static.operatorSecret      | TLS: {static: {member: {serverSecret: s}}}
+            spec.TLS.static.member.serverSecret | TLS: {static: {operatorSecret: s}}
+            spec.TLS.static.member.peerSecret   | TLS: {static: {member: {peerSecret: ../x}}}
+            spec.pod.labels                     | pod: {labels: {app: x}}
+            spec.pod.labels                     | pod: {labels: {etcd_node: x}}
+            spec.pod.etcdEnv[1].name            | pod: {etcdEnv: [{name: A}, {name: ETCD_NAME}]}
+            spec.pod.etcdEnv[0].name            | pod: {etcdEnv: [{value: A}]}
+            spec.pod.tolerations[0].key         | pod: {tolerations: [{key: [a]}]}
+            spec.pod.DNSTimeoutInSecond         | pod: {DNSTimeoutInSecond: -1}
+            spec.pod.persistentVolumeClaimSpec.resources.requests.storage | pod: {persistentVolumeClaimSpec: {}}
+            spec.defragmentation                | defragmentation: {}
+            spec.defragmentation                | defragmentation: {schedule: "* * * * *", intervalInSecond: 1}
+            spec.defragmentation.schedule       | defragmentation: {schedule: nightly}
+            spec.defragmentation.schedule       | defragmentation: {schedule: "0 0 31 2 *"}
+            """)
+    void namesTheInvalidField(String field, String fields) {
+        assertThatExceptionOfType(InvalidSpecException.class)
+                .isThrownBy(() -> parse(fields))
+                .withMessageStartingWith(field + ": ");
+    }
+}

@@ -1,0 +1,142 @@
+package dev.quoin.operator.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.operator.plan.ClusterState.Feature;
+import dev.quoin.operator.plan.ClusterState.Flag;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Seeded histories of spec changes, faults and kills of the operator. {@link SimulatedCluster} checks each step; once
+ * the faults end, the cluster must reach its spec unless a majority has lost its data.
+ */
+final class PlannerPropertyTest {
+    private static final int SEEDS = System.getProperty("full") == null ? 400 : 50_000;
+    private static final int CHAOS_PASSES = 200;
+    private static final int CALM_PASSES_MAX = 1000;
+    private static final Set<Feature> MODERN = Set.of(Feature.LEADER_TRANSFER, Feature.LEARNERS);
+    private static final List<Set<Feature>> VERSIONS = List.of(MODERN, MODERN, Set.of(Feature.LEADER_TRANSFER), Set.of());
+
+    private final Set<String> kinds = new TreeSet<>();
+
+    @Test
+    void keepsQuorumAndDataAndConvergesAfterAnyFaultsAndKills() {
+        int converged = 0;
+        for (int seed = 0; seed < SEEDS; seed++) {
+            try {
+                converged += history(new Random(seed * 0x9E3779B97F4A7C15L)) ? 1 : 0;
+            } catch (AssertionError | RuntimeException e) {
+                throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
+            }
+        }
+        assertThat(converged).isGreaterThan(SEEDS / 2);
+        assertThat(kinds).hasSameSizeAs(Step.class.getPermittedSubclasses());
+    }
+
+    @Test
+    void anImageThatDoesNotStartCostsNoVoter() {
+        SimulatedCluster cluster = running(3);
+        Set<String> before = Set.copyOf(cluster.members.keySet());
+        cluster.spec = -1;
+        for (int i = 0; i < CHAOS_PASSES; i++) {
+            pass(cluster, false, false);
+        }
+        assertThat(cluster.members).hasSize(4).containsKeys(before.toArray(String[]::new));
+
+        cluster.spec = 0;
+        assertConverges(cluster);
+        assertThat(cluster.members.keySet()).isEqualTo(before);
+    }
+
+    @Test
+    void upgradesWithoutASpareNode() {
+        SimulatedCluster cluster = running(3);
+        cluster.nodes = 3;
+        cluster.spec++;
+        assertConverges(cluster);
+    }
+
+    @Test
+    void restartsAllMembersOnTheirClaims() {
+        SimulatedCluster cluster = running(3);
+        long committed = cluster.committed;
+        cluster.pods.clear();
+        assertConverges(cluster);
+        assertThat(cluster.committed).isGreaterThan(committed);
+    }
+
+    private SimulatedCluster running(int size) {
+        SimulatedCluster cluster = new SimulatedCluster(new Random(1), MODERN);
+        cluster.size = size;
+        cluster.volumes = true;
+        assertConverges(cluster);
+        return cluster;
+    }
+
+    private boolean history(Random random) {
+        SimulatedCluster cluster = new SimulatedCluster(random, VERSIONS.get(random.nextInt(VERSIONS.size())));
+        cluster.size = 1 + random.nextInt(5);
+        cluster.volumes = random.nextInt(3) > 0;
+        int calm = 5 + random.nextInt(40);
+        for (int i = 0; i < CHAOS_PASSES; i++) {
+            if (random.nextInt(calm) == 0) {
+                disturb(cluster, i + 1);
+            }
+            pass(cluster, random.nextInt(8) == 0, random.nextInt(4) == 0);
+        }
+        cluster.spec = Math.abs(cluster.spec);
+        cluster.pods.values().forEach(pod -> pod.hung = false);
+        if (cluster.bootstrapped && !cluster.majorityHasData()) {
+            for (int i = 0; i < CHAOS_PASSES; i++) {
+                pass(cluster, false, false);
+            }
+            return false;
+        }
+        assertConverges(cluster);
+        return true;
+    }
+
+    private static void disturb(SimulatedCluster cluster, int generation) {
+        Random random = cluster.random;
+        List<String> pods = List.copyOf(cluster.pods.keySet());
+        String victim = pods.isEmpty() ? "" : pods.get(random.nextInt(pods.size()));
+        switch (random.nextInt(pods.isEmpty() ? 4 : 9)) {
+            case 0 -> cluster.size = 1 + random.nextInt(7);
+            case 1 -> cluster.spec = generation;
+            case 2 -> cluster.spec = -generation;
+            case 3 -> cluster.volumes ^= cluster.bootstrapped && random.nextInt(4) == 0;
+            case 4 -> cluster.end(victim, Flag.FAILED);
+            case 5 -> cluster.end(victim, Flag.TERMINATING);
+            case 6 -> cluster.pods.remove(victim);
+            case 7 -> cluster.pods.get(victim).hung ^= true;
+            default -> cluster.pods.values().forEach(pod -> pod.due = true);
+        }
+    }
+
+    private Step pass(SimulatedCluster cluster, boolean unlucky, boolean killed) {
+        cluster.tick();
+        Step step = Planner.next(cluster.observe(unlucky));
+        kinds.add(step.getClass().getSimpleName());
+        cluster.apply(step, killed);
+        return step;
+    }
+
+    private void assertConverges(SimulatedCluster cluster) {
+        Step step = pass(cluster, false, false);
+        for (int i = 0; i < CALM_PASSES_MAX && !(step instanceof Step.Done); i++) {
+            step = pass(cluster, false, false);
+        }
+        ClusterState state = cluster.observe(false);
+        assertThat(step).as("the step for %s", state).isEqualTo(new Step.Done());
+        assertThat(state.members()).hasSize(cluster.size).allSatisfy(member -> {
+            assertThat(member.healthy() && !member.pending()).isTrue();
+            assertThat(cluster.pods.get(member.name()))
+                    .matches(pod -> pod.spec == cluster.spec && !pod.due && !pod.flags.contains(Flag.GATED));
+        });
+        assertThat(cluster.members.keySet()).containsAll(cluster.claims.keySet());
+    }
+}

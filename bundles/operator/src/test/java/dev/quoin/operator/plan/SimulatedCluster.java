@@ -1,0 +1,296 @@
+package dev.quoin.operator.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.operator.plan.ClusterState.Feature;
+import dev.quoin.operator.plan.ClusterState.Flag;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** A model of Kubernetes and etcd that executes steps and checks their safety against what is really stored. */
+final class SimulatedCluster {
+    /** A data directory. It holds all writes up to its index, or nothing at index 0. */
+    static final class Disk {
+        long index;
+    }
+
+    static final class Member {
+        boolean learner;
+        boolean started;
+    }
+
+    static final class Pod {
+        final Set<Flag> flags = EnumSet.noneOf(Flag.class);
+        Set<String> peers = Set.of();
+        Disk disk = new Disk();
+        int spec;
+        boolean running;
+        boolean hung;
+        boolean due;
+    }
+
+    record Claim(Disk disk, int spec, boolean seed) {}
+
+    final Map<String, Member> members = new TreeMap<>();
+    final Map<String, Pod> pods = new TreeMap<>();
+    final Map<String, Claim> claims = new TreeMap<>();
+    final Set<Feature> features;
+    final Random random;
+    int size;
+    boolean volumes;
+
+    /** The generation of image and policy. Pods of a negative one never start. */
+    int spec;
+
+    /** Each pod needs a node of its own. */
+    int nodes = Integer.MAX_VALUE;
+
+    boolean bootstrapped;
+    long committed;
+    private String leader = "";
+    private int names;
+
+    SimulatedCluster(Random random, Set<Feature> features) {
+        this.random = random;
+        this.features = features;
+    }
+
+    private boolean up(String name) {
+        Pod pod = pods.get(name);
+        return pod != null && pod.running && !pod.hung && members.containsKey(name);
+    }
+
+    private List<String> voters() {
+        return members.keySet().stream().filter(name -> !members.get(name).learner).toList();
+    }
+
+    boolean quorum() {
+        return voters().stream().filter(this::up).count() > voters().size() / 2;
+    }
+
+    /** Whether a majority of the voters has a disk that a pod can still use. */
+    boolean majorityHasData() {
+        long withData = voters().stream()
+                .filter(name -> claims.containsKey(name)
+                        || !members.get(name).started
+                        || (pods.containsKey(name) && alive(pods.get(name))))
+                .count();
+        return withData > voters().size() / 2;
+    }
+
+    private static boolean alive(Pod pod) {
+        return !pod.flags.contains(Flag.FAILED) && !pod.flags.contains(Flag.TERMINATING);
+    }
+
+    private boolean latestWriteIsStored() {
+        return Stream.concat(
+                        claims.values().stream().map(Claim::disk),
+                        pods.values().stream().filter(SimulatedCluster::alive).map(pod -> pod.disk))
+                .anyMatch(disk -> disk.index == committed);
+    }
+
+    /** Lets some time pass: pods start and end, a leader is elected, a write commits. */
+    void tick() {
+        pods.values().removeIf(pod -> pod.flags.contains(Flag.TERMINATING) && random.nextBoolean());
+        pods.forEach((name, pod) -> {
+            if (!pod.running && alive(pod) && random.nextBoolean()) {
+                start(name, pod);
+            }
+            if (up(name) && quorum() && !pod.flags.contains(Flag.GATED)) {
+                pod.flags.remove(Flag.OVERDUE);
+            } else if (random.nextInt(10) == 0) {
+                pod.flags.add(Flag.OVERDUE);
+            }
+        });
+        if (!quorum()) {
+            return;
+        }
+        if (!up(leader)) {
+            List<String> candidates = voters().stream().filter(this::up).toList();
+            leader = candidates.get(random.nextInt(candidates.size()));
+        }
+        // No client knows a cluster before its status says that it runs.
+        committed += bootstrapped ? 1 : 0;
+        members.forEach((name, member) -> {
+            if (up(name)) {
+                member.started = true;
+                pods.get(name).disk.index = committed;
+            }
+        });
+    }
+
+    private void start(String name, Pod pod) {
+        pod.flags.remove(Flag.UNSCHEDULABLE);
+        if (pods.values().stream().filter(other -> other.running).count() >= nodes) {
+            pod.flags.add(Flag.UNSCHEDULABLE);
+        } else if (pod.spec >= 0 && pod.flags.contains(Flag.SEED) && pod.disk.index == 0) {
+            assertThat(committed).as("writes before an empty start").isZero();
+            members.clear();
+            members.put(name, new Member());
+            pod.running = true;
+        } else if (pod.spec >= 0 && members.containsKey(name)) {
+            pod.running = pod.disk.index > 0 || pod.peers.equals(members.keySet());
+            if (pod.running) {
+                pod.flags.remove(Flag.CRASHING);
+            } else {
+                pod.flags.add(Flag.CRASHING);
+            }
+        }
+    }
+
+    /** Ends a pod as an eviction or a deletion does. */
+    void end(String name, Flag how) {
+        pods.get(name).flags.add(how);
+        pods.get(name).running = false;
+    }
+
+    /** What the operator sees. If it is unlucky, some of its calls to members time out. */
+    ClusterState observe(boolean unlucky) {
+        List<String> answering = members.keySet().stream()
+                .filter(name -> up(name) && !(unlucky && random.nextInt(3) == 0))
+                .toList();
+        boolean listed = answering.stream().anyMatch(voters()::contains);
+        List<ClusterState.Member> list = new ArrayList<>();
+        members.forEach((name, member) -> list.add(new ClusterState.Member(
+                name,
+                name.hashCode(),
+                member.learner,
+                member.started,
+                quorum() && answering.contains(name),
+                name.equals(leader),
+                false)));
+        Map<String, ClusterState.Pod> podStates = new TreeMap<>();
+        pods.forEach((name, pod) -> {
+            Set<Flag> flags = EnumSet.copyOf(pod.flags);
+            if (pod.spec < 0 || flags.contains(Flag.UNSCHEDULABLE)) {
+                flags.add(Flag.PENDING);
+            }
+            if (pod.spec != spec) {
+                flags.add(Flag.OUTDATED);
+            }
+            if (up(name) && quorum() && !flags.contains(Flag.GATED)) {
+                flags.add(Flag.READY);
+            }
+            podStates.put(name, new ClusterState.Pod(flags, pod.peers, pod.due ? Instant.EPOCH : null));
+        });
+        Map<String, ClusterState.Claim> claimStates = new TreeMap<>();
+        claims.forEach((name, claim) -> claimStates.put(
+                name, new ClusterState.Claim(claim.seed(), claim.disk().index > 0, claim.spec() != spec)));
+        boolean quorum = listed && quorum() && up(leader);
+        return new ClusterState(
+                size, bootstrapped, quorum, listed ? list : List.of(), podStates, claimStates, features);
+    }
+
+    /** Executes a step. If the operator is killed meanwhile, only the first of two requests takes effect. */
+    void apply(Step step, boolean killed) {
+        boolean hadQuorum = quorum();
+        boolean hadData = latestWriteIsStored();
+        boolean secondVoter = step.equals(new Step.AddMember(false)) && members.size() == 1;
+        if (!applyToEtcd(step)) {
+            applyToKubernetes(step, killed);
+        }
+        if (hadQuorum && !secondVoter) {
+            assertThat(quorum()).as("quorum after %s", step).isTrue();
+        }
+        if (hadData && committed > 0) {
+            assertThat(latestWriteIsStored()).as("last copy after %s", step).isTrue();
+        }
+        assertThat(members.values().stream().filter(member -> member.learner || !member.started))
+                .as("joining members")
+                .hasSizeLessThan(2);
+    }
+
+    private boolean applyToEtcd(Step step) {
+        if (step instanceof Step.AddMember add) {
+            assertThat(add.learner()).isEqualTo(features.contains(Feature.LEARNERS));
+            assertThat(members.keySet()).as("members before one is added").allMatch(this::up);
+            Member member = new Member();
+            member.learner = add.learner();
+            members.put(newName(), member);
+        } else if (step instanceof Step.Promote promote) {
+            String name = promote.member().name();
+            // etcd refuses a learner that lags.
+            members.get(name).learner = pods.get(name).disk.index != committed || !members.get(name).started;
+        } else if (step instanceof Step.MoveLeader move) {
+            assertThat(features).contains(Feature.LEADER_TRANSFER);
+            leader = move.to().name();
+        } else if (step instanceof Step.RemoveMember remove) {
+            checkRemoval(remove.member().name(), remove.cause());
+            members.remove(remove.member().name());
+        } else if (step instanceof Step.Defragment defragment) {
+            assertThat(members.keySet()).as("members before a defragmentation").allMatch(this::up);
+            pods.get(defragment.name()).due = false;
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private void checkRemoval(String name, Step.Cause cause) {
+        assertThat(quorum()).as("quorum before a removal").isTrue();
+        if (cause == Step.Cause.OUTDATED && name.equals(leader)) {
+            assertThat(features).as("the leader hands over first").doesNotContain(Feature.LEADER_TRANSFER);
+            assertThat(voters())
+                    .as("the leader is last")
+                    .allMatch(other -> other.equals(name) || !up(other) || pods.get(other).spec == spec);
+        }
+    }
+
+    private void applyToKubernetes(Step step, boolean killed) {
+        if (step instanceof Step.Bootstrap bootstrap) {
+            assertThat(committed).as("writes before a bootstrap").isZero();
+            create(bootstrap.claim() == null ? newName() : bootstrap.claim(), Flag.SEED, killed);
+        } else if (step instanceof Step.StartMember start) {
+            create(start.name(), Flag.GATED, killed);
+        } else if (step instanceof Step.RestartMember restart) {
+            Claim claim = claims.get(restart.name());
+            addPod(restart.name(), Flag.RESTARTED, claim.spec(), claim.disk());
+        } else if (step instanceof Step.RecordBootstrap) {
+            bootstrapped |= !killed;
+        } else if (step instanceof Step.SealSeed seal) {
+            pods.get(seal.name()).flags.remove(Flag.SEED);
+        } else if (step instanceof Step.OpenGate gate) {
+            assertThat(members.get(gate.name()).learner).isFalse();
+            pods.get(gate.name()).flags.remove(Flag.GATED);
+        } else if (step instanceof Step.DeletePod delete) {
+            end(delete.name(), Flag.TERMINATING);
+        } else if (step instanceof Step.DeleteClaim delete) {
+            if (committed > 0) {
+                assertThat(members).as("members when a claim is deleted").doesNotContainKey(delete.name());
+            }
+            claims.remove(delete.name());
+        }
+    }
+
+    private void create(String name, Flag flag, boolean killed) {
+        Disk disk = claims.containsKey(name) ? claims.get(name).disk() : new Disk();
+        if (volumes || claims.containsKey(name)) {
+            claims.put(name, new Claim(disk, spec, flag == Flag.SEED));
+        }
+        if (!killed) {
+            addPod(name, flag, spec, disk);
+        }
+    }
+
+    private void addPod(String name, Flag flag, int podSpec, Disk disk) {
+        assertThat(pods).doesNotContainKey(name);
+        Pod pod = new Pod();
+        pod.flags.add(flag);
+        pod.spec = podSpec;
+        pod.disk = disk;
+        pod.peers = new TreeSet<>(members.keySet());
+        pods.put(name, pod);
+    }
+
+    private String newName() {
+        return random.nextInt(10) + "-" + names++;
+    }
+}
