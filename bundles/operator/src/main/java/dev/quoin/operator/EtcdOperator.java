@@ -1,9 +1,9 @@
 package dev.quoin.operator;
 
-import dev.quoin.operator.cluster.ClusterReconciler;
-import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.backup.BackupReconciler;
 import dev.quoin.operator.backup.EtcdBackup;
+import dev.quoin.operator.cluster.ClusterReconciler;
+import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.restore.EtcdRestore;
 import dev.quoin.operator.restore.OperatorPod;
 import dev.quoin.operator.restore.RestoreReconciler;

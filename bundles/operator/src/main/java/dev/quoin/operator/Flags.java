@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /** The command line, in the syntax of Go's {@code flag} package. */
-record Flags(boolean help, boolean version, boolean clusterWide, boolean createCrd, String listenAddr, Backups backups) {
+record Flags(
+        boolean help, boolean version, boolean clusterWide, boolean createCrd, String listenAddr, Backups backups) {
     /** The flags of EtcdBackup and EtcdRestore. */
     record Backups(Path directory, boolean ambientCredentials, String restoreImage, String restoreListenAddr) {
         InetSocketAddress restoreAddress() {
@@ -41,8 +42,10 @@ record Flags(boolean help, boolean version, boolean clusterWide, boolean createC
             The variables MY_POD_NAMESPACE and MY_POD_NAME are required.
             """;
 
-    private static final List<String> SWITCHES = List.of("h", "help", "version", "cluster-wide", "create-crd", "ambient-credentials");
-    private static final List<String> VALUED = List.of("listen-addr", "chaos-level", "gc-interval", "backup-dir", "restore-image", "restore-listen-addr");
+    private static final List<String> SWITCHES =
+            List.of("h", "help", "version", "cluster-wide", "create-crd", "ambient-credentials");
+    private static final List<String> VALUED =
+            List.of("listen-addr", "chaos-level", "gc-interval", "backup-dir", "restore-image", "restore-listen-addr");
     private static final int PORT_MAX = 65535;
 
     /** Throws {@link IllegalArgumentException} with a message for the user. */

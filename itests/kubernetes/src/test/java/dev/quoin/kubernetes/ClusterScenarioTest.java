@@ -130,17 +130,26 @@ final class ClusterScenarioTest {
     }
 
     @Test
-    void migratesFromEtcdToQuoinUnderAWriter() throws IOException {
+    void migratesFromEtcdToQuoinAndBackUnderAWriter() throws IOException {
         cluster.create("repository: registry.example/etcd\nversion: 3.4.23\nsize: 3\n" + CLAIMS);
         cluster.awaitSteady(3);
         try (Writer writer = new Writer(cluster)) {
             cluster.patch("{\"repository\":\"registry.example/quoin\"}");
             cluster.awaitSteady(3);
             writer.assertNothingLost();
+            assertThat(images()).containsOnly("registry.example/quoin:v3.4.23");
+
+            cluster.patch("{\"repository\":\"registry.example/etcd\",\"version\":\"3.5.33\"}");
+            cluster.awaitSteady(3);
+            writer.assertNothingLost();
+            assertThat(images()).containsOnly("registry.example/etcd:v3.5.33");
         }
-        assertThat(cluster.pods())
-                .allMatch(pod -> pod.getSpec().getContainers().get(0).getImage().endsWith("/quoin:v3.4.23"));
-        assertThat(names(cluster.claims())).isEqualTo(names(cluster.pods()));
+        eventually("the old claims' deletion")
+                .untilAsserted(() -> assertThat(names(cluster.claims())).isEqualTo(names(cluster.pods())));
+    }
+
+    private List<String> images() {
+        return cluster.pods().stream().map(pod -> pod.getSpec().getContainers().get(0).getImage()).toList();
     }
 
     @Test

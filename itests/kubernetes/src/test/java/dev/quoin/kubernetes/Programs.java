@@ -40,6 +40,7 @@ final class Programs {
         environment.put("HOME", TARGET.resolve("home").toString());
         environment.put("KUBECONFIG", "/dev/null");
         environment.put("KUBERNETES_AUTH_TRYSERVICEACCOUNT", "false");
+        environment.put("QUOIN_SHARE_CLASSES", "use");
         environment.put("JAVA_HOME", System.getProperty("java.home"));
         environment.put(
                 "QUOIN_JAVA_OPTS",

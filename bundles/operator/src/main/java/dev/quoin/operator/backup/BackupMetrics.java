@@ -15,7 +15,8 @@ final class BackupMetrics {
     BackupMetrics(Metrics metrics) {
         attempts = metrics.counter("etcd_operator_backups_attempt_total", "Backups that were attempted");
         successes = metrics.counter("etcd_operator_backups_success_total", "Backups that were stored and verified");
-        lastSuccess = metrics.gauge("etcd_operator_backups_last_success", "Unix time of the last verified backup, or 0");
+        lastSuccess =
+                metrics.gauge("etcd_operator_backups_last_success", "Unix time of the last verified backup, or 0");
         size = metrics.gauge("etcd_operator_backups_size_bytes", "Size of the last verified backup");
         duration = metrics.gauge("etcd_operator_backups_duration_seconds", "Duration of the last attempt");
     }
@@ -29,7 +30,7 @@ final class BackupMetrics {
     /** From the status, so that an alert on the age of the last backup survives a restart. */
     void show(EtcdBackup backup, BackupStatus status) {
         String date = status.lastSuccessDate();
-        lastSuccess.set(date == null ? 0 : OffsetDateTime.parse(date).toEpochSecond(), labels(backup));
+        lastSuccess.set(date == null ? 0 : (double) OffsetDateTime.parse(date).toEpochSecond(), labels(backup));
         size.set(status.size() == null ? 0 : status.size().doubleValue(), labels(backup));
     }
 
@@ -39,7 +40,10 @@ final class BackupMetrics {
 
     private static String[] labels(EtcdBackup backup) {
         return new String[] {
-            "namespace", backup.getMetadata().getNamespace(), "name", backup.getMetadata().getName()
+            "namespace",
+            backup.getMetadata().getNamespace(),
+            "name",
+            backup.getMetadata().getName()
         };
     }
 }

@@ -134,7 +134,8 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
                 .list()
                 .getItems();
         for (EtcdBackup other : others) {
-            if (AGE.compare(other, backup) < 0 && series(other).equals(spec.location().identity(namespace))) {
+            if (AGE.compare(other, backup) < 0
+                    && series(other).equals(spec.location().identity(namespace))) {
                 throw new InvalidSpecException(
                         spec.location().type().field() + ".path",
                         "is also used by the periodic EtcdBackup "
@@ -181,8 +182,8 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
 
     private BackupRun.Saved save(EtcdBackup backup, BackupSpec spec, Instant started) throws IOException {
         String namespace = backup.getMetadata().getNamespace();
-        Transfer transfer =
-                new Transfer(spec.timeout(), text -> write(backup, status(backup).progress(BackupStatus.RUNNING, text)));
+        Transfer transfer = new Transfer(
+                spec.timeout(), text -> write(backup, status(backup).progress(BackupStatus.RUNNING, text)));
         Path file = work.newFile();
         try (BackupStore store = stores.open(spec.location(), namespace);
                 EtcdConnection etcd = BackupRun.connect(kubernetes, namespace, spec)) {

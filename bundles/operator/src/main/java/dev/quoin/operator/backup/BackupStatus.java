@@ -76,7 +76,18 @@ public record BackupStatus(
             @Nullable Long generation,
             @Nullable String started) {
         return new BackupStatus(
-                next, good, why, text, generation, started, etcdVersion, etcdRevision, lastSuccessDate, path, size, sha256);
+                next,
+                good,
+                why,
+                text,
+                generation,
+                started,
+                etcdVersion,
+                etcdRevision,
+                lastSuccessDate,
+                path,
+                size,
+                sha256);
     }
 
     private static String date(Instant time) {

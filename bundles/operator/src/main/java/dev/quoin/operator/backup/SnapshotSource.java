@@ -49,7 +49,8 @@ final class SnapshotSource {
             transfer.begin("downloading the snapshot");
             try {
                 download(client.forEndpoint(member.endpoint()), file);
-                return new Taken(Snapshot.verify(file, transfer), member.status().getVersion());
+                return new Taken(
+                        Snapshot.verify(file, transfer), member.status().getVersion());
             } catch (StatusRuntimeException e) {
                 failures.add(member.endpoint() + ": " + describe(e));
             } catch (IOException e) {
@@ -84,7 +85,8 @@ final class SnapshotSource {
         ClientCall<SnapshotRequest, SnapshotResponse> call = member.channel()
                 .newCall(
                         MaintenanceGrpc.getSnapshotMethod(),
-                        CallOptions.DEFAULT.withDeadlineAfter(transfer.remaining().toMillis(), TimeUnit.MILLISECONDS));
+                        CallOptions.DEFAULT.withDeadlineAfter(
+                                transfer.remaining().toMillis(), TimeUnit.MILLISECONDS));
         Iterator<SnapshotResponse> pieces =
                 ClientCalls.blockingServerStreamingCall(call, SnapshotRequest.getDefaultInstance());
         try (OutputStream out = Files.newOutputStream(file)) {

@@ -71,6 +71,7 @@ final class ClusterMetrics {
     }
 
     private static List<String> key(EtcdCluster cluster) {
-        return List.of(cluster.getMetadata().getNamespace(), cluster.getMetadata().getName());
+        return List.of(
+                cluster.getMetadata().getNamespace(), cluster.getMetadata().getName());
     }
 }

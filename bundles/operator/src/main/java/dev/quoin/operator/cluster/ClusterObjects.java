@@ -64,7 +64,9 @@ final class ClusterObjects {
     }
 
     static boolean isMember(HasMetadata object) {
-        return object.getMetadata().getName().equals(object.getMetadata().getLabels().get(Labels.NODE));
+        return object.getMetadata()
+                .getName()
+                .equals(object.getMetadata().getLabels().get(Labels.NODE));
     }
 
     private boolean owns(HasMetadata object) {
@@ -117,7 +119,8 @@ final class ClusterObjects {
                 throw e;
             }
             // Without the random name the message is the same at each attempt.
-            throw new InvalidSpecException(field, describe(e).replace(object.getMetadata().getName(), name + "-*"));
+            throw new InvalidSpecException(
+                    field, describe(e).replace(object.getMetadata().getName(), name + "-*"));
         }
     }
 

@@ -58,9 +58,14 @@ public final class ClusterReconciler implements Reconciler<EtcdCluster> {
     public static final class IgnoreStatus implements OnUpdateFilter<EtcdCluster> {
         @Override
         public boolean accept(EtcdCluster next, EtcdCluster previous) {
-            return !Objects.equals(next.getMetadata().getGeneration(), previous.getMetadata().getGeneration())
-                    || !Objects.equals(next.getMetadata().getUid(), previous.getMetadata().getUid())
-                    || !Objects.equals(next.getMetadata().getAnnotations(), previous.getMetadata().getAnnotations());
+            return !Objects.equals(
+                            next.getMetadata().getGeneration(),
+                            previous.getMetadata().getGeneration())
+                    || !Objects.equals(
+                            next.getMetadata().getUid(), previous.getMetadata().getUid())
+                    || !Objects.equals(
+                            next.getMetadata().getAnnotations(),
+                            previous.getMetadata().getAnnotations());
         }
     }
 }

@@ -114,7 +114,8 @@ final class GrpcEtcdAdmin implements EtcdAdmin {
 
     @Override
     public void promote(String via, long id) throws IOException {
-        MemberPromoteRequest request = MemberPromoteRequest.newBuilder().setID(id).build();
+        MemberPromoteRequest request =
+                MemberPromoteRequest.newBuilder().setID(id).build();
         call(via, ClusterGrpc.getMemberPromoteMethod(), request, CHANGE_TIMEOUT);
     }
 
@@ -126,7 +127,8 @@ final class GrpcEtcdAdmin implements EtcdAdmin {
 
     @Override
     public void moveLeader(String leader, long id) throws IOException {
-        MoveLeaderRequest request = MoveLeaderRequest.newBuilder().setTargetID(id).build();
+        MoveLeaderRequest request =
+                MoveLeaderRequest.newBuilder().setTargetID(id).build();
         call(leader, MaintenanceGrpc.getMoveLeaderMethod(), request, CHANGE_TIMEOUT);
     }
 

@@ -12,10 +12,7 @@ import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.AffinityBuilder;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
-import io.fabric8.kubernetes.api.model.ContainerPortBuilder;
-import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.EnvVarBuilder;
-import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -23,8 +20,6 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodReadinessGate;
 import io.fabric8.kubernetes.api.model.PodSecurityContext;
 import io.fabric8.kubernetes.api.model.PodSecurityContextBuilder;
-import io.fabric8.kubernetes.api.model.Probe;
-import io.fabric8.kubernetes.api.model.ProbeBuilder;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
@@ -47,7 +42,6 @@ public final class MemberPods {
     public static final String DATA_VOLUME = "etcd-data";
     public static final String DATA_MOUNT = "/var/etcd";
     public static final String DATA_DIR = DATA_MOUNT + "/data";
-
 
     private static final long IMAGE_GROUP = 1000;
     private static final String OPERATOR_TLS = "/etc/etcdtls/operator/etcd-tls";
@@ -151,13 +145,14 @@ public final class MemberPods {
 
     /** The claim of a new member, if the spec asks for one. */
     public Optional<PersistentVolumeClaim> claim(String name) {
-        return Optional.ofNullable(policy.persistentVolumeClaimSpec()).map(claim -> new PersistentVolumeClaimBuilder()
-                .withMetadata(Labels.metadata(cluster, name)
-                        .addToLabels(Labels.NODE, name)
-                        .addToAnnotations(annotations())
-                        .build())
-                .withSpec(claim)
-                .build());
+        return Optional.ofNullable(policy.persistentVolumeClaimSpec())
+                .map(claim -> new PersistentVolumeClaimBuilder()
+                        .withMetadata(Labels.metadata(cluster, name)
+                                .addToLabels(Labels.NODE, name)
+                                .addToAnnotations(annotations())
+                                .build())
+                        .withSpec(claim)
+                        .build());
     }
 
     /** What a new member's claim records about it. */
@@ -212,7 +207,11 @@ public final class MemberPods {
                         : data.withNewEmptyDir().endEmptyDir())
                 .build());
         mounts.add(mount(DATA_VOLUME, DATA_MOUNT));
-        volumes.add(new VolumeBuilder().withName("tmp").withNewEmptyDir().endEmptyDir().build());
+        volumes.add(new VolumeBuilder()
+                .withName("tmp")
+                .withNewEmptyDir()
+                .endEmptyDir()
+                .build());
         mounts.add(mount("tmp", "/tmp"));
         addSecret("member-peer-tls", spec.tls().peerSecret(), EtcdContainer.PEER_TLS, volumes, mounts);
         addSecret("member-server-tls", spec.tls().serverSecret(), EtcdContainer.SERVER_TLS, volumes, mounts);

@@ -58,7 +58,8 @@ record Observation(
     private boolean split() {
         return survey.reports().values().stream()
                         .filter(Report::linearizable)
-                        .map(report -> report.members().stream().map(Member::getID).collect(Collectors.toSet()))
+                        .map(report ->
+                                report.members().stream().map(Member::getID).collect(Collectors.toSet()))
                         .distinct()
                         .count()
                 > 1;
@@ -66,7 +67,8 @@ record Observation(
 
     private ClusterState.Claim claimState(PersistentVolumeClaim claim, MemberPods template) {
         return new ClusterState.Claim(
-                Labels.annotation(claim, Labels.SEED).equals(cluster.getMetadata().getUid()),
+                Labels.annotation(claim, Labels.SEED)
+                        .equals(cluster.getMetadata().getUid()),
                 claim.getSpec().getVolumeName() != null,
                 template.outdated(Labels.annotation(claim, Labels.IMAGE), Labels.annotation(claim, Labels.TEMPLATE)));
     }
@@ -117,8 +119,8 @@ record Observation(
 
     /** Called before a member is added, when all members have reported their versions. */
     void checkVersionChange() throws InvalidSpecException {
-        boolean changed =
-                pods.values().stream().noneMatch(pod -> Labels.annotation(pod, Labels.VERSION).equals(spec.version()));
+        boolean changed = pods.values().stream()
+                .noneMatch(pod -> Labels.annotation(pod, Labels.VERSION).equals(spec.version()));
         OptionalInt target = minor(spec.version());
         OptionalInt running = lowestMinor();
         if (!changed || target.isEmpty() || running.isEmpty()) {
@@ -130,7 +132,8 @@ record Observation(
         }
         if (target.getAsInt() > from + 1) {
             throw new InvalidSpecException(
-                    "spec.version", "cannot skip a minor version; upgrade from 3." + from + " to 3." + (from + 1) + " first");
+                    "spec.version",
+                    "cannot skip a minor version; upgrade from 3." + from + " to 3." + (from + 1) + " first");
         }
     }
 

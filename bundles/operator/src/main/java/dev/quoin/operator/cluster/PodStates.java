@@ -32,8 +32,8 @@ final class PodStates {
                 .map(ready -> time(ready.getLastTransitionTime(), created))
                 .orElse(created);
         boolean ready = isTrue(pod, "Ready");
-        boolean hasGate =
-                pod.getSpec().getReadinessGates().stream().anyMatch(it -> Labels.VOTER_GATE.equals(it.getConditionType()));
+        boolean hasGate = pod.getSpec().getReadinessGates().stream()
+                .anyMatch(it -> Labels.VOTER_GATE.equals(it.getConditionType()));
         for (Flag flag : Flag.values()) {
             boolean holds =
                     switch (flag) {
@@ -45,11 +45,15 @@ final class PodStates {
                             condition(pod, "PodScheduled")
                                     .filter(it -> "Unschedulable".equals(it.getReason()))
                                     .isPresent();
-                        case CRASHING -> status(pod).getContainerStatuses().stream().anyMatch(PodStates::crashing);
-                        case OVERDUE -> !ready && now.isAfter(notReadySince.plusSeconds(spec.unhealthyTimeoutInSecond()));
+                        case CRASHING ->
+                            status(pod).getContainerStatuses().stream().anyMatch(PodStates::crashing);
+                        case OVERDUE ->
+                            !ready && now.isAfter(notReadySince.plusSeconds(spec.unhealthyTimeoutInSecond()));
                         case OUTDATED -> template.outdated(image(pod), Labels.annotation(pod, Labels.TEMPLATE));
-                        case SEED -> Labels.annotation(pod, Labels.CLUSTER_STATE).equals("new");
-                        case RESTARTED -> !Labels.annotation(pod, Labels.RESTARTED).isEmpty();
+                        case SEED ->
+                            Labels.annotation(pod, Labels.CLUSTER_STATE).equals("new");
+                        case RESTARTED ->
+                            !Labels.annotation(pod, Labels.RESTARTED).isEmpty();
                         case GATED -> hasGate && !isTrue(pod, Labels.VOTER_GATE);
                     };
             if (holds) {
@@ -72,7 +76,8 @@ final class PodStates {
 
     /** Why a container of the pod does not run, such as {@code ImagePullBackOff}. */
     static Optional<String> problem(Pod pod) {
-        return Stream.concat(status(pod).getInitContainerStatuses().stream(), status(pod).getContainerStatuses().stream())
+        return Stream.concat(
+                        status(pod).getInitContainerStatuses().stream(), status(pod).getContainerStatuses().stream())
                 .filter(it -> it.getState() != null && it.getState().getWaiting() != null)
                 .filter(it -> !Set.of("PodInitializing", "ContainerCreating", "null")
                         .contains(String.valueOf(it.getState().getWaiting().getReason())))

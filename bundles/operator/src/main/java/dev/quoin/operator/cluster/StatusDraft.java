@@ -127,7 +127,8 @@ final class StatusDraft {
         versions(seen);
         availability(state, step);
         if (step instanceof Step.Wait wait) {
-            reason(wait.reason() + seen.problem().map(problem -> " (" + problem + ")").orElse(""));
+            reason(wait.reason()
+                    + seen.problem().map(problem -> " (" + problem + ")").orElse(""));
         }
     }
 
@@ -136,7 +137,8 @@ final class StatusDraft {
                 .filter(Member::healthy)
                 .map(Member::name)
                 .toList();
-        Set<String> unready = new TreeSet<>(state.quorum() ? Set.of() : state.pods().keySet());
+        Set<String> unready =
+                new TreeSet<>(state.quorum() ? Set.of() : state.pods().keySet());
         state.members().forEach(member -> unready.add(member.name()));
         ready.forEach(unready::remove);
         members = new ClusterStatus.Members(
@@ -163,7 +165,11 @@ final class StatusDraft {
 
     private void progress(Observation seen, ClusterState state) {
         if (state.upgrading()) {
-            set(UPGRADING, true, "Cluster upgrading", "upgrading to " + seen.spec().version());
+            set(
+                    UPGRADING,
+                    true,
+                    "Cluster upgrading",
+                    "upgrading to " + seen.spec().version());
         } else {
             conditions.remove(UPGRADING);
         }
@@ -207,7 +213,8 @@ final class StatusDraft {
         } else if (why.equals(before.reason()) && Objects.equals(message, before.message())) {
             conditions.put(type, before);
         } else {
-            conditions.put(type, new Condition(type, status, now.toString(), before.lastTransitionTime(), why, message));
+            conditions.put(
+                    type, new Condition(type, status, now.toString(), before.lastTransitionTime(), why, message));
         }
     }
 

@@ -54,7 +54,8 @@ final class StepRunner {
             start(start.name());
         } else if (step instanceof Step.Promote promote) {
             etcd.promote(via(), promote.member().id());
-            events.normal(cluster, "Member Promoted", "Learner " + promote.member().name() + " promoted to a voter");
+            events.normal(
+                    cluster, "Member Promoted", "Learner " + promote.member().name() + " promoted to a voter");
         } else if (step instanceof Step.OpenGate gate) {
             openGate(pod(gate.name()), now);
         } else if (step instanceof Step.RestartMember restart) {
@@ -76,7 +77,8 @@ final class StepRunner {
     private void bootstrap(@Nullable String claim) throws InvalidSpecException {
         String name = claim == null ? template.newName() : claim;
         validateNewMember();
-        boolean onClaim = ensureClaim(name, Map.of(Labels.SEED, cluster.getMetadata().getUid()));
+        boolean onClaim =
+                ensureClaim(name, Map.of(Labels.SEED, cluster.getMetadata().getUid()));
         objects.create(template.seed(name, UUID.randomUUID().toString(), onClaim));
         added(name);
     }

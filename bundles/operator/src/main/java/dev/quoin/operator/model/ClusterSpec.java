@@ -21,7 +21,10 @@ public record ClusterSpec(
         @Nullable Schedule defragmentation) {
 
     /** Names of the Secrets for static TLS; null where a connection is not encrypted. */
-    public record Tls(@Nullable String peerSecret, @Nullable String serverSecret, @Nullable String operatorSecret) {
+    public record Tls(
+            @Nullable String peerSecret,
+            @Nullable String serverSecret,
+            @Nullable String operatorSecret) {
         public boolean peer() {
             return peerSecret != null;
         }

@@ -39,7 +39,8 @@ public record ClusterStatus(
     /** Names of members. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
-    public record Members(@Nullable List<String> ready, @Nullable List<String> unready) {}
+    public record Members(
+            @Nullable List<String> ready, @Nullable List<String> unready) {}
 
     /** One aspect of the cluster's state; the times are RFC 3339. */
     @JsonIgnoreProperties(ignoreUnknown = true)

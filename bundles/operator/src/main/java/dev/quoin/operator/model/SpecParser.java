@@ -58,11 +58,14 @@ final class SpecParser {
 
     record TlsPolicy(@JsonProperty("static") @Nullable StaticTls secrets) {}
 
-    record StaticTls(@Nullable MemberSecrets member, @Nullable String operatorSecret) {}
+    record StaticTls(
+            @Nullable MemberSecrets member, @Nullable String operatorSecret) {}
 
-    record MemberSecrets(@Nullable String peerSecret, @Nullable String serverSecret) {}
+    record MemberSecrets(
+            @Nullable String peerSecret, @Nullable String serverSecret) {}
 
-    record Defragmentation(@Nullable String schedule, @Nullable Long intervalInSecond) {}
+    record Defragmentation(
+            @Nullable String schedule, @Nullable Long intervalInSecond) {}
 
     private SpecParser() {}
 
@@ -197,7 +200,8 @@ final class SpecParser {
             }
         } catch (RuntimeException e) {
             throw new InvalidSpecException(
-                    "spec.defragmentation.schedule", "must be five cron fields such as \"0 3 * * *\": " + e.getMessage());
+                    "spec.defragmentation.schedule",
+                    "must be five cron fields such as \"0 3 * * *\": " + e.getMessage());
         }
         throw new InvalidSpecException("spec.defragmentation.schedule", "matches no date");
     }

@@ -76,7 +76,8 @@ public record ClusterState(
      * @param peers the names in its {@code --initial-cluster}
      * @param defragmentationDue since when it is due; null if it is not
      */
-    public record Pod(Set<Flag> flags, Set<String> peers, @Nullable Instant defragmentationDue) {
+    public record Pod(
+            Set<Flag> flags, Set<String> peers, @Nullable Instant defragmentationDue) {
         public boolean is(Flag flag) {
             return flags.contains(flag);
         }

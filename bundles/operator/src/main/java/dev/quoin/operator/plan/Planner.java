@@ -127,11 +127,9 @@ public final class Planner {
             return !member.foreign() && !member.started() && !state.claims().containsKey(member.name());
         }
         // etcd refuses to join if --initial-cluster differs from the member list.
-        boolean stalePeers = !member.started() && !member.healthy() && !pod.peers().equals(names);
-        return pod.alive()
-                && !stalePeers
-                && !pod.is(Flag.OUTDATED)
-                && !(pod.is(Flag.CRASHING) && pod.is(Flag.OVERDUE));
+        boolean stalePeers =
+                !member.started() && !member.healthy() && !pod.peers().equals(names);
+        return pod.alive() && !stalePeers && !pod.is(Flag.OUTDATED) && !(pod.is(Flag.CRASHING) && pod.is(Flag.OVERDUE));
     }
 
     private Optional<Step> awaitHealth() {

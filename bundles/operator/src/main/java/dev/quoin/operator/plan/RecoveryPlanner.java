@@ -36,9 +36,10 @@ final class RecoveryPlanner {
         }
         return Optional.of(state.claims().entrySet().stream()
                 .findFirst()
-                .<Step>map(claim -> claim.getValue().outdated() && !claim.getValue().bound()
-                        ? new Step.DeleteClaim(claim.getKey())
-                        : new Step.Bootstrap(claim.getKey()))
+                .<Step>map(claim ->
+                        claim.getValue().outdated() && !claim.getValue().bound()
+                                ? new Step.DeleteClaim(claim.getKey())
+                                : new Step.Bootstrap(claim.getKey()))
                 .orElseGet(() -> new Step.Bootstrap(null)));
     }
 
@@ -83,7 +84,9 @@ final class RecoveryPlanner {
         long withData = state.voters().stream()
                 .filter(member -> {
                     Pod pod = state.pods().get(member.name());
-                    return !member.started() || state.claims().containsKey(member.name()) || (pod != null && pod.alive());
+                    return !member.started()
+                            || state.claims().containsKey(member.name())
+                            || (pod != null && pod.alive());
                 })
                 .count();
         return withData >= ClusterState.majority(state.voters().size());

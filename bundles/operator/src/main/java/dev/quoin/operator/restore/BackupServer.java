@@ -123,7 +123,8 @@ final class BackupServer implements AutoCloseable {
                 exchange.sendResponseHeaders(HttpURLConnection.HTTP_FORBIDDEN, -1);
                 return;
             }
-            exchange.sendResponseHeaders(HttpURLConnection.HTTP_OK, offer.snapshot().size());
+            exchange.sendResponseHeaders(
+                    HttpURLConnection.HTTP_OK, offer.snapshot().size());
             Files.copy(offer.snapshot().file(), exchange.getResponseBody());
         }
     }

@@ -58,7 +58,8 @@ public final class RestoreMember {
             flags.put(parts.length == 2 ? parts[0] : "", parts[parts.length - 1]);
         }
         if (!flags.keySet().equals(FLAGS)) {
-            log.println(COMMAND + " is run by the operator in the first pod of a restored cluster; create an EtcdRestore");
+            log.println(
+                    COMMAND + " is run by the operator in the first pod of a restored cluster; create an EtcdRestore");
             return 2;
         }
         try {
@@ -90,7 +91,8 @@ public final class RestoreMember {
             command.add("--initial-cluster-token=" + flag("cluster-token"));
             command.add("--bump-revision=" + flag("bump-revision"));
             command.add("--mark-compacted");
-            Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+            Process process =
+                    new ProcessBuilder(command).redirectErrorStream(true).start();
             try (InputStream output = process.getInputStream()) {
                 output.transferTo(log);
             }

@@ -61,12 +61,7 @@ public final class RestoreReconciler implements Reconciler<EtcdRestore>, AutoClo
         results.add(0, "result", "succeeded");
         results.add(0, "result", "failed");
         this.services = new RestoreRun.Services(
-                kubernetes,
-                new Events(kubernetes, scope.podName()),
-                results,
-                backups,
-                server,
-                operator);
+                kubernetes, new Events(kubernetes, scope.podName()), results, backups, server, operator);
         this.scope = scope;
         this.clock = clock;
     }

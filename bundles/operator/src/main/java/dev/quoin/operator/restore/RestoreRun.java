@@ -104,7 +104,8 @@ final class RestoreRun {
         refuseSecondRestore(target);
         services.operator().image();
         write(RestoreStatus.VERIFYING, null);
-        Snapshot snapshot = services.backups().fetch(spec.location(), namespace, text -> write(RestoreStatus.VERIFYING, text));
+        Snapshot snapshot =
+                services.backups().fetch(spec.location(), namespace, text -> write(RestoreStatus.VERIFYING, text));
         // Clients may have seen the revisions of an earlier restore of the same backup.
         long revision = Math.max(snapshot.revision(), target.restoredRevision()) + spec.revisionBump();
         try {
@@ -119,14 +120,19 @@ final class RestoreRun {
         }
         String member = new MemberPods(cluster, clusterSpec).newName();
         return new RestoreStatus.Plan(
-                spec.cluster(), cluster.getMetadata().getUid(), member, snapshot.sha256(), snapshot.revision(), revision);
+                spec.cluster(),
+                cluster.getMetadata().getUid(),
+                member,
+                snapshot.sha256(),
+                snapshot.revision(),
+                revision);
     }
 
     static void refuseNewerFormat(String storage, String cluster) throws IOException {
         String minor = "3\\.\\d\\..*";
         if (storage.matches(minor) && cluster.matches(minor) && storage.charAt(2) > Math.max('5', cluster.charAt(2))) {
-            throw new IOException("the backup has storage version " + storage
-                    + ", which etcd " + cluster + " cannot read: raise spec.version of the EtcdCluster");
+            throw new IOException("the backup has storage version " + storage + ", which etcd " + cluster
+                    + " cannot read: raise spec.version of the EtcdCluster");
         }
     }
 
@@ -135,8 +141,11 @@ final class RestoreRun {
         if (target.claimedBy().isEmpty() || target.claimedBy().equals(id)) {
             return;
         }
-        for (EtcdRestore other :
-                kubernetes.resources(EtcdRestore.class).inNamespace(namespace).list().getItems()) {
+        for (EtcdRestore other : kubernetes
+                .resources(EtcdRestore.class)
+                .inNamespace(namespace)
+                .list()
+                .getItems()) {
             if (other.getMetadata().getUid().equals(target.claimedBy()) && !RestoreReconciler.finished(other)) {
                 throw new IOException("EtcdRestore " + other.getMetadata().getName()
                         + " is restoring this cluster; delete it first to use another backup");
@@ -191,12 +200,14 @@ final class RestoreRun {
         }
         // All that can fail without Kubernetes comes before the first deletion.
         ClusterSpec spec = specOf(target.cluster());
-        Pod wanted = SeedPod.pod(target.cluster(), spec, planned, id, services.operator().image());
+        Pod wanted = SeedPod.pod(
+                target.cluster(), spec, planned, id, services.operator().image());
         publish(SeedPod.secret(restore, planned, offer(planned, RestoreStatus.RESTORING)));
         if (pod == null) {
             List<String> retained = target.removeMembersExcept(planned.member());
             if (!retained.isEmpty()) {
-                services.events().normal(restore, "VolumesRetained", "Kept the old claims " + String.join(", ", retained));
+                services.events()
+                        .normal(restore, "VolumesRetained", "Kept the old claims " + String.join(", ", retained));
             }
             new MemberPods(target.cluster(), spec).claim(planned.member()).ifPresent(this::createIfAbsent);
             kubernetes.resource(wanted).create();
@@ -205,7 +216,9 @@ final class RestoreRun {
             kubernetes.resource(pod).delete();
         }
         String problem = pod == null ? "" : SeedPod.problem(pod);
-        write(RestoreStatus.RESTORING, "waiting for pod " + planned.member() + (problem.isEmpty() ? "" : ": " + problem));
+        write(
+                RestoreStatus.RESTORING,
+                "waiting for pod " + planned.member() + (problem.isEmpty() ? "" : ": " + problem));
         return Optional.of(POLL);
     }
 
@@ -249,7 +262,8 @@ final class RestoreRun {
         try {
             return ClusterSpec.parse(cluster.getSpec());
         } catch (InvalidSpecException e) {
-            throw new IOException("EtcdCluster " + cluster.getMetadata().getName() + " is invalid: " + e.getMessage(), e);
+            throw new IOException(
+                    "EtcdCluster " + cluster.getMetadata().getName() + " is invalid: " + e.getMessage(), e);
         }
     }
 
@@ -263,7 +277,8 @@ final class RestoreRun {
                     .delete();
         }
         String phase = failure == null ? RestoreStatus.SUCCEEDED : RestoreStatus.FAILED;
-        Statuses.write(kubernetes, restore, new RestoreStatus(phase, failure == null, failure, null, generation(), plan));
+        Statuses.write(
+                kubernetes, restore, new RestoreStatus(phase, failure == null, failure, null, generation(), plan));
         services.results().add(1, "result", failure == null ? "succeeded" : "failed");
         if (failure == null) {
             long revision = Objects.requireNonNull(plan).newRevision();

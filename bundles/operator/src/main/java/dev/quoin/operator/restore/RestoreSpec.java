@@ -14,7 +14,8 @@ record RestoreSpec(String cluster, Location location, long revisionBump) {
     static RestoreSpec parse(@Nullable JsonNode json) throws InvalidSpecException {
         SpecFields spec = SpecFields.of(json);
         long bump = spec.number("revisionBump", BUMP_MAX);
-        return new RestoreSpec(cluster(json), Location.parse(spec, "backupStorageType"), bump == 0 ? DEFAULT_BUMP : bump);
+        return new RestoreSpec(
+                cluster(json), Location.parse(spec, "backupStorageType"), bump == 0 ? DEFAULT_BUMP : bump);
     }
 
     static String cluster(@Nullable JsonNode json) throws InvalidSpecException {

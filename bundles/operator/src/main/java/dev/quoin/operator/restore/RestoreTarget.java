@@ -73,8 +73,12 @@ record RestoreTarget(KubernetesClient kubernetes, EtcdCluster cluster) {
     List<String> removeMembersExcept(String member) {
         String namespace = cluster.getMetadata().getNamespace();
         Map<String, String> labels = Labels.of(cluster);
-        for (Pod pod :
-                kubernetes.pods().inNamespace(namespace).withLabels(labels).list().getItems()) {
+        for (Pod pod : kubernetes
+                .pods()
+                .inNamespace(namespace)
+                .withLabels(labels)
+                .list()
+                .getItems()) {
             if (!pod.getMetadata().getName().equals(member)) {
                 kubernetes.resource(pod).delete();
                 // On a lost node the pod stays Terminating; it must not count as a member meanwhile.

@@ -59,7 +59,9 @@ final class SeedPod {
                 .withTerminationMessagePolicy("FallbackToLogsOnError");
         if (spec.version().matches("3\\.[0-7]\\..*")) {
             // Versions before 3.5 do not know some records of newer databases.
-            String level = spec.version().matches("3\\.[0-2]\\..*") ? "3.3" : spec.version().substring(0, 3);
+            String level = spec.version().matches("3\\.[0-2]\\..*")
+                    ? "3.3"
+                    : spec.version().substring(0, 3);
             restore.addNewEnv().withName("QUOIN_ETCDCTL_LEVEL").withValue(level).endEnv();
         }
         // Optional, because the Secret is deleted after the restore and the pod must still restart.

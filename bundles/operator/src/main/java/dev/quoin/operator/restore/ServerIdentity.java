@@ -43,7 +43,8 @@ record ServerIdentity(SSLContext context, String certificate) {
             context.init(factory.getKeyManagers(), null, null);
             return new ServerIdentity(
                     context,
-                    Base64.getEncoder().encodeToString(keys.getCertificate(ALIAS).getEncoded()));
+                    Base64.getEncoder()
+                            .encodeToString(keys.getCertificate(ALIAS).getEncoded()));
         } catch (GeneralSecurityException e) {
             throw new IOException("failed to create a certificate: " + e.getMessage(), e);
         } finally {

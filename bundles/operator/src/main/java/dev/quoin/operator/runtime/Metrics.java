@@ -80,8 +80,10 @@ public final class Metrics {
         private static String labelText(String... labels) {
             StringBuilder text = new StringBuilder();
             for (int i = 0; i < labels.length; i += 2) {
-                String value =
-                        labels[i + 1].replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
+                String value = labels[i + 1]
+                        .replace("\\", "\\\\")
+                        .replace("\"", "\\\"")
+                        .replace("\n", "\\n");
                 text.append(i == 0 ? "" : ",").append(labels[i] + "=\"" + value + "\"");
             }
             return text.toString();

@@ -69,7 +69,9 @@ public record SpecFields(JsonNode json, String path) {
             }
         }
         if (json.hasNonNull(field)
-                && !(json.path(field).isArray() && json.path(field).size() == texts.size() && texts.size() <= countMax)) {
+                && !(json.path(field).isArray()
+                        && json.path(field).size() == texts.size()
+                        && texts.size() <= countMax)) {
             throw invalid(field, "must be a list of at most " + countMax + " strings");
         }
         return texts;

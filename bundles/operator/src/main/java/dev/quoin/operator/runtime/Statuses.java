@@ -16,7 +16,8 @@ public final class Statuses {
     /** The resource as it is now; empty if it was deleted, even if another has its name. */
     public static <R extends CustomResource<?, ?>> Optional<R> current(KubernetesClient kubernetes, R known) {
         return Optional.ofNullable(kubernetes.resource(known).get())
-                .filter(it -> it.getMetadata().getUid().equals(known.getMetadata().getUid()))
+                .filter(it ->
+                        it.getMetadata().getUid().equals(known.getMetadata().getUid()))
                 .filter(it -> !it.isMarkedForDeletion());
     }
 

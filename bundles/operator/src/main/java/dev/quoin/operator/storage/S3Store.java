@@ -120,7 +120,8 @@ final class S3Store implements BackupStore {
     }
 
     private void putParts(String key, InputStream content) throws IOException {
-        String id = client.createMultipartUpload(it -> it.bucket(bucket).key(key).contentType(CONTENT_TYPE))
+        String id = client.createMultipartUpload(
+                        it -> it.bucket(bucket).key(key).contentType(CONTENT_TYPE))
                 .uploadId();
         try {
             List<CompletedPart> parts = new ArrayList<>();

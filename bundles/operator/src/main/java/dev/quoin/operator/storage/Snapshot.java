@@ -32,7 +32,8 @@ public record Snapshot(Path file, long size, String sha256, long revision, Strin
         transfer.begin("verifying the snapshot");
         try {
             if (!SavedDigest.verify(new LocalDisk(), file)) {
-                throw new DamagedImageException("has no SHA-256 at its end: it is truncated, or not from snapshot save");
+                throw new DamagedImageException(
+                        "has no SHA-256 at its end: it is truncated, or not from snapshot save");
             }
             try (BboltFile database = BboltFile.open(new LocalDisk(), file)) {
                 long revision = readAll(database, transfer);
@@ -46,7 +47,9 @@ public record Snapshot(Path file, long size, String sha256, long revision, Strin
             }
         } catch (DamagedImageException e) {
             throw new IOException(
-                    "the snapshot is not valid: " + String.valueOf(e.getMessage()).replace(file + ": ", ""), e);
+                    "the snapshot is not valid: "
+                            + String.valueOf(e.getMessage()).replace(file + ": ", ""),
+                    e);
         }
     }
 

@@ -11,7 +11,10 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.dsl.base.CustomResourceDefinitionContext;
 import io.fabric8.kubernetes.client.server.mock.KubernetesCrudDispatcher;
 import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
@@ -76,7 +79,13 @@ final class ClusterReconcilerTest {
     static void startServer() {
         server = new KubernetesMockServer(new Context(), new MockWebServer(), new HashMap<>(), new Dispatcher(), false);
         server.init(InetAddress.getLoopbackAddress(), 0);
-        client = server.createClient(builder -> builder.editOrNewConfig().withRequestTimeout(60_000).endConfig());
+        client = new KubernetesClientBuilder()
+                .withConfig(new ConfigBuilder(Config.empty())
+                        .withMasterUrl(server.url("/"))
+                        .withHttp2Disable(true)
+                        .withRequestTimeout(60_000)
+                        .build())
+                .build();
     }
 
     @AfterAll
@@ -87,7 +96,8 @@ final class ClusterReconcilerTest {
 
     @BeforeEach
     void createNamespace(TestInfo test) {
-        cluster = new MockCluster(client, test.getTestMethod().orElseThrow().getName().toLowerCase(Locale.ROOT));
+        cluster = new MockCluster(
+                client, test.getTestMethod().orElseThrow().getName().toLowerCase(Locale.ROOT));
     }
 
     private List<String> running(String fields) {
@@ -103,7 +113,9 @@ final class ClusterReconcilerTest {
     }
 
     private List<String> verbs() {
-        return cluster.etcd.calls.stream().map(call -> call.replaceFirst(" .*", "")).toList();
+        return cluster.etcd.calls.stream()
+                .map(call -> call.replaceFirst(" .*", ""))
+                .toList();
     }
 
     @Test
@@ -121,18 +133,29 @@ final class ClusterReconcilerTest {
         assertThat(verbs()).containsExactly("learner", "promote", "learner", "promote");
         List<String> pods = cluster.names(Pod.class);
         assertThat(cluster.status())
-                .matches(it -> it.phase().equals("Running") && it.size() == 3 && it.members().ready().equals(pods))
-                .matches(it -> it.serviceName().equals("db-client") && it.currentVersion().equals("3.5.33"));
+                .matches(it -> it.phase().equals("Running")
+                        && it.size() == 3
+                        && it.members().ready().equals(pods))
+                .matches(it -> it.serviceName().equals("db-client")
+                        && it.currentVersion().equals("3.5.33"));
         assertThat(cluster.conditions()).containsExactly(AVAILABLE);
         assertThat(cluster.names(Service.class)).containsExactly("db", "db-client");
-        assertThat(cluster.all(PodDisruptionBudget.class).get(0).getSpec().getMinAvailable().getIntVal()).isEqualTo(2);
+        assertThat(cluster.all(PodDisruptionBudget.class)
+                        .get(0)
+                        .getSpec()
+                        .getMinAvailable()
+                        .getIntVal())
+                .isEqualTo(2);
         assertThat(pods).hasSize(3).allSatisfy(name -> {
             Pod pod = cluster.pod(name);
             assertThat(cluster.events()).contains("New Member Added: New member " + name + " added to cluster");
             assertThat(pod.getMetadata().getLabels())
                     .isEqualTo(Map.of("app", "etcd", "etcd_cluster", "db", "etcd_node", name));
-            assertThat(pod.getMetadata().getAnnotations()).containsEntry("etcd.version", "3.5.33").doesNotContainValue("new");
-            assertThat(pod.getStatus().getConditions()).hasSameSizeAs(pod.getSpec().getReadinessGates());
+            assertThat(pod.getMetadata().getAnnotations())
+                    .containsEntry("etcd.version", "3.5.33")
+                    .doesNotContainValue("new");
+            assertThat(pod.getStatus().getConditions())
+                    .hasSameSizeAs(pod.getSpec().getReadinessGates());
         });
         assertThat(cluster.metrics.text()).contains("\netcd_operator_controller_clusters_created 1\n");
         String version = cluster.resource().getMetadata().getResourceVersion();
@@ -207,8 +230,11 @@ final class ClusterReconcilerTest {
         cluster.settle();
         assertThat(cluster.all(Pod.class)).isEmpty();
         assertThat(cluster.status().phase()).isEqualTo("Failed");
-        assertThat(cluster.events()).filteredOn(event -> event.startsWith("Quorum Lost")).hasSize(1);
-        assertThat(cluster.metrics.text()).contains("clusters_failed 1\n", "reconcile_failed{Reason=\"lost quorum\"} 2");
+        assertThat(cluster.events())
+                .filteredOn(event -> event.startsWith("Quorum Lost"))
+                .hasSize(1);
+        assertThat(cluster.metrics.text())
+                .contains("clusters_failed 1\n", "reconcile_failed{Reason=\"lost quorum\"} 2");
     }
 
     @Test
@@ -261,10 +287,14 @@ final class ClusterReconcilerTest {
     void refusesChangesThatCannotWork() {
         running(SPEC + "size: 1");
         Map.of(
-                        "version: 3.4.23", "spec.version: cannot downgrade",
-                        "version: 3.7.1", "spec.version: cannot skip",
-                        SPEC + "TLS: {static: {member: {peerSecret: p}}}", "spec.TLS: cannot be turned on",
-                        SPEC + "pod: {priorityClassName: invalid}", "spec.pod: priorityClassName")
+                        "version: 3.4.23",
+                        "spec.version: cannot downgrade",
+                        "version: 3.7.1",
+                        "spec.version: cannot skip",
+                        SPEC + "TLS: {static: {member: {peerSecret: p}}}",
+                        "spec.TLS: cannot be turned on",
+                        SPEC + "pod: {priorityClassName: invalid}",
+                        "spec.pod: priorityClassName")
                 .forEach((fields, reason) -> {
                     cluster.apply("size: 1, " + fields);
                     cluster.settle();
@@ -291,7 +321,8 @@ final class ClusterReconcilerTest {
                   tolerations: [{key: k}], busyboxImage: "box:1", securityContext: {runAsUser: 7}}""";
         cluster.apply(fields);
         cluster.settle();
-        assertThat(cluster.status().reason()).isEqualTo("spec.TLS.static.member.peerSecret: Secret peer does not exist");
+        assertThat(cluster.status().reason())
+                .isEqualTo("spec.TLS.static.member.peerSecret: Secret peer does not exist");
         client.resource(new SecretBuilder()
                         .withNewMetadata()
                         .withName("peer")

@@ -32,7 +32,13 @@ final class FakeEtcd implements EtcdAdmin, EtcdAdmin.Connector {
 
     private String put(String peerUrl, boolean learner) {
         String name = peerUrl.replaceAll(".*//|\\..*", "");
-        members.put(name, Member.newBuilder().setID(++ids).addPeerURLs(peerUrl).setIsLearner(learner).build());
+        members.put(
+                name,
+                Member.newBuilder()
+                        .setID(++ids)
+                        .addPeerURLs(peerUrl)
+                        .setIsLearner(learner)
+                        .build());
         return name;
     }
 
@@ -41,8 +47,11 @@ final class FakeEtcd implements EtcdAdmin, EtcdAdmin.Connector {
         List<String> up = members.keySet().stream()
                 .filter(name -> urls.containsKey(name) && !down.contains(name))
                 .toList();
-        up.forEach(name -> members.put(name, members.get(name).toBuilder().setName(name).build()));
-        List<String> voters = members.keySet().stream().filter(name -> !members.get(name).getIsLearner()).toList();
+        up.forEach(name ->
+                members.put(name, members.get(name).toBuilder().setName(name).build()));
+        List<String> voters = members.keySet().stream()
+                .filter(name -> !members.get(name).getIsLearner())
+                .toList();
         boolean quorum = voters.stream().filter(up::contains).count() > voters.size() / 2;
         if (quorum && !up.contains(leader)) {
             leader = voters.stream().filter(up::contains).findFirst().orElseThrow();
@@ -67,7 +76,9 @@ final class FakeEtcd implements EtcdAdmin, EtcdAdmin.Connector {
 
     @Override
     public void promote(String via, long id) {
-        members.compute(name(id), (name, member) -> member.toBuilder().setIsLearner(false).build());
+        members.compute(
+                name(id),
+                (name, member) -> member.toBuilder().setIsLearner(false).build());
         calls.add("promote " + name(id));
     }
 

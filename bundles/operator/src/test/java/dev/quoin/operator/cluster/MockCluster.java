@@ -34,7 +34,8 @@ final class MockCluster {
     MockCluster(KubernetesClient client, String namespace) {
         this.client = client;
         this.namespace = namespace;
-        template.setMetadata(new ObjectMetaBuilder().withName("db").withNamespace(namespace).build());
+        template.setMetadata(
+                new ObjectMetaBuilder().withName("db").withNamespace(namespace).build());
     }
 
     /** Creates the cluster or replaces its spec, which is given as the fields of a YAML flow mapping. */
@@ -98,8 +99,12 @@ final class MockCluster {
         }
         Scope scope = new Scope(namespace, "operator", clusterWide);
         return new ClusterController(
-                        client, scope, new Events(client, "operator"), clusterMetrics, etcd, () -> Instant.now()
-                                .plus(clockOffset))
+                        client,
+                        scope,
+                        new Events(client, "operator"),
+                        clusterMetrics,
+                        etcd,
+                        () -> Instant.now().plus(clockOffset))
                 .reconcile(template);
     }
 

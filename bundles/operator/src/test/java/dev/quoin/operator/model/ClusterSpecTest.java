@@ -20,7 +20,8 @@ final class ClusterSpecTest {
     @Test
     void fillsInTheDefaultsOfCoreosOperator() throws Exception {
         assertThat(parse("unknown: 1, TLS: {}").image()).isEqualTo("quay.io/coreos/etcd:v3.2.13");
-        assertThat(parse("version: v3.3.18, repository: 'host.example:5000/a/etcd'").image())
+        assertThat(parse("version: v3.3.18, repository: 'host.example:5000/a/etcd'")
+                        .image())
                 .isEqualTo("host.example:5000/a/etcd:v3.3.18");
         assertThat(parse("version: 0.1.0-SNAPSHOT, repository: quoin").image()).isEqualTo("quoin:v0.1.0-SNAPSHOT");
     }
@@ -28,9 +29,13 @@ final class ClusterSpecTest {
     @Test
     void schedulesAreInUtc() throws Exception {
         Instant noon = Instant.parse("2026-03-01T12:00:10Z");
-        assertThat(parse("defragmentation: {schedule: '30 3 * * *'}").defragmentation().next(noon))
+        assertThat(parse("defragmentation: {schedule: '30 3 * * *'}")
+                        .defragmentation()
+                        .next(noon))
                 .isEqualTo("2026-03-02T03:30:00Z");
-        assertThat(parse("defragmentation: {intervalInSecond: 3600}").defragmentation().next(noon))
+        assertThat(parse("defragmentation: {intervalInSecond: 3600}")
+                        .defragmentation()
+                        .next(noon))
                 .isEqualTo("2026-03-01T13:00:00Z");
     }
 

@@ -19,7 +19,8 @@ final class PlannerPropertyTest {
     private static final int CHAOS_PASSES = 200;
     private static final int CALM_PASSES_MAX = 1000;
     private static final Set<Feature> MODERN = Set.of(Feature.LEADER_TRANSFER, Feature.LEARNERS);
-    private static final List<Set<Feature>> VERSIONS = List.of(MODERN, MODERN, Set.of(Feature.LEADER_TRANSFER), Set.of());
+    private static final List<Set<Feature>> VERSIONS =
+            List.of(MODERN, MODERN, Set.of(Feature.LEADER_TRANSFER), Set.of());
 
     private final Set<String> kinds = new TreeSet<>();
 

@@ -69,7 +69,9 @@ final class SimulatedCluster {
     }
 
     private List<String> voters() {
-        return members.keySet().stream().filter(name -> !members.get(name).learner).toList();
+        return members.keySet().stream()
+                .filter(name -> !members.get(name).learner)
+                .toList();
     }
 
     boolean quorum() {

@@ -220,7 +220,8 @@ final class RestoreReconcilerTest {
 
     @Test
     void backupOfANewerStorageVersionIsRefused() {
-        assertThatThrownBy(() -> RestoreRun.refuseNewerFormat("3.6.0", "3.5.33")).hasMessageContaining("spec.version");
+        assertThatThrownBy(() -> RestoreRun.refuseNewerFormat("3.6.0", "3.5.33"))
+                .hasMessageContaining("spec.version");
         assertThatCode(() -> {
                     RestoreRun.refuseNewerFormat("3.6.0", "3.6.14");
                     RestoreRun.refuseNewerFormat("", "3.4.23");
@@ -241,7 +242,8 @@ final class RestoreReconcilerTest {
                 .isEqualTo(403);
         assertThat(code(new Ticket(ticket.url() + "x", ticket.token(), ticket.certificate())))
                 .isEqualTo(403);
-        String stranger = ServerIdentity.generate(InetAddress.getLoopbackAddress(), new WorkDirectory(shared.resolve("x")))
+        String stranger = ServerIdentity.generate(
+                        InetAddress.getLoopbackAddress(), new WorkDirectory(shared.resolve("x")))
                 .certificate();
         assertThatThrownBy(() -> code(new Ticket(ticket.url(), ticket.token(), stranger)))
                 .isInstanceOf(SSLException.class);
@@ -410,7 +412,8 @@ final class RestoreReconcilerTest {
                 API.client(),
                 scope,
                 new Metrics(),
-                new BackupFetch(new Stores(API.client(), directory, false), new WorkDirectory(directory.resolve("work"))),
+                new BackupFetch(
+                        new Stores(API.client(), directory, false), new WorkDirectory(directory.resolve("work"))),
                 self,
                 new BackupServer(self, address -> identity),
                 () -> now);

@@ -59,8 +59,7 @@ final class StoresTest {
     @ParameterizedTest
     @ValueSource(strings = {"S3", "ABS", "GCS", "Volume"})
     void storesListsAndDeletes(String type) throws Exception {
-        List<String> keys =
-                List.of("a/b_v1_03:04:05", "a/b_v2 +&%41?#é", "a/b_v3", "a/b_v4", "a/b_v5");
+        List<String> keys = List.of("a/b_v1_03:04:05", "a/b_v2 +&%41?#é", "a/b_v3", "a/b_v4", "a/b_v5");
         try (BackupStore store = open(type)) {
             assertThat(store.list("a/b_v")).isEmpty();
             for (String key : keys) {
@@ -98,7 +97,8 @@ final class StoresTest {
         try (BackupStore store = open(type)) {
             put(store, "db", new byte[] {7});
             InputStream content = new SequenceInputStream(new ByteArrayInputStream(large), failing);
-            assertThatThrownBy(() -> store.put("db", content, large.length + 1L)).hasMessageContaining("timed out");
+            assertThatThrownBy(() -> store.put("db", content, large.length + 1L))
+                    .hasMessageContaining("timed out");
             assertThat(get(store, "db")).containsExactly(7);
             assertThat(S3.uploads).isEmpty();
 
