@@ -36,7 +36,7 @@ record AuthOperation(
         @Nullable String storm) implements Operation {
     static final String PASSWORD = "benchmark";
 
-    private static final int STORM_CLIENTS = 32;
+    private static final int STORM_CLIENTS_MAX = 32;
 
     @Override
     public Figures run(ServerProcess server) throws IOException, InterruptedException {
@@ -54,11 +54,12 @@ record AuthOperation(
 
     private Figures measure(ServerProcess server, ClientInterceptor token, ManagedChannel logins)
             throws IOException, InterruptedException {
+        int stormClients = Math.min(STORM_CLIENTS_MAX, clients / 3);
         AtomicBoolean finished = new AtomicBoolean();
-        CountDownLatch ended = new CountDownLatch(storm == null ? 0 : STORM_CLIENTS);
+        CountDownLatch ended = new CountDownLatch(storm == null ? 0 : stormClients);
         try (Connections to = new Connections(List.of(server), connections, List.of(token))) {
             new Load(to.channels(), clients, source).run(Math.min(requests, 10L * clients));
-            for (int i = 0; storm != null && i < STORM_CLIENTS; i++) {
+            for (int i = 0; storm != null && i < stormClients; i++) {
                 logIn(logins, login("user", storm), finished, ended);
             }
             Load load = new Load(to.channels(), clients, source);

@@ -8,8 +8,6 @@ import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -32,41 +30,33 @@ final class ClusterProcesses implements AutoCloseable {
     private final Subject subject;
     private final String cpus;
     private final int port;
+    private final boolean tls;
     private final List<ServerProcess> members = new ArrayList<>();
-    private final List<Path> directories = new ArrayList<>();
 
-    private ClusterProcesses(Subject subject, String cpus, int port) {
+    private ClusterProcesses(Subject subject, String cpus, boolean tls) {
         this.subject = subject;
         this.cpus = cpus;
-        this.port = port;
+        this.port = subject.port();
+        this.tls = tls;
     }
 
-    static ClusterProcesses start(Subject subject, String cpus, int port) throws IOException {
-        ClusterProcesses cluster = new ClusterProcesses(subject, cpus, port);
+    static ClusterProcesses start(Subject subject, String cpus, boolean tls) throws IOException {
+        ClusterProcesses cluster = new ClusterProcesses(subject, cpus, tls);
         for (int i = 0; i < MEMBERS; i++) {
             cluster.launch(i, MEMBERS, "new");
         }
         for (ServerProcess member : cluster.members) {
-            member.awaitHealth();
+            member.awaitReady();
         }
         return cluster;
     }
 
-    private void launch(int number, int members, String state) throws IOException {
-        String all = IntStream.range(0, members)
-                .mapToObj(i -> "m" + i + "=" + ServerProcess.peerUrl(port + i * PORT_STEP))
+    private void launch(int number, int size, String state) throws IOException {
+        String all = IntStream.range(0, size)
+                .mapToObj(i -> "m" + i + "=" + ServerProcess.peerUrl(port + i * PORT_STEP, tls))
                 .collect(Collectors.joining(","));
-        if (number == directories.size()) {
-            directories.add(Files.createTempDirectory("benchmark-" + subject.name() + "-"));
-        }
         List<String> membership = List.of("--initial-cluster=" + all, "--initial-cluster-state=" + state);
-        ServerProcess process = ServerProcess.launch(
-                subject, cpus, port + number * PORT_STEP, directories.get(number), "m" + number, membership);
-        if (number == this.members.size()) {
-            this.members.add(process);
-        } else {
-            this.members.set(number, process);
-        }
+        members.add(ServerProcess.launch(subject, cpus, port + number * PORT_STEP, tls, "m" + number, membership));
     }
 
     /** The members; an index stays a member's for ever. */
@@ -82,15 +72,15 @@ final class ClusterProcesses implements AutoCloseable {
                     return i;
                 }
             }
-            pause();
+            ServerProcess.pause(POLL_MILLIS);
         }
         throw new IOException(subject.name() + " has no leader");
     }
 
     /** Starts a member again that was killed, and waits until it serves. */
     void restart(int number) throws IOException {
-        launch(number, MEMBERS, "new");
-        members.get(number).awaitHealth();
+        members.get(number).launchAgain();
+        members.get(number).awaitReady();
     }
 
     /**
@@ -107,14 +97,13 @@ final class ClusterProcesses implements AutoCloseable {
             launch(MEMBERS, MEMBERS + 1, "existing");
             try (Connections added = new Connections(members.get(MEMBERS), 1)) {
                 while (revisionOrZero(added.channels().get(0)) < revision) {
-                    pause(CATCH_UP_POLL_MILLIS);
+                    ServerProcess.pause(CATCH_UP_POLL_MILLIS);
                 }
             }
             double seconds = (System.nanoTime() - begun) / 1e9;
             ClusterGrpc.newBlockingStub(leader)
                     .memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
             members.remove(MEMBERS).close();
-            directories.remove(MEMBERS);
             return seconds;
         }
     }
@@ -122,7 +111,7 @@ final class ClusterProcesses implements AutoCloseable {
     /** The id of the member to come. */
     private long announce(ManagedChannel through) throws IOException {
         MemberAddRequest request = MemberAddRequest.newBuilder()
-                .addPeerURLs(ServerProcess.peerUrl(port + MEMBERS * PORT_STEP))
+                .addPeerURLs(ServerProcess.peerUrl(port + MEMBERS * PORT_STEP, tls))
                 .build();
         long begun = System.nanoTime();
         while (true) {
@@ -136,7 +125,7 @@ final class ClusterProcesses implements AutoCloseable {
                 if (System.nanoTime() - begun > TimeUnit.SECONDS.toNanos(ADD_SECONDS_MAX)) {
                     throw new IOException("a member cannot be added", e);
                 }
-                pause();
+                ServerProcess.pause(POLL_MILLIS);
             }
         }
     }
@@ -178,18 +167,6 @@ final class ClusterProcesses implements AutoCloseable {
             sum += member.cpuSeconds();
         }
         return sum;
-    }
-
-    private static void pause() throws IOException {
-        pause(POLL_MILLIS);
-    }
-
-    private static void pause(long millis) throws IOException {
-        try {
-            TimeUnit.MILLISECONDS.sleep(millis);
-        } catch (InterruptedException e) {
-            throw new IOException("interrupted", e);
-        }
     }
 
     @Override

@@ -2,9 +2,7 @@ package dev.quoin.benchmark;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.DoubleSummaryStatistics;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
 /** The rounds of one operation against both. */
@@ -38,12 +36,6 @@ final class Comparison {
             ratios[i] = figure.applyAsDouble(quoin.get(i)) / figure.applyAsDouble(etcd.get(i));
         }
         return median(ratios);
-    }
-
-    /** The least and the most, with one decimal. */
-    static String range(double[] values) {
-        DoubleSummaryStatistics all = Arrays.stream(values).summaryStatistics();
-        return String.format(Locale.ROOT, "%.1f to %.1f", all.getMin(), all.getMax());
     }
 
     static double median(double[] values) {

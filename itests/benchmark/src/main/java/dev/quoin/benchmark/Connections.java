@@ -69,6 +69,11 @@ final class Connections implements AutoCloseable {
                 .build();
     }
 
+    /** A method whose requests stay bytes, and of whose responses only the length is read. */
+    static MethodDescriptor<byte[], Integer> counted(MethodDescriptor<?, ?> method) {
+        return raw(method).toBuilder(new Bytes(), new Length()).build();
+    }
+
     @Override
     public void close() {
         channels.forEach(ManagedChannel::shutdownNow);
@@ -85,6 +90,22 @@ final class Connections implements AutoCloseable {
         public byte[] parse(InputStream stream) {
             try {
                 return stream.readAllBytes();
+            } catch (IOException e) {
+                throw new IllegalStateException("reading a message from memory does not fail", e);
+            }
+        }
+    }
+
+    private static final class Length implements MethodDescriptor.Marshaller<Integer> {
+        @Override
+        public InputStream stream(Integer value) {
+            throw new UnsupportedOperationException("only for responses");
+        }
+
+        @Override
+        public Integer parse(InputStream stream) {
+            try {
+                return stream.available();
             } catch (IOException e) {
                 throw new IllegalStateException("reading a message from memory does not fail", e);
             }

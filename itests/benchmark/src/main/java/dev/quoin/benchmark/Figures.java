@@ -3,19 +3,18 @@ package dev.quoin.benchmark;
 import org.HdrHistogram.Histogram;
 
 /**
- * What one run of one operation against one server came to.
+ * The result of one run of one operation against one server.
  *
  * @param perSecond operations (or deliveries) a second
- * @param cpuPer100k server CPU seconds for 100,000 operations
+ * @param cpuMicros the server's CPU time for one operation
  */
-record Figures(double perSecond, double cpuPer100k, double p50Millis, double p99Millis, double p999Millis) {
+record Figures(double perSecond, double cpuMicros, double p50Millis, double p99Millis) {
 
     static Figures of(long operations, double seconds, double cpuSeconds, Histogram nanos) {
         return new Figures(
                 operations / seconds,
-                cpuSeconds / operations * 100_000,
+                cpuSeconds / operations * 1e6,
                 nanos.getValueAtPercentile(50) / 1e6,
-                nanos.getValueAtPercentile(99) / 1e6,
-                nanos.getValueAtPercentile(99.9) / 1e6);
+                nanos.getValueAtPercentile(99) / 1e6);
     }
 }

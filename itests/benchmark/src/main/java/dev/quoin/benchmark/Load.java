@@ -36,9 +36,9 @@ final class Load {
     private final AtomicLong repeated = new AtomicLong();
     private volatile @Nullable Status failure;
 
-    /** One request. */
+    /** One request, and the fewest bytes that a right response has. */
     @SuppressWarnings("ArrayRecordComponent") // sent as it is
-    record Request(MethodDescriptor<byte[], byte[]> method, byte[] message) {}
+    record Request(MethodDescriptor<byte[], Integer> method, byte[] message, long responseBytesMin) {}
 
     /** Makes the requests; any thread. */
     @FunctionalInterface
@@ -76,7 +76,7 @@ final class Load {
     }
 
     /** One client; its calls come one after the other, on the channel's event loop. */
-    private final class Client extends ClientCall.Listener<byte[]> {
+    private final class Client extends ClientCall.Listener<Integer> {
         private final ManagedChannel channel;
         private final CountDownLatch ended;
         private @Nullable Request request;
@@ -99,11 +99,18 @@ final class Load {
 
         private void send(Request next) {
             request = next;
-            ClientCall<byte[], byte[]> call = channel.newCall(next.method(), CallOptions.DEFAULT);
+            ClientCall<byte[], Integer> call = channel.newCall(next.method(), CallOptions.DEFAULT);
             call.start(this, new Metadata());
             call.request(2);
             call.sendMessage(next.message());
             call.halfClose();
+        }
+
+        @Override
+        public void onMessage(Integer bytes) {
+            if (bytes < Objects.requireNonNull(request).responseBytesMin()) {
+                failure = Status.DATA_LOSS.withDescription("a response of only " + bytes + " bytes");
+            }
         }
 
         @Override

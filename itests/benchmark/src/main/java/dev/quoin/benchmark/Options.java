@@ -1,49 +1,52 @@
 package dev.quoin.benchmark;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** What the command line says. */
 final class Options {
+    static final Path DEBIAN_ETCD = Path.of("/usr/bin/etcd");
+    static final String BOTH_CPUS = "0,1";
 
+    private static final int SMOKE_CLIENTS_MAX = 6;
+
+    final List<String> groups = new ArrayList<>();
     int rounds = 5;
     double scale = 1;
     String serverCpus = "0";
-    String only = "";
-    Path out = Path.of("distribution/docs/performance");
+    Path etcd = Path.of(System.getProperty("benchmark.peers", "."), "3.7", "etcd").normalize();
+    @Nullable Path loadTool;
     boolean smoke;
-    String tag = "bound";
-    boolean memoryOnly;
-    boolean cluster;
-    boolean proxies;
     int leaderKills = 40;
+    private Pattern only = Pattern.compile("");
 
     static Options parse(String[] args) {
         Options options = new Options();
         for (String arg : args) {
             String value = arg.substring(arg.indexOf('=') + 1);
             switch (arg.contains("=") ? arg.substring(0, arg.indexOf('=')) : arg) {
+                case "--member", "--cluster", "--proxies", "--starts", "--large", "--million" -> options.groups.add(arg);
+                case "--load-tool" -> {
+                    options.groups.add("--load-tool");
+                    options.loadTool = Path.of(value);
+                }
+                case "--etcd" -> options.etcd = Path.of(value).toAbsolutePath();
                 case "--rounds" -> options.rounds = Integer.parseInt(value);
                 case "--scale" -> options.scale = Double.parseDouble(value);
                 case "--server-cpus" -> options.serverCpus = value;
-                case "--only" -> options.only = value;
-                case "--tag" -> options.tag = value;
-                case "--out" -> options.out = Path.of(value);
-                case "--memory" -> options.memoryOnly = true;
-                case "--cluster" -> {
-                    options.cluster = true;
-                    options.tag = options.tag.equals("bound") ? "cluster" : options.tag;
-                }
-                case "--proxies" -> {
-                    options.proxies = true;
-                    options.tag = options.tag.equals("bound") ? "proxies" : options.tag;
-                }
+                case "--shared" -> options.serverCpus = BOTH_CPUS;
+                case "--only" -> options.only = Pattern.compile(value);
                 case "--leader-kills" -> options.leaderKills = Integer.parseInt(value);
                 case "--smoke" -> {
+                    options.etcd = DEBIAN_ETCD;
                     options.rounds = 1;
-                    options.scale = 0.005;
+                    options.scale = 0.0005;
                     options.smoke = true;
                     options.leaderKills = 1;
-                    options.serverCpus = "0,1";
+                    options.serverCpus = BOTH_CPUS;
                 }
                 default -> {
                     System.out.println(HELP);
@@ -51,26 +54,52 @@ final class Options {
                 }
             }
         }
+        if (options.groups.isEmpty()) {
+            options.groups.add("--member");
+        }
         return options;
     }
 
-    /** What is never scaled, because less of it would measure something else, but for a smoke test. */
-    long unscaled(long usual, long smoking) {
-        return smoke ? smoking : usual;
+    /** Whether a row is asked for. */
+    boolean wants(String name) {
+        return only.matcher(name).find();
+    }
+
+    long scaled(long count) {
+        return Math.max(1, Math.round(count * scale));
+    }
+
+    /** A count that only a smoke run lowers, because less of it would measure something else. */
+    long unscaled(long usual, long inSmokeRun) {
+        return smoke ? inSmokeRun : usual;
+    }
+
+    /** A number of connections or clients. */
+    int width(int usual) {
+        return smoke ? Math.min(usual, SMOKE_CLIENTS_MAX) : usual;
     }
 
     private static final String HELP = """
-            Compares Quoin with etcd, interleaved, and prints both figures and the ratio of their medians.
+            Compares Quoin with etcd in interleaved rounds, and prints Markdown tables of both figures and their ratios.
 
-              --rounds=N        rounds of each operation (5)
+            Groups of rows; several may be given:
+              --member          requests to one member (the default); the v2 rows compare with /usr/bin/etcd
+              --large           values of 10 kB and 1 MB, and a list of 100 MB
+              --million         a million keys: requests, memory, disk, defragmentation and a restart
+              --starts          starts, restarts and etcdctl; through kube-apiserver where KUBE_APISERVER names one
+              --cluster         three members of each
+              --proxies         the three proxies; the v2 proxy compares with /usr/bin/etcd
+              --load-tool=FILE  puts and ranges, sent by etcd's tools/benchmark and by this driver
+
+            Options:
+              --etcd=FILE       the baseline (3.7, from itests/compat/peers/build); may be another Quoin's bin/etcd
+              --only=REGEX      only the rows in whose name REGEX is found
+              --rounds=N        rounds of each row (5)
               --scale=X         times as many requests (1)
-              --only=TEXT       only operations whose name contains TEXT
               --server-cpus=L   processors of the servers (0); DRIVER_CPUS sets the driver's (1)
-              --out=DIR         where the table and the chart go (distribution/docs/performance)
-              --tag=NAME        part of their file names (bound)
-              --memory          the memory and disk rows alone, nothing written
-              --cluster         the rows of three members of each instead
-              --proxies         the rows of the three proxies instead
-              --leader-kills=N  how often the leader is killed in these (40)
-              --smoke           a few requests of each operation, nothing written""";
+              --shared          servers and driver share processors 0 and 1
+              --leader-kills=N  how often --cluster kills the leader (40)
+              --smoke           a few requests from a few clients, beside /usr/bin/etcd; the figures mean nothing
+
+            BENCHMARK_PORT is the first of 200 ports (22379). QUOIN_HOME is the distribution, and QUOIN_JAVA its JVM.""";
 }

@@ -14,25 +14,34 @@ import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The requests: 8-byte keys, 256-byte values. */
+/** The requests: keys of 8 bytes, and values of 256 random bytes unless another size is given. */
 final class Requests {
 
     static final int VALUE_BYTES = 256;
+    static final long KEYS = 100_000;
 
-    private static final MethodDescriptor<byte[], byte[]> PUT = Connections.raw(KVGrpc.getPutMethod());
-    private static final MethodDescriptor<byte[], byte[]> RANGE = Connections.raw(KVGrpc.getRangeMethod());
-    private static final MethodDescriptor<byte[], byte[]> TXN = Connections.raw(KVGrpc.getTxnMethod());
+    private static final MethodDescriptor<byte[], Integer> PUT = Connections.counted(KVGrpc.getPutMethod());
+    private static final MethodDescriptor<byte[], Integer> RANGE = Connections.counted(KVGrpc.getRangeMethod());
+    private static final MethodDescriptor<byte[], Integer> TXN = Connections.counted(KVGrpc.getTxnMethod());
 
     private final ByteString value;
+    private final long firstKey;
     private final long keySpace;
-    private final SplittableRandom seeds = new SplittableRandom(1);
-    private final AtomicLong sequence = new AtomicLong();
 
     Requests(long keySpace) {
-        byte[] bytes = new byte[VALUE_BYTES];
-        seeds.nextBytes(bytes);
+        this(0, keySpace, VALUE_BYTES);
+    }
+
+    Requests(long firstKey, long keySpace, int valueBytes) {
+        byte[] bytes = new byte[valueBytes];
+        new SplittableRandom(1).nextBytes(bytes);
         this.value = ByteString.copyFrom(bytes);
+        this.firstKey = firstKey;
         this.keySpace = keySpace;
+    }
+
+    long keys() {
+        return keySpace;
     }
 
     /** Puts to keys all over the key space. */
@@ -42,18 +51,34 @@ final class Requests {
 
     /** Puts to one key after the other. */
     RequestSource sequentialPuts() {
+        AtomicLong sequence = new AtomicLong();
         return number -> put(key(sequence.getAndIncrement() % keySpace));
     }
 
     /** Reads of one key each. */
     RequestSource ranges(boolean serializable) {
-        return number -> new Request(
-                RANGE,
-                RangeRequest.newBuilder()
-                        .setKey(key(spread(number)))
-                        .setSerializable(serializable)
-                        .build()
-                        .toByteArray());
+        return number -> range(RangeRequest.newBuilder().setKey(key(spread(number))).setSerializable(serializable), 0);
+    }
+
+    /** Linearizable reads of one key each, which must exist. Every run reads other keys, so that no cache has them. */
+    RequestSource existing() {
+        AtomicLong sequence = new AtomicLong();
+        return number -> range(RangeRequest.newBuilder().setKey(key(spread(sequence.getAndIncrement()))), value.size());
+    }
+
+    /** Reads of the first keys at once, which must exist. */
+    RequestSource lists(long keys) {
+        return number -> range(RangeRequest.newBuilder().setKey(key(0)).setRangeEnd(key(keys)), keys * value.size());
+    }
+
+    /** Pages from all over the key space, each asked for as Kubernetes does: from a key to the end, with a limit. */
+    RequestSource pages(int limit) {
+        return number -> range(
+                RangeRequest.newBuilder().setKey(key(spread(number) / limit * limit)).setRangeEnd(key(keySpace)).setLimit(limit), 0);
+    }
+
+    private static Request range(RangeRequest.Builder request, long responseBytesMin) {
+        return new Request(RANGE, request.build().toByteArray(), responseBytesMin);
     }
 
     /** Four reads to each write. */
@@ -79,13 +104,13 @@ final class Requests {
                                     .setRequestPut(
                                             PutRequest.newBuilder().setKey(key).setValue(value)))
                             .build()
-                            .toByteArray());
+                            .toByteArray(), 0);
         };
     }
 
     private Request put(ByteString key) {
         return new Request(
-                PUT, PutRequest.newBuilder().setKey(key).setValue(value).build().toByteArray());
+                PUT, PutRequest.newBuilder().setKey(key).setValue(value).build().toByteArray(), 0);
     }
 
     private long spread(long number) {
@@ -93,8 +118,8 @@ final class Requests {
         return Long.remainderUnsigned(mixed ^ (mixed >>> 32), keySpace);
     }
 
-    private static ByteString key(long number) {
+    private ByteString key(long number) {
         return ByteString.copyFrom(
-                ByteBuffer.allocate(Long.BYTES).putLong(number).array());
+                ByteBuffer.allocate(Long.BYTES).putLong(firstKey + number).array());
     }
 }

@@ -10,136 +10,116 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** A server under test: one process on a fresh directory, bound to its processors, watched from outside. */
 final class ServerProcess implements AutoCloseable {
 
     private static final double TICKS_PER_SECOND = 100;
-    private static final Duration READY_MAX = Duration.ofSeconds(60);
+    private static final Duration READY_MAX = Duration.ofSeconds(120);
     private static final int LINES = 20;
     private static final Duration PAGE_MAX = Duration.ofSeconds(5);
     private static final HttpClient HTTP =
             HttpClient.newBuilder().connectTimeout(PAGE_MAX).build();
 
     private final Subject subject;
-    private final Process process;
+    private final ProcessBuilder builder;
     private final Path directory;
     private final int port;
     private final boolean tls;
-    private final long begun;
-    private double secondsToReady;
+    private Process process;
+    private long begun;
 
-    private ServerProcess(Subject subject, Process process, Path directory, int port, boolean tls, long begun) {
+    private ServerProcess(Subject subject, String cpus, int port, boolean tls, Function<Path, List<String>> arguments)
+            throws IOException {
         this.subject = subject;
-        this.process = process;
-        this.directory = directory;
+        this.directory = Files.createTempDirectory("benchmark-" + subject.name() + "-");
         this.port = port;
         this.tls = tls;
-        this.begun = begun;
+        List<String> command = Commands.on(cpus, subject.command());
+        command.addAll(arguments.apply(directory));
+        this.builder = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("log").toFile());
+        builder.environment().put("TMPDIR", directory.toString());
+        this.begun = System.nanoTime();
+        this.process = builder.start();
     }
 
-    /** Starts a server that is a cluster of its own, and waits until its health page says true. */
-    static ServerProcess start(Subject subject, String cpus, boolean tls, int port) throws IOException {
-        Path directory = Files.createTempDirectory("benchmark-" + subject.name() + "-");
-        long begun = System.nanoTime();
-        String cluster = "--initial-cluster=m=" + peerUrl(port);
-        Process process = launch(subject, cpus, tls, port, directory, "m", List.of(cluster));
-        ServerProcess server = new ServerProcess(subject, process, directory, port, tls, begun);
-        server.awaitHealth();
-        server.secondsToReady = (System.nanoTime() - begun) / 1e9;
+    /** Starts a server that is a cluster of its own, and waits until it serves. */
+    static ServerProcess start(Subject subject, String cpus, boolean tls) throws IOException {
+        int port = subject.port();
+        ServerProcess server = launch(subject, cpus, port, tls, "m", List.of("--initial-cluster=m=" + peerUrl(port, tls)));
+        server.awaitReady();
         return server;
     }
 
     /**
-     * Starts a member of a cluster, without TLS, and waits for nothing.
+     * Starts a member of a cluster, and waits for nothing.
      *
-     * @param directory empty, or of an earlier process of the same member
      * @param membership the flags that say which cluster it founds or joins
      */
-    static ServerProcess launch(
-            Subject subject, String cpus, int port, Path directory, String name, List<String> membership)
+    static ServerProcess launch(Subject subject, String cpus, int port, boolean tls, String name, List<String> membership)
             throws IOException {
-        long begun = System.nanoTime();
-        Process process = launch(subject, cpus, false, port, directory, name, membership);
-        return new ServerProcess(subject, process, directory, port, false, begun);
-    }
-
-    /** Starts a proxy with the arguments for its port, and waits until it has printed a line. */
-    static ServerProcess proxy(Subject subject, String cpus, int port, IntFunction<List<String>> arguments, String line)
-            throws IOException {
-        Path directory = Files.createTempDirectory("benchmark-" + subject.name() + "-");
-        List<String> command = new ArrayList<>(List.of("taskset", "-c", cpus));
-        subject.command()
-                .forEach(word -> command.add(Path.of(word).toAbsolutePath().toString()));
-        command.addAll(arguments.apply(port));
-        Path log = directory.resolve("log");
-        Process process = new ProcessBuilder(command)
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        long begun = System.nanoTime();
-        while (!Files.readString(log).contains(line)) {
-            if (!process.isAlive() || System.nanoTime() - begun > READY_MAX.toNanos()) {
-                process.destroyForcibly();
-                throw new IOException("the proxy is not ready: " + Files.readString(log));
-            }
-            pause();
-        }
-        return new ServerProcess(subject, process, directory, port, false, begun);
-    }
-
-    private static Process launch(
-            Subject subject, String cpus, boolean tls, int port, Path directory, String name, List<String> membership)
-            throws IOException {
-        String client = (tls ? "https" : "http") + "://127.0.0.1:" + port;
-        String peer = peerUrl(port);
-        List<String> command = new ArrayList<>(List.of("taskset", "-c", cpus));
-        command.addAll(subject.command());
-        command.addAll(
-                List.of("--name=" + name, "--data-dir=" + directory.resolve("data"), "--listen-client-urls=" + client));
-        command.addAll(List.of("--advertise-client-urls=" + client, "--listen-peer-urls=" + peer));
-        command.add("--initial-advertise-peer-urls=" + peer);
-        command.addAll(List.of("--listen-metrics-urls=" + metricsUrl(port), "--logger=zap"));
-        command.addAll(List.of("--snapshot-count=100000", "--quota-backend-bytes=8589934592"));
+        String client = url(port, tls);
+        String peer = peerUrl(port, tls);
+        List<String> flags = new ArrayList<>(List.of("--name=" + name, "--data-dir=data", "--logger=zap"));
+        flags.addAll(List.of("--listen-client-urls=" + client, "--advertise-client-urls=" + client));
+        flags.addAll(List.of("--listen-peer-urls=" + peer, "--initial-advertise-peer-urls=" + peer));
+        flags.addAll(List.of("--listen-metrics-urls=" + metricsUrl(port), "--quota-backend-bytes=8589934592"));
         if (tls) {
-            command.add("--auto-tls");
+            flags.addAll(Certificates.get().flags());
         }
-        command.addAll(membership);
-        command.addAll(subject.options());
-        return new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                        directory.resolve("log").toFile()))
-                .start();
+        flags.addAll(membership);
+        flags.addAll(subject.options());
+        return new ServerProcess(subject, cpus, port, tls, directory -> flags);
+    }
+
+    /** Starts another program, such as a proxy, with the arguments for its directory, and waits until it has printed a line. */
+    static ServerProcess other(Subject subject, String cpus, int port, Function<Path, List<String>> arguments, String line)
+            throws IOException {
+        ServerProcess server = new ServerProcess(subject, cpus, port, false, arguments);
+        server.awaitLine(line);
+        return server;
+    }
+
+    /** Starts it again after {@link #kill}, with a new log. */
+    void launchAgain() throws IOException {
+        begun = System.nanoTime();
+        process = builder.start();
+    }
+
+    private static String url(int port, boolean tls) {
+        return (tls ? "https" : "http") + "://127.0.0.1:" + port;
     }
 
     /** What the other members dial, beside a client port. */
-    static String peerUrl(int port) {
-        return "http://127.0.0.1:" + (port + 1);
+    static String peerUrl(int port, boolean tls) {
+        return url(port + 1, tls);
     }
 
     private static String metricsUrl(int port) {
         return "http://127.0.0.1:" + (port + 2);
     }
 
-    /** Waits until the health page says true. */
-    void awaitHealth() throws IOException {
-        while (System.nanoTime() - begun < READY_MAX.toNanos()) {
-            if (!process.isAlive()) {
-                throw new IOException("the server ended: " + Files.readString(directory.resolve("log")));
+    /** Waits until it says that it serves. Asking a page instead would add to a cold server's work. */
+    void awaitReady() throws IOException {
+        awaitLine("published local member to cluster through raft");
+    }
+
+    private void awaitLine(String line) throws IOException {
+        while (!new String(Files.readAllBytes(directory.resolve("log")), StandardCharsets.UTF_8).contains(line)) {
+            if (!process.isAlive() || secondsSinceLaunch() > READY_MAX.toSeconds()) {
+                throw new IOException(subject.name() + " is not ready: " + lastLines());
             }
-            if (page("/health").contains("\"true\"")) {
-                return;
-            }
-            pause();
+            pause(5);
         }
-        throw new IOException("the server is not ready: " + Files.readString(directory.resolve("log")));
     }
 
     /** The last lines that it printed, but for those about single requests. */
@@ -169,9 +149,9 @@ final class ServerProcess implements AutoCloseable {
         }
     }
 
-    private static void pause() throws IOException {
+    static void pause(long millis) throws IOException {
         try {
-            TimeUnit.MILLISECONDS.sleep(5);
+            TimeUnit.MILLISECONDS.sleep(millis);
         } catch (InterruptedException e) {
             throw new IOException("interrupted", e);
         }
@@ -189,16 +169,31 @@ final class ServerProcess implements AutoCloseable {
         return tls;
     }
 
-    /** From the start of the process to the first healthy answer. */
-    double secondsToReady() {
-        return secondsToReady;
+    double secondsSinceLaunch() {
+        return (System.nanoTime() - begun) / 1e9;
     }
 
-    /** Processor time used so far, user and system, all threads. */
+    /** Processor time used so far: user and system, all threads, and the commands that its start script ran. */
     double cpuSeconds() throws IOException {
+        return cpuSeconds(process.toHandle());
+    }
+
+    static double cpuSeconds(ProcessHandle process) throws IOException {
         String stat = Files.readString(Path.of("/proc", Long.toString(process.pid()), "stat"));
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-        return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) / TICKS_PER_SECOND;
+        return Arrays.stream(fields, 11, 15).mapToLong(Long::parseLong).sum() / TICKS_PER_SECOND;
+    }
+
+    /** The same, once it uses a tenth of a processor or less, or after five seconds. */
+    double settledCpuSeconds() throws IOException {
+        double before = -1;
+        double now = cpuSeconds();
+        for (int polls = 0; polls < 33 && now - before > 0.015; polls++) {
+            pause(150);
+            before = now;
+            now = cpuSeconds();
+        }
+        return now;
     }
 
     /** How many threads it has now. */
@@ -208,41 +203,29 @@ final class ServerProcess implements AutoCloseable {
         }
     }
 
-    /** Largest resident set so far, in MiB. */
-    double peakMebibytes() throws IOException {
+    /** A size from the process's status: {@code VmRSS}, or {@code VmHWM} for the largest resident set so far. */
+    double mebibytes(String field) throws IOException {
         try (Stream<String> lines = Files.lines(Path.of("/proc", Long.toString(process.pid()), "status"))) {
             String line =
-                    lines.filter(text -> text.startsWith("VmHWM")).findFirst().orElseThrow();
+                    lines.filter(text -> text.startsWith(field)).findFirst().orElseThrow();
             return Double.parseDouble(line.replaceAll("[^0-9]", "")) / 1024;
         }
     }
 
     /** Bytes that the directory takes on disk, blocks as allocated. */
     double diskMebibytes() throws IOException {
-        Process du = new ProcessBuilder("du", "-sk", directory.resolve("data").toString()).start();
-        String output = new String(du.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = Commands.output(List.of("du", "-sk", directory.resolve("data").toString()));
         return Double.parseDouble(output.split("\\s", -1)[0]) / 1024;
     }
 
     /** {@code kill -9}; the directory stays. */
-    void kill() throws IOException {
-        try {
-            process.destroyForcibly().waitFor();
-        } catch (InterruptedException e) {
-            throw new IOException("interrupted", e);
-        }
+    void kill() {
+        process.destroyForcibly().onExit().join();
     }
 
     @Override
     public void close() throws IOException {
-        process.destroy();
-        try {
-            if (!process.waitFor(20, TimeUnit.SECONDS)) {
-                process.destroyForcibly().waitFor();
-            }
-        } catch (InterruptedException e) {
-            throw new IOException("interrupted", e);
-        }
+        kill();
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.deleteIfExists(file);

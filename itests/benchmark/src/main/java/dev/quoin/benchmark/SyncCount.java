@@ -20,7 +20,7 @@ final class SyncCount {
     private SyncCount() {}
 
     /** Syncs from the start of a server on a fresh directory to its end, divided by the puts in between. */
-    static double perPut(Subject subject, String cpus, int port, long puts) throws IOException, InterruptedException {
+    static double perPut(Subject subject, Options options, long puts) throws IOException, InterruptedException {
         Path summary = Files.createTempFile("benchmark-syncs-", ".txt");
         try {
             // -D: the server stays the child, so that signals and figures are its own.
@@ -34,9 +34,9 @@ final class SyncCount {
                     "trace=" + String.join(",", SYNCS),
                     "-o",
                     summary.toString()));
-            try (ServerProcess server = ServerProcess.start(traced, cpus, false, port);
-                    Connections to = new Connections(server, 100)) {
-                new Load(to.channels(), 1000, new Requests(puts).sequentialPuts()).run(puts);
+            try (ServerProcess server = ServerProcess.start(traced, options.serverCpus, false);
+                    Connections to = new Connections(server, options.width(100))) {
+                new Load(to.channels(), options.width(1000), new Requests(puts).sequentialPuts()).run(puts);
             }
             return count(summary) / puts;
         } finally {

@@ -18,11 +18,6 @@ record V2Requests(String name, int connections, long count, boolean sets) implem
     private static final String VALUE = "v".repeat(Requests.VALUE_BYTES);
 
     @Override
-    public boolean v2() {
-        return true;
-    }
-
-    @Override
     public Figures run(ServerProcess server) throws IOException, InterruptedException {
         long keys = Math.min(KEYS, count);
         LongFunction<String> set = number -> V2Connections.set("k" + number % keys, VALUE);

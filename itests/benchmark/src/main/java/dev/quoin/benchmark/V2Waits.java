@@ -18,11 +18,6 @@ record V2Waits(String name, int waiters, int events) implements Operation {
     private static final int THREADS_ANYWAY = 200;
 
     @Override
-    public boolean v2() {
-        return true;
-    }
-
-    @Override
     public Figures run(ServerProcess server) throws IOException, InterruptedException {
         try (V2Connections to = new V2Connections(server)) {
             Waiting waiting = new Waiting();

@@ -1,0 +1,109 @@
+package dev.quoin.benchmark;
+
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.List;
+import javax.net.ssl.SSLContext;
+
+/** A kube-apiserver on loopback whose store is one member with TLS. */
+final class ApiServer implements AutoCloseable {
+    private static final Duration WRITE_MAX = Duration.ofSeconds(90);
+    private static final String CONFIG_MAP = "{\"metadata\":{\"generateName\":\"benchmark-\"},\"data\":{\"k\":\"v\"}}";
+
+    /** In which its watch caches fill again, and its connections' backoff is reset. */
+    private static final long REST_MILLIS = 3_000;
+
+    private final ServerProcess process;
+    private final ServerProcess store;
+    private final HttpClient http;
+
+    private ApiServer(ServerProcess process, ServerProcess store, HttpClient http) {
+        this.process = process;
+        this.store = store;
+        this.http = http;
+    }
+
+    static ApiServer start(String program, ServerProcess store) throws IOException, InterruptedException {
+        int port = store.port() + 10;
+        Certificates files = Certificates.get();
+        Path tokens = Files.writeString(Files.createTempFile("benchmark-tokens-", ""), "test,test,1,system:masters\n");
+        tokens.toFile().deleteOnExit();
+        List<String> flags = List.of(
+                "--etcd-servers=https://127.0.0.1:" + store.port(),
+                "--etcd-cafile=" + files.authority(),
+                "--etcd-certfile=" + files.certificate(),
+                "--etcd-keyfile=" + files.key(),
+                "--bind-address=127.0.0.1",
+                "--advertise-address=127.0.0.1",
+                "--secure-port=" + port,
+                "--tls-cert-file=" + files.certificate(),
+                "--tls-private-key-file=" + files.key(),
+                "--endpoint-reconciler-type=none",
+                "--service-cluster-ip-range=127.96.0.0/16",
+                "--authorization-mode=RBAC",
+                "--token-auth-file=" + tokens,
+                "--service-account-issuer=https://localhost",
+                "--service-account-key-file=" + files.key(),
+                "--service-account-signing-key-file=" + files.key());
+        Subject subject = new Subject("kube-apiserver", List.of(program), List.of(), port);
+        ServerProcess process = ServerProcess.other(subject, Options.BOTH_CPUS, port, directory -> flags, "Serving securely");
+        ApiServer server = new ApiServer(process, store, client());
+        server.write();
+        return server;
+    }
+
+    private static HttpClient client() throws IOException {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
+            return HttpClient.newBuilder().sslContext(context).build();
+        } catch (GeneralSecurityException e) {
+            throw new IOException(e);
+        }
+    }
+
+    /** Kills the store, starts it again at once, and creates a ConfigMap. */
+    double secondsToFirstWrite() throws IOException, InterruptedException {
+        ServerProcess.pause(REST_MILLIS);
+        write();
+        long begun = System.nanoTime();
+        store.kill();
+        store.launchAgain();
+        write();
+        return (System.nanoTime() - begun) / 1e9;
+    }
+
+    private void write() throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("https://127.0.0.1:" + process.port() + "/api/v1/namespaces/default/configmaps"))
+                .header("Authorization", "Bearer test")
+                .header("Content-Type", "application/json")
+                .timeout(WRITE_MAX)
+                .POST(HttpRequest.BodyPublishers.ofString(CONFIG_MAP))
+                .build();
+        long begun = System.nanoTime();
+        while (true) {
+            HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+            if (response.statusCode() == 201) {
+                return;
+            }
+            if (System.nanoTime() - begun > WRITE_MAX.toNanos()) {
+                throw new IOException("kube-apiserver does not write: " + response.body());
+            }
+            ServerProcess.pause(20);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        process.close();
+    }
+}

@@ -1,0 +1,42 @@
+package dev.quoin.benchmark;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A CA and one certificate for 127.0.0.1, both with RSA keys of 2,048 bits, as kubeadm makes them. */
+record Certificates(Path authority, Path certificate, Path key) {
+    private static final String SCRIPT = """
+            cd "$0" && new='openssl req -x509 -newkey rsa:2048 -nodes' &&
+            $new -subj /CN=ca -keyout ca.key -out ca.crt &&
+            $new -subj /CN=member -keyout member.key -out member.crt -CA ca.crt -CAkey ca.key \\
+              -addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=CA:FALSE -addext extendedKeyUsage=serverAuth,clientAuth
+            """;
+
+    private static @Nullable Certificates made;
+
+    static synchronized Certificates get() throws IOException {
+        if (made == null) {
+            Path directory = Files.createTempDirectory("benchmark-certificates-");
+            for (String name : List.of("", "ca.key", "ca.crt", "member.key", "member.crt")) {
+                directory.resolve(name).toFile().deleteOnExit();
+            }
+            Commands.output(List.of("sh", "-c", SCRIPT, directory.toString()));
+            made = new Certificates(directory.resolve("ca.crt"), directory.resolve("member.crt"), directory.resolve("member.key"));
+        }
+        return made;
+    }
+
+    /** TLS for clients, and mutual TLS between peers. */
+    List<String> flags() {
+        return List.of(
+                "--cert-file=" + certificate,
+                "--key-file=" + key,
+                "--peer-cert-file=" + certificate,
+                "--peer-key-file=" + key,
+                "--peer-trusted-ca-file=" + authority,
+                "--peer-client-cert-auth");
+    }
+}

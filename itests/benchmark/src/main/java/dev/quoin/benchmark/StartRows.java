@@ -1,0 +1,132 @@
+package dev.quoin.benchmark;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The rows of cold processes, which get both processors. */
+final class StartRows {
+    private static final String BOTH = Options.BOTH_CPUS;
+    private static final int COLD_CLIENTS = 10;
+
+    private final Pair pair;
+    private final Options options;
+
+    StartRows(Pair pair) {
+        this.pair = pair;
+        this.options = pair.options();
+    }
+
+    void run() throws IOException, InterruptedException {
+        int rounds = options.rounds;
+        pair.inTurn(
+                rounds,
+                List.of(
+                        "one member: seconds to ready",
+                        "one member: CPU seconds to ready",
+                        "one member: RSS in MiB when ready",
+                        "one member: seconds from SIGKILL to the first put"),
+                StartRows::oneMember);
+        pair.inTurn(
+                rounds,
+                List.of(
+                        "three TLS members: seconds to ready",
+                        "three TLS members: CPU seconds to ready, of each",
+                        "three TLS members: puts in the first second, 3/10"),
+                StartRows::threeMembers);
+        throughKubernetes(System.getenv("KUBE_APISERVER"));
+        etcdctl();
+    }
+
+    private static double[] oneMember(Subject subject) throws IOException {
+        try (ServerProcess server = ServerProcess.start(subject, BOTH, false)) {
+            return new double[] {
+                server.secondsSinceLaunch(), server.cpuSeconds(), server.mebibytes("VmRSS"), secondsToFirstPut(server)
+            };
+        }
+    }
+
+    private static double[] threeMembers(Subject subject) throws IOException, InterruptedException {
+        try (ClusterProcesses cluster = ClusterProcesses.start(subject, BOTH, true)) {
+            double seconds = cluster.members().get(0).secondsSinceLaunch();
+            double cpu = cluster.cpuSeconds() / ClusterProcesses.MEMBERS;
+            long puts = 0;
+            try (Connections to = new Connections(cluster.members(), ClusterProcesses.MEMBERS)) {
+                Load load = new Load(to.channels(), COLD_CLIENTS, new Requests(Requests.KEYS).puts());
+                for (double spent = load.run(COLD_CLIENTS); spent < 1; spent += load.run(COLD_CLIENTS)) {
+                    puts += COLD_CLIENTS;
+                }
+            }
+            return new double[] {seconds, cpu, puts};
+        }
+    }
+
+    /** Kills a member, starts it again at once, and writes to it as soon as it is ready. */
+    static double secondsToFirstPut(ServerProcess server) throws IOException {
+        put(server, "before");
+        long begun = System.nanoTime();
+        server.kill();
+        server.launchAgain();
+        server.awaitReady();
+        put(server, "after");
+        return (System.nanoTime() - begun) / 1e9;
+    }
+
+    static void put(ServerProcess server, String key) throws IOException {
+        try (Connections to = new Connections(server, 1)) {
+            KVGrpc.newBlockingStub(to.channels().get(0))
+                    .withWaitForReady()
+                    .withDeadlineAfter(1, TimeUnit.MINUTES)
+                    .put(PutRequest.newBuilder()
+                            .setKey(ByteString.copyFromUtf8(key))
+                            .setValue(ByteString.copyFrom(new byte[Requests.VALUE_BYTES]))
+                            .build());
+        }
+    }
+
+    private void throughKubernetes(@Nullable String program) throws IOException, InterruptedException {
+        String name = "seconds from SIGKILL to the first write through kube-apiserver";
+        if (program == null || options.smoke || !options.wants(name)) {
+            return;
+        }
+        try (ServerProcess a = ServerProcess.start(pair.etcd(), BOTH, true);
+                ServerProcess b = ServerProcess.start(pair.quoin(), BOTH, true);
+                ApiServer ofEtcd = ApiServer.start(program, a);
+                ApiServer ofQuoin = ApiServer.start(program, b)) {
+            pair.inTurn(options.rounds, List.of(name), subject ->
+                    new double[] {pair.choose(subject, ofEtcd, ofQuoin).secondsToFirstWrite()});
+        }
+    }
+
+    /** Both programs write to the same etcd. A JVM that loads one class and ends shows what no Java program can go below. */
+    private void etcdctl() throws IOException, InterruptedException {
+        List<String> names = List.of("ms of etcdctl put", "ms of Go's etcdctl put, beside an empty JVM");
+        Path ofGo = options.etcd.resolveSibling("etcdctl");
+        if (names.stream().noneMatch(options::wants) || !Files.isExecutable(ofGo)) {
+            return;
+        }
+        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+        List<String> empty = List.of(
+                java.toString(), "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "--dry-run",
+                "-cp", System.getProperty("java.class.path").split(":", 2)[0], Main.class.getName());
+        try (ServerProcess server = ServerProcess.start(pair.etcd(), BOTH, false)) {
+            pair.inTurn(3 * options.rounds, names, subject -> {
+                Path program = pair.choose(subject, ofGo, Pair.QUOIN_BIN.resolve("etcdctl"));
+                List<String> put = List.of(program.toString(), "--endpoints=127.0.0.1:" + server.port(), "put", "k", "v");
+                return new double[] {millis(put), millis(pair.choose(subject, put, empty))};
+            });
+        }
+    }
+
+    private static double millis(List<String> command) throws IOException {
+        long begun = System.nanoTime();
+        Commands.output(Commands.on(BOTH, command));
+        return (System.nanoTime() - begun) / 1e6;
+    }
+}
