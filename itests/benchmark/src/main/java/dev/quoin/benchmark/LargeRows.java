@@ -34,8 +34,9 @@ final class LargeRows {
             }
             pair.compare(
                     List.of(
-                            pair.unary("list of 100 MB", 1, 1, 8, large.lists(options.unscaled(LISTED_KEYS, 30))),
+                            // First: a few lists would not be enough to get the store's read path compiled.
                             pair.unary("random range of 10 kB", 10, 100, 60_000, large.existing()),
+                            pair.unary("list of 100 MB", 1, 1, 8, large.lists(options.unscaled(LISTED_KEYS, 30))),
                             pair.unary("random range of 1 MB", 1, 4, 1_000, huge.existing()),
                             pair.unary("put of 10 kB", 10, 100, 20_000, large.puts()),
                             pair.unary("put of 1 MB", 1, 4, 200, huge.puts())),

@@ -184,11 +184,11 @@ final class ServerProcess implements AutoCloseable {
         return Arrays.stream(fields, 11, 15).mapToLong(Long::parseLong).sum() / TICKS_PER_SECOND;
     }
 
-    /** The same, once it uses a tenth of a processor or less, or after five seconds. */
+    /** The same, once it uses a tenth of a processor or less, or after two seconds. */
     double settledCpuSeconds() throws IOException {
         double before = -1;
         double now = cpuSeconds();
-        for (int polls = 0; polls < 33 && now - before > 0.015; polls++) {
+        for (int polls = 0; polls < 13 && now - before > 0.015; polls++) {
             pause(150);
             before = now;
             now = cpuSeconds();
