@@ -41,6 +41,7 @@
             <environment>
               <JAVA_HOME>/opt/java</JAVA_HOME>
               <PATH>/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/java/bin</PATH>
+              <QUOIN_SHARE_CLASSES>use</QUOIN_SHARE_CLASSES>
             </environment>
             <ports>
               <port>2379</port>

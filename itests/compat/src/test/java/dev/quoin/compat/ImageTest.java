@@ -1,0 +1,197 @@
+package dev.quoin.compat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.quoin.env.fixture.Ports;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Builds the container image, unpacks it, and runs it as a container engine would: read-only, as its own user. */
+final class ImageTest {
+    private static final Path BUILD = Path.of("../../distribution/image/build").toAbsolutePath();
+
+    /** Arguments: the root, the directory for /var/etcd, the command. The cgroup files claim 512 MiB. */
+    private static final String CONTAINER = """
+            root=$1
+            mount --bind "$root" "$root"
+            mount --rbind /proc "$root/proc"
+            mount --rbind /dev "$root/dev"
+            mount --bind "$2" "$root/var/etcd"
+            mount -t tmpfs tmpfs "$root/sys"
+            mkdir -p "$root/sys/fs/cgroup/memory"
+            echo 536870912 | tee "$root/sys/fs/cgroup/memory.max" >"$root/sys/fs/cgroup/memory/memory.limit_in_bytes"
+            mount -o remount,bind,ro "$root"
+            shift 2
+            if [ -n "$REAL_ROOT" ]; then exec /usr/sbin/chroot --userspec=1000:1000 "$root" "$@"; fi
+            exec unshare --map-user=1000 --map-group=1000 --root="$root" "$@"
+            """;
+
+    @TempDir
+    static Path directory;
+
+    private static Image image;
+
+    private record Image(Path root, JsonObject config, List<String> layers) {}
+
+    private record Result(int code, String output) {}
+
+    @BeforeAll
+    static void build() throws IOException {
+        image = build("scratch");
+    }
+
+    @Test
+    void servesAPutAsItsUserOnAReadOnlyRoot() throws IOException {
+        assertThat(image.config().get("User").getAsString()).isEqualTo("1000:1000");
+        Path volume = volume("member");
+        String client = "http://127.0.0.1:" + Ports.free();
+        String peer = "http://127.0.0.1:" + Ports.free();
+        Path log = directory.resolve("member.log");
+        Process etcd = container(
+                        image,
+                        volume,
+                        "QUOIN_JAVA_OPTS=-Xlog:class+load:file=/var/etcd/classes",
+                        image.config().getAsJsonArray("Cmd").get(0).getAsString(),
+                        "--data-dir=/var/etcd/data",
+                        "--listen-client-urls=" + client,
+                        "--advertise-client-urls=" + client,
+                        "--listen-peer-urls=" + peer)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            await().atMost(Duration.ofMinutes(3))
+                    .failFast(() -> assertThat(etcd.isAlive())
+                            .as(Files.readString(log))
+                            .isTrue())
+                    .until(() -> Files.readString(log).contains("serving client traffic"));
+            String endpoint = "ETCDCTL_ENDPOINTS=" + client;
+            assertThat(shell(volume, endpoint + " etcdctl put a b")).isEqualTo("OK\n");
+            // The probe of coreos's operator.
+            assertThat(shell(volume, endpoint + " ETCDCTL_API=3 etcdctl endpoint status"))
+                    .startsWith(client);
+            assertThat(shell(volume, endpoint + " etcdctl snapshot save /var/etcd/db; etcdutl snapshot status /var/etcd/db"))
+                    .containsPattern("[0-9a-f]+, 2, ");
+
+            List<String> options = List.of(etcd.info().arguments().orElseThrow());
+            assertThat(options)
+                    .filteredOn(option -> option.startsWith("-Xmx"))
+                    .singleElement()
+                    .satisfies(heap -> assertThat(Integer.parseInt(heap.replaceAll("\\D", "")))
+                            .isBetween(128, 256));
+            etcd.destroy();
+            assertThat(etcd.onExit().join().exitValue()).isZero();
+            assertThat(Files.readString(volume.resolve("classes")))
+                    .contains("dev.quoin.launcher.Main source: shared objects file");
+            assertThat(Files.readString(log)).doesNotContain("\"level\":\"error\"", "not found");
+        } finally {
+            etcd.destroyForcibly().onExit().join();
+        }
+    }
+
+    @Test
+    void holdsTheToolsAndCannotBeWritten() throws IOException {
+        Path volume = volume("tools");
+        assertThat(shell(volume, "id -un; touch /tmp/a 2>&1 || :; test -s $JAVA_HOME/lib/security/cacerts"))
+                .contains("etcd\n", "Read-only file system");
+        assertThat(shell(volume, "etcd-operator -version")).startsWith("etcd-operator Version: ");
+        assertThat(shell(volume, "etcdhelper --help; quoin --help; keytool -help"))
+                .contains("etcdhelper", "-genkeypair");
+        assertThat(shell(volume, "QUOIN_ETCDCTL_OPTS=-Xlog:class+load etcdctl version"))
+                .contains("dev.quoin.etcdctl.Etcdctl source: shared objects file");
+    }
+
+    @Test
+    void buildsOnAnotherBaseImage() throws IOException {
+        Image derived = build("derived", "--base=tar://" + directory.resolve("scratch.tar"), "--no-shared-classes");
+        assertThat(derived.layers()).containsAll(image.layers());
+        for (String layer : derived.layers().subList(image.layers().size(), derived.layers().size())) {
+            assertThat(succeed(new ProcessBuilder("tar", "--warning=none", "-tf", directory + "/derived/" + layer)))
+                    .doesNotContain("libc.so", "etc/passwd");
+        }
+        assertThat(succeed(container(derived, volume("derived"), "etcd", "--version")))
+                .startsWith("etcd Version: ");
+    }
+
+    @Test
+    void refusesADirectoryThatIsNoDistribution() throws IOException {
+        Result result = run(new ProcessBuilder(BUILD.toString(), "--distribution", directory.toString()));
+        assertThat(result.code()).isEqualTo(1);
+        assertThat(result.output()).contains("is not a distribution");
+    }
+
+    private static Image build(String name, String... options) throws IOException {
+        Path tarball = directory.resolve(name + ".tar");
+        ProcessBuilder build = new ProcessBuilder(BUILD.toString(), "--output=" + tarball, "--tag=quoin:" + name);
+        build.command().addAll(List.of(options));
+        succeed(build);
+        Path files = untar(tarball, directory.resolve(name));
+        JsonObject manifest =
+                json(files.resolve("manifest.json")).getAsJsonArray().get(0).getAsJsonObject();
+        assertThat(manifest.get("RepoTags").getAsString()).isEqualTo("quoin:" + name);
+        List<String> layers = new ArrayList<>();
+        for (JsonElement layer : manifest.getAsJsonArray("Layers")) {
+            layers.add(layer.getAsString());
+            untar(files.resolve(layer.getAsString()), files.resolve("root"));
+        }
+        JsonObject config =
+                json(files.resolve(manifest.get("Config").getAsString())).getAsJsonObject();
+        return new Image(files.resolve("root"), config.getAsJsonObject("config"), layers);
+    }
+
+    private static Path untar(Path archive, Path target) throws IOException {
+        Files.createDirectories(target);
+        succeed(new ProcessBuilder("tar", "--warning=none", "-xpf", archive.toString(), "-C", target.toString()));
+        return target;
+    }
+
+    private static JsonElement json(Path file) throws IOException {
+        return JsonParser.parseString(Files.readString(file));
+    }
+
+    private static Path volume(String name) throws IOException {
+        Path volume = Files.createDirectories(directory.resolve("volumes").resolve(name));
+        succeed(new ProcessBuilder("chmod", "777", volume.toString()));
+        return volume;
+    }
+
+    private static ProcessBuilder container(Image unpacked, Path volume, String... command) {
+        boolean root = System.getProperty("user.name").equals("root");
+        List<String> words = new ArrayList<>(List.of("unshare", "--mount"));
+        words.addAll(root ? List.of() : List.of("--map-root-user"));
+        words.addAll(List.of("sh", "-ec", CONTAINER, "sh", unpacked.root().toString(), volume.toString()));
+        words.addAll(List.of("/usr/bin/env", "-i"));
+        unpacked.config().getAsJsonArray("Env").forEach(variable -> words.add(variable.getAsString()));
+        words.addAll(List.of(command));
+        ProcessBuilder builder = new ProcessBuilder(words).redirectErrorStream(true);
+        builder.environment().put("REAL_ROOT", root ? "yes" : "");
+        return builder;
+    }
+
+    private static String shell(Path volume, String script) throws IOException {
+        return succeed(container(image, volume, "/bin/sh", "-ec", script));
+    }
+
+    private static String succeed(ProcessBuilder command) throws IOException {
+        Result result = run(command);
+        assertThat(result.code()).as(result.output()).isZero();
+        return result.output();
+    }
+
+    private static Result run(ProcessBuilder command) throws IOException {
+        Process process = command.redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        return new Result(process.onExit().join().exitValue(), output);
+    }
+}
