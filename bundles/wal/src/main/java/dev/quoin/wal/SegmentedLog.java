@@ -106,6 +106,8 @@ final class SegmentedLog implements WriteAheadLog {
             if (writer.end() >= context.segmentBytes() / 2) {
                 next.prepare();
             }
+        } else {
+            writer.flush();
         }
         usable = true;
     }

@@ -152,6 +152,18 @@ class SegmentedLogTest {
     }
 
     @Test
+    void theCommitIndexAloneIsInTheFileAtOnce() throws IOException {
+        try (SegmentedLog log = fixture.create()) {
+            log.save(state(1, 0), List.of(entry(1, 1, "a")));
+            log.save(state(1, 1), List.of());
+            byte[] unsynced = fixture.disk.bytes(fixture.segment(0, 0));
+            log.sync();
+
+            assertThat(unsynced).isEqualTo(fixture.disk.bytes(fixture.segment(0, 0)));
+        }
+    }
+
+    @Test
     void opensFromAMark() throws IOException {
         SnapshotMark mark = new SnapshotMark(2, 1, ConfState.of(List.of(1L, 2L), List.of(3L)));
         try (SegmentedLog log = fixture.create()) {

@@ -25,7 +25,7 @@ class MutationTest {
             Mutation.RESTORES_OLD_SNAPSHOT, List.of(2L, 33L),
             Mutation.TRUNCATES_ONE_TOO_FEW, List.of(34L, 41L, 48L),
             Mutation.COMMITS_ENTRY_OF_EARLIER_TERM, List.of(64L, 297L),
-            Mutation.READS_WITHOUT_QUORUM, List.of(286L, 410L));
+            Mutation.READS_WITHOUT_QUORUM, List.of(6L, 154L));
 
     /** Replays the recorded seeds alone. */
     @ParameterizedTest

@@ -8,14 +8,16 @@ import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WriteAheadLog;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the log on a lane of its own, or on the caller's thread where the caller may wait for the disk.
  *
  * <p>A hard state that only moves the commit index need not be durable, so it waits here for the next write that is: one
- * write and one sync for each group of entries. Whoever runs a method holds the monitor, so that both ways of writing keep
- * one order.
+ * write and one sync for each group of entries. If none comes, the next tick writes it without a sync, because offline
+ * tools such as the v2 backup read the log only up to its commit index. Every write holds the monitor, so that both ways
+ * of writing keep one order.
  */
 public final class LogWriter {
 
@@ -25,7 +27,9 @@ public final class LogWriter {
     private final boolean marksWithConfState;
     private final SerialExecutor lane;
     private volatile boolean probing;
-    private HardState pending = HardState.EMPTY;
+    private volatile boolean flushing;
+    private final AtomicReference<HardState> pending = new AtomicReference<>(HardState.EMPTY);
+    private volatile HardState written = HardState.EMPTY;
     private volatile long bytesWritten;
 
     /**
@@ -54,8 +58,24 @@ public final class LogWriter {
         return stall;
     }
 
-    /** Finds out whether a disk that has stalled syncs again, on the lane, one try at a time. The timer's thread. */
-    void probeIfStalled() {
+    /** Starts the periodic work. The timer's thread. */
+    void tick() {
+        probeIfStalled();
+        if (!flushing && !pending.get().isEmpty()) {
+            flushing = true;
+            lane.submit(() -> {
+                flushing = false;
+                try {
+                    flush();
+                } catch (IOException e) {
+                    throw new LogFailure(e);
+                }
+            });
+        }
+    }
+
+    /** Finds out whether a disk that has stalled syncs again, on the lane, one try at a time. */
+    private void probeIfStalled() {
         if (!stall.wantsProbe() || probing) {
             return;
         }
@@ -72,9 +92,11 @@ public final class LogWriter {
         });
     }
 
-    /** Remembers a hard state that only moves the commit index. */
-    synchronized void postpone(HardState hardState) {
-        pending = hardState;
+    /** Remembers a hard state that only moves the commit index. Never waits for the disk. */
+    void postpone(HardState hardState) {
+        if (!hardState.equals(written)) {
+            pending.set(hardState);
+        }
     }
 
     /** Makes entries and hard state durable on the lane, then runs {@code persisted} there. */
@@ -121,10 +143,27 @@ public final class LogWriter {
         }
     }
 
+    /**
+     * As {@link #save}, for the only voter. While it leads, its entries are committed once they are durable. The hard state
+     * follows them in the log, so it can record their commit in the same write, as etcd up to 3.5 does.
+     */
+    void saveAlone(HardState hardState, List<Entry> entries, boolean leading) {
+        HardState known = hardState.isEmpty() ? written : hardState;
+        Entry last = entries.isEmpty() ? null : entries.get(entries.size() - 1);
+        if (leading && last != null && last.term() == known.term()) {
+            save(new HardState(known.term(), known.vote(), last.index()), entries);
+        } else {
+            save(hardState, entries);
+        }
+    }
+
     private synchronized void write(HardState hardState, List<Entry> entries) throws IOException {
-        HardState newest = hardState.isEmpty() ? pending : hardState;
-        pending = HardState.EMPTY;
+        HardState postponed = pending.getAndSet(HardState.EMPTY);
+        HardState newest = hardState.isEmpty() ? postponed : hardState;
         stall.watched(() -> log.save(newest, entries));
+        if (!newest.isEmpty()) {
+            written = newest;
+        }
         bytesWritten = log.bytesWritten();
     }
 
@@ -175,11 +214,9 @@ public final class LogWriter {
         }
     }
 
-    private void flush() throws IOException {
-        if (!pending.isEmpty()) {
-            HardState newest = pending;
-            pending = HardState.EMPTY;
-            log.save(newest, List.of());
+    private synchronized void flush() throws IOException {
+        if (!pending.get().isEmpty()) {
+            write(HardState.EMPTY, List.of());
         }
     }
 

@@ -88,7 +88,7 @@ public final class RaftLoop {
         if (stall.begins()) {
             lane.submit(() -> stepDown.handOver(raft, id));
         }
-        logWriter.probeIfStalled();
+        logWriter.tick();
         // A thread that was held up has heard nobody meanwhile, so that it must not count the time either.
         if (!timeWaits) {
             timeWaits = true;
@@ -331,7 +331,7 @@ public final class RaftLoop {
             }
             finish(ready);
         } else if (standing.soleVoter()) {
-            logWriter.save(unwritten, ready.entries());
+            logWriter.saveAlone(unwritten, ready.entries(), softState.role() == RaftRole.LEADER);
             finish(ready);
         } else {
             outstanding = true;
