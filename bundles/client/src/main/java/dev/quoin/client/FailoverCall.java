@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class FailoverCall<Q, R> extends ClientCall<Q, R> {
     private static final long BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final int TOKEN_RENEWALS_MAX = 3;
+    private static final int AUTH_RACES_MAX = 100;
 
     private final FailoverChannel channel;
     private final MethodDescriptor<Q, R> method;
@@ -274,10 +275,19 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
             }
         }
 
+        /** A caller known by its certificate has no token to renew. The request was not applied. */
+        private boolean lostRaceWithAuthChange(Status status) {
+            return token.join().isEmpty()
+                    && !headers.containsKey(Tokens.HEADER)
+                    && String.valueOf(status.getDescription()).contains("revision of auth store is old");
+        }
+
         private void retryOrClose(Status status, Metadata trailers, boolean renewed) {
             delegate = null;
             int endpoints = channel.endpoints.names().size();
             if (!ended && renewed && renewals++ < TOKEN_RENEWALS_MAX) {
+                authenticate();
+            } else if (!ended && lostRaceWithAuthChange(status) && attempts < AUTH_RACES_MAX) {
                 authenticate();
             } else if (!ended
                     && RetryPolicy.mayRetry(method, status, tracer.sent || !tracer.attached, endpoints)

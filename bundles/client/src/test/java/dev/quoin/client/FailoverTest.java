@@ -109,6 +109,13 @@ final class FailoverTest {
     }
 
     @Test
+    void repeatsAWriteWithoutATokenThatLostARaceWithAnAuthChange() throws IOException {
+        Client client = client(Status.INVALID_ARGUMENT.withDescription("etcdserver: revision of auth store is old"));
+        assertThatThrownBy(client.put("k", "v")::join).hasMessageContaining("revision of auth store is old");
+        assertThat(calls).hasSize(100).containsOnly("first");
+    }
+
+    @Test
     void closingEndsCallsThatWaitForAConnection() {
         Client client = Client.builder()
                 .endpoints("127.0.0.1:" + Ports.free())
