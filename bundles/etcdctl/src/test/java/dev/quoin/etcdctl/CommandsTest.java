@@ -2,7 +2,9 @@ package dev.quoin.etcdctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import dev.quoin.env.fixture.EtcdLevel;
 import dev.quoin.env.fixture.EtcdProcess;
 import dev.quoin.env.fixture.Ports;
 import dev.quoin.etcdctl.cli.Exit;
@@ -18,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +40,8 @@ class CommandsTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        source = EtcdProcess.start(directory.resolve("source"));
+        source = EtcdProcess.start(
+                directory.resolve("source"), EtcdLevel.from3(6) ? new String[0] : new String[] {"--enable-v2"});
         destination = EtcdProcess.start(directory.resolve("destination"));
     }
 
@@ -165,6 +169,23 @@ class CommandsTest {
         assertThat(run("__complete get tree/").result()).isEqualTo("tree/a/\ntree/b\n");
         assertThat(run("completion bash").result()).contains("__complete");
         assertThat(run("lease grant --help").result()).contains("lease grant TTL", "--endpoints");
+    }
+
+    @Test
+    void completesV2Keys() {
+        assumeFalse(EtcdLevel.from3(6), "etcd has no v2 API");
+        List.of("/tree/a/1", "/tree/ab", "/tree/c").forEach(key -> v2("set", key, "v"));
+        assertThat(v2("__complete", "get", "/tree/a")).isEqualTo("/tree/a/\n/tree/ab\n");
+        assertThat(v2("__complete", "ls", "tr")).isEqualTo("tree/\n");
+        assertThat(v2("__complete", "rm", "-r", "")).isEqualTo("/tree/\n");
+        assertThat(v2("completion", "bash")).contains("__complete");
+    }
+
+    private static String v2(String... arguments) {
+        List<String> line = new ArrayList<>(List.of(arguments));
+        line.addAll(line.get(0).equals("__complete") ? 1 : 0, List.of("--timeout=60s", "--total-timeout=60s"));
+        return new Run(Map.of("ETCDCTL_API", "2", "ETCDCTL_ENDPOINTS", source.url()), InputStream.nullInputStream(), line)
+                .result();
     }
 
     @Test

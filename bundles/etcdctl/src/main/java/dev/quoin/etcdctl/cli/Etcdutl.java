@@ -18,9 +18,20 @@ public final class Etcdutl {
         line.addAll(arguments.repeat(options));
         line.add("--");
         line.addAll(arguments.positional());
+        if (terminal.endsProcess()) {
+            // A signal to this process alone must end the work too.
+            Runtime.getRuntime().addShutdownHook(new Thread(Etcdutl::stop));
+        }
         int code = terminal.execute(line, Map.of());
         if (code != 0) {
             throw Exit.plain(code, "");
+        }
+    }
+
+    private static void stop() {
+        for (ProcessHandle child : ProcessHandle.current().children().toList()) {
+            child.destroy();
+            child.onExit().join();
         }
     }
 }

@@ -151,6 +151,21 @@ final class KeyCommands {
         }
     }
 
+    /** For completion: the entries of the directory that a partly typed key is in. Directories end with a slash. */
+    static List<String> siblings(V2Client client, String typed) {
+        if (client.wouldPrompt()) {
+            return List.of();
+        }
+        String directory = typed.substring(0, typed.lastIndexOf('/') + 1);
+        JsonObject node = request(client, "GET", directory, "sorted=true", null).node();
+        return V2Client.objects(node, "nodes").stream()
+                .map(child -> (typed.isEmpty() ? "/" : directory)
+                        + V2Client.string(child, "key").replaceFirst("(?s).*/", "")
+                        + (child.has("dir") ? "/" : ""))
+                .filter(key -> key.chars().noneMatch(Character::isISOControl))
+                .toList();
+    }
+
     private static void printChildren(V2Client client, JsonObject directory) {
         for (JsonObject node : V2Client.objects(directory, "nodes")) {
             client.terminal.println(

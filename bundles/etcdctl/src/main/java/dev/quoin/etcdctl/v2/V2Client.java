@@ -78,6 +78,10 @@ final class V2Client {
         return "";
     }
 
+    boolean wouldPrompt() {
+        return !setting("username").isEmpty() && !setting("username").contains(":");
+    }
+
     private @Nullable Path file(String name) {
         return setting(name).isEmpty() ? null : Path.of(setting(name));
     }
@@ -103,7 +107,7 @@ final class V2Client {
                         ? null
                         : Endpoints.tls(file("ca-file"), file("cert-file"), file("key-file"), false, Exit.ERROR),
                 arguments.duration("timeout"),
-                user.isEmpty() || user.contains(":") ? user : user + ":" + terminal.password("Password: "));
+                wouldPrompt() ? user + ":" + terminal.password("Password: ") : user);
         http = made;
         if (sync && !arguments.on("no-sync")) {
             Http.Response members = send(made, "GET", "/v2/members", "", "", Exit.BAD_CONNECTION);

@@ -33,13 +33,21 @@ public final class V2Commands {
                 "Copy a data directory for a new cluster.",
                 client -> Etcdutl.run(terminal, List.of("backup", "--with-v3=false"), client.arguments, backup),
                 backup));
+        commands.add(new Command<>(
+                "completion",
+                "SHELL",
+                "Print the completion script for bash, zsh, fish or powershell.",
+                client -> terminal.println(Completion.script(client.arguments.get(0)))));
         if (line.equals(List.of("--version")) || line.equals(List.of("-v"))) {
             terminal.println("etcdctl version: " + terminal.version() + "\nAPI version: 2");
             return;
         }
         CommandTable<V2Client> table = new CommandTable<>(V2Client.OPTIONS, commands);
         if (line.indexOf(Completion.COMMAND) == 0) {
-            Completion.candidates(table, line.subList(1, line.size()), (typed, prefix) -> List.of())
+            Completion.candidates(
+                            table,
+                            line.subList(1, line.size()),
+                            (typed, prefix) -> KeyCommands.siblings(new V2Client(typed, terminal), prefix))
                     .forEach(terminal::println);
             return;
         }

@@ -21,9 +21,11 @@ class ShippedEtcdctlTest {
             mkfifo held
             etcdctl lock job >held &
             { read -r key; read -r value; } <held
-            kill -TERM $!
+            kill -INT $!
             wait $!
             echo "released [$(etcdctl get job --prefix)]"
+            etcdctl snapshot save saved.db
+            etcdctl snapshot restore saved.db --data-dir restored 2>&1 | tail -n 1
             ETCDCTL_API=2 etcdctl set /tree/leaf green
             ETCDCTL_API=2 etcdctl ls / -r
             """;
@@ -47,6 +49,8 @@ class ShippedEtcdctlTest {
                             C job
                             exit 3
                             released []
+                            Snapshot saved at saved.db
+                            Restored saved.db to restored
                             green
                             /tree
                             /tree/leaf
