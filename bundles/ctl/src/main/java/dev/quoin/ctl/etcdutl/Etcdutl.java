@@ -24,8 +24,10 @@ import picocli.CommandLine.Spec;
             BackupCommand.class,
             MigrateCommand.class,
             MigrateV2Command.class,
+            Etcdutl.Checks.class,
             WriteBackCommand.class,
             RebuildCommand.class,
+            CompletionCommand.class,
             Etcdutl.Version.class,
             Etcdutl.Help.class
         })
@@ -72,6 +74,18 @@ public final class Etcdutl implements Runnable {
             exitCodeOnInvalidInput = 1,
             subcommands = {StatusCommand.class, RestoreCommand.class})
     static final class Snapshots extends OfflineCommand {
+        @Override
+        void run() {
+            spec.commandLine().usage(out());
+        }
+    }
+
+    @Command(
+            name = "check",
+            description = "Checks a data directory.",
+            exitCodeOnInvalidInput = 1,
+            subcommands = CheckV2StoreCommand.class)
+    static final class Checks extends OfflineCommand {
         @Override
         void run() {
             spec.commandLine().usage(out());

@@ -30,6 +30,7 @@ final class HashKvCommand extends OfflineCommand {
         Report report = report();
         try (StoredState state = Databases.open(file, err()::println)) {
             BackendSnapshot database = Objects.requireNonNull(state.database());
+            progress().delay();
             progress().step("Reading the database", 0);
             long compacted = Schema.compacted(database);
             long latest = Math.max(1, Schema.latestRevision(database));

@@ -45,7 +45,7 @@ final class MigrateCommand extends OfflineCommand {
         }
         try (StoppedMember member = StoppedMember.open(directories.member())) {
             BackendSnapshot stored = member.database();
-            if (stored == null) {
+            if (stored == null || (member.isQuoin() && Schema.number(stored, Schema.CONSISTENT_INDEX) == 0)) {
                 err().println("There is no database to migrate: the WAL holds all data.");
                 return;
             }
@@ -71,7 +71,8 @@ final class MigrateCommand extends OfflineCommand {
     private static ClusterVersion storageVersion(BackendSnapshot database) throws IOException, CommandException {
         String version = Schema.text(database, Schema.STORAGE_VERSION);
         if (version.isEmpty() && Schema.number(database, Schema.TERM) == 0) {
-            throw new CommandException("missing term information: run the member at version 3.5 or later first");
+            throw new CommandException("missing term information: the database was last written at version 3.4 or"
+                    + " earlier; run the member with etcd 3.5 or with --compatibility-level=3.5 first");
         }
         return version.isEmpty() ? OLDEST : ClusterVersion.parse(version);
     }

@@ -2,6 +2,8 @@ package dev.quoin.ctl.etcdutl;
 
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
+import dev.quoin.api.raft.Entry;
+import dev.quoin.api.raft.EntryType;
 import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Node;
@@ -9,6 +11,7 @@ import dev.quoin.api.v2store.V2Store;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.DirectoryOptions;
 import dev.quoin.ctl.offline.OfflineMember;
+import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -59,13 +62,17 @@ final class MigrateV2Command extends OfflineCommand {
             V2Store tree = snapshot.isPresent()
                     ? member.v2Stores().recover(snapshot.get().data())
                     : member.v2Stores().create();
-            member.replay(tree, stopped.takeLog().entries());
+            List<Entry> entries = stopped.takeLog().entries();
+            member.replay(tree, entries);
             List<V2Node> nodes = nodes(tree);
             if (nodes.stream().allMatch(node -> node.key().equals(KEYS))) {
                 out().println("no v2 keys to migrate");
                 return;
             }
             EditedDatabase database = new EditedDatabase(stopped.database());
+            if (stopped.isQuoin()) {
+                requireApplied(entries, Schema.number(database, Schema.CONSISTENT_INDEX));
+            }
             for (KeyValue pair : transform(nodes)) {
                 add(database, pair);
             }
@@ -74,9 +81,25 @@ final class MigrateV2Command extends OfflineCommand {
                     Schema.number(database, Schema.CONSISTENT_INDEX),
                     StoppedMember.mark(snapshot).index());
             database.putMeta(Schema.CONSISTENT_INDEX, Schema.number(index));
-            stopped.commit(database, progress());
+            stopped.commitUnlogged(database, progress());
         }
         out().println("finished transforming keys");
+    }
+
+    /** A v3 write that is replayed after the migration would get another revision than it had, and has on other members. */
+    private static void requireApplied(List<Entry> entries, long applied) throws IOException, CommandException {
+        for (Entry entry : entries) {
+            if (entry.index() <= applied
+                    || entry.type() != EntryType.NORMAL
+                    || HighestVersion.hasV2Entry(List.of(entry))) {
+                continue;
+            }
+            InternalRaftRequest request = InternalRaftRequest.parseFrom(entry.data());
+            if (request.hasPut() || request.hasDeleteRange() || request.hasTxn()) {
+                throw new CommandException("the WAL has v3 writes that the database lacks; nothing was changed. Start the"
+                        + " member, switch it from the memory engine if it is on that, and stop it with SIGTERM");
+            }
+        }
     }
 
     /** Each directory before its children. */

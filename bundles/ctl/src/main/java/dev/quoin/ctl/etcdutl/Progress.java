@@ -7,12 +7,14 @@ import org.jspecify.annotations.Nullable;
 /** One line on a terminal that shows how far a command is. */
 public final class Progress {
     private static final long INTERVAL_NANOS = 100_000_000;
+    private static final long DELAY_NANOS = 2_000_000_000;
     private static final int WIDTH = 30;
     private static final String ERASE = "\r\033[K";
 
     private final @Nullable PrintWriter terminal;
     private long shownAt;
     private boolean shown;
+    private long showFrom = System.nanoTime();
 
     public Progress(@Nullable PrintWriter terminal) {
         this.terminal = terminal;
@@ -33,6 +35,11 @@ public final class Progress {
         return done -> show(name, done, total);
     }
 
+    /** Shows nothing unless the work takes long: scripts read a result from a terminal too, as with {@code ssh -t}. */
+    synchronized void delay() {
+        showFrom = System.nanoTime() + DELAY_NANOS;
+    }
+
     public synchronized void clear() {
         if (terminal != null && shown) {
             terminal.append(ERASE).flush();
@@ -41,7 +48,7 @@ public final class Progress {
     }
 
     private synchronized void show(String name, long done, long total) {
-        if (terminal == null || (shown && System.nanoTime() - shownAt < INTERVAL_NANOS)) {
+        if (terminal == null || System.nanoTime() - (shown ? shownAt + INTERVAL_NANOS : showFrom) < 0) {
             return;
         }
         String amount = done == 0 ? "" : Long.toString(done);

@@ -116,6 +116,7 @@ final class RestoreCommand extends OfflineCommand {
             }
             restore(database, cluster, member, progress());
         }
+        cluster.describe().forEach(err()::println);
         err().println("Restored " + file + " to " + data);
     }
 

@@ -38,6 +38,7 @@ final class StatusCommand extends OfflineCommand {
         try (StoredState state = Databases.open(file, err()::println)) {
             BackendSnapshot database = Objects.requireNonNull(state.database());
             ImageFile image = new ImageFile(database);
+            progress().delay();
             LongConsumer read = progress().step("Records read:", 0);
             for (String bucket : image.buckets()) {
                 add(image, bucket, recent, read);

@@ -44,7 +44,7 @@ final class StoppedMember implements AutoCloseable {
         try {
             StoredState state;
             if (inMemory) {
-                state = StoredState.ofCheckpoint(member.images(), snap, start);
+                state = StoredState.ofCheckpoint(member.disk(), member.images(), snap, start);
             } else if (quoin) {
                 state = StoredState.ofStore(member.backend(), snap, start);
             } else {
@@ -103,16 +103,28 @@ final class StoppedMember implements AutoCloseable {
             edited.applyTo(txn);
             txn.end();
             store.commit(Durability.SYNCED);
-        } else if (!Databases.isQuoin(member)) {
+        } else if (!isQuoin()) {
             Databases.replace(member, Databases.etcdFile(member), state.database(), edited, progress);
-        } else if (snapshot.isPresent()) {
-            Path checkpoint = member.snapDirectory()
-                    .resolve("%016x.checkpoint".formatted(snapshot.get().index()));
-            Databases.replace(member, checkpoint, state.database(), edited, progress);
         } else {
-            throw new CommandException("the backend is in memory and has no checkpoint to change yet; nothing was"
-                    + " changed. Switch the running member to another engine with 'quoin backend' first");
+            writeCheckpoint(edited, progress);
         }
+    }
+
+    /** As {@link #commit}, for data that no entry of the WAL holds: a backend that is lost must be rebuilt with it. */
+    void commitUnlogged(EditedDatabase edited, Progress progress) throws IOException, CommandException {
+        commit(edited, progress);
+        if (state.store() != null) {
+            writeCheckpoint(edited, progress);
+        }
+    }
+
+    private void writeCheckpoint(EditedDatabase edited, Progress progress) throws IOException, CommandException {
+        Path checkpoint = StoredState.checkpoint(member.snapDirectory(), snapshot);
+        Databases.replace(member, checkpoint, state.database(), edited, progress);
+    }
+
+    boolean isQuoin() {
+        return Databases.isQuoin(member);
     }
 
     @Override

@@ -62,12 +62,15 @@ record StoredState(
     }
 
     /** From what a backend in memory leaves on disk: the checkpoint of a snapshot, or the log alone. */
-    static StoredState ofCheckpoint(DatabaseImages images, Path snap, Optional<Snapshot> start) throws IOException {
-        if (start.isEmpty()) {
-            return new StoredState(null, null);
-        }
-        return new StoredState(
-                images.read(snap.resolve(String.format("%016x", start.get().index()) + CHECKPOINT)), null);
+    static StoredState ofCheckpoint(Disk disk, DatabaseImages images, Path snap, Optional<Snapshot> start)
+            throws IOException {
+        Path file = checkpoint(snap, start);
+        return new StoredState(start.isEmpty() && !disk.exists(file) ? null : images.read(file), null);
+    }
+
+    /** The checkpoint of a snapshot; without one, that of index 0, to which the whole log is applied. */
+    static Path checkpoint(Path snap, Optional<Snapshot> start) {
+        return snap.resolve(String.format("%016x", start.map(Snapshot::index).orElse(0L)) + CHECKPOINT);
     }
 
     /** The newest snapshot that has a checkpoint; none where the log holds the whole history. */

@@ -87,7 +87,7 @@ final class WriteBack {
             String done;
             try (StoredState state = onDisk
                     ? StoredState.ofStore(backend, snap, start)
-                    : StoredState.ofCheckpoint(images, snap, start)) {
+                    : StoredState.ofCheckpoint(disk, images, snap, start)) {
                 done = writeBack(state, start, log.takeContent());
             }
             // Without the marker the directory is etcd's: a run that ends here is finished by the next one.

@@ -81,6 +81,14 @@ public final class NewCluster {
                 .collect(Collectors.toMap(member -> MemberIds.hex(member.id()), MembershipJson::member));
     }
 
+    /** A line for each member. Scripts look for etcd's words "added member". */
+    public List<String> describe() {
+        return cluster.members().stream()
+                .map(member -> "added member " + MemberIds.hex(member.id()) + " " + member.peerUrls() + " to cluster "
+                        + MemberIds.hex(cluster.clusterId()))
+                .toList();
+    }
+
     /** The first entries of the log, which add the members. */
     public List<Entry> bootstrapEntries() {
         List<Entry> entries = new ArrayList<>();

@@ -117,7 +117,7 @@ class BesideEtcdTest {
         bytes[bytes.length - 1] ^= 1;
         Path damaged = Files.write(directory.resolve("damaged.db"), bytes);
         String restore = "snapshot restore --data-dir=" + directory.resolve("new") + " ";
-        assertThat(utl(restore + damaged).text()).contains("SHA-256");
+        assertThat(utl(restore + damaged).text()).contains("expected sha256 ");
         assertThat(utl(restore + "--skip-hash-check=false " + data.resolve("member/snap/db"))
                         .text())
                 .contains("missing hash");
@@ -196,6 +196,14 @@ class BesideEtcdTest {
     }
 
     @Test
+    void migrateRefusesADatabaseOf34AsEtcdDoes() {
+        assumeFalse(EtcdLevel.from3(5), "the database has a term");
+        Etcdctl.Output refused = utl("migrate --force --target-version=3.6 --data-dir=" + data);
+        assertThat(refused.status()).isOne();
+        assertThat(refused.text()).startsWith("Error: missing term information");
+    }
+
+    @Test
     void helpDescribesACommand() {
         assertThat(done("help")).contains("hashkv");
         assertThat(done("help snapshot restore")).contains("--bump-revision");
@@ -206,7 +214,7 @@ class BesideEtcdTest {
     void showsProgressOnATerminalOnly() {
         String restore = "snapshot restore " + snapshot + " --data-dir=" + directory;
         assertThat(utl(Map.of("QUOIN_TERMINAL", "1"), restore + "/a").text()).contains("Writing the database [");
-        assertThat(done(restore + "/b")).doesNotContain("\r");
+        assertThat(done(restore + "/b")).doesNotContain("\r").startsWith("added member ");
     }
 
     @Test
@@ -219,6 +227,9 @@ class BesideEtcdTest {
             ctl(etcd, "put v3 only");
             done("backup --data-dir=" + source + " --backup-dir=" + backup + " --with-v3=false");
         }
+        assertThat(utl("check v2store --data-dir=" + source))
+                .isEqualTo(new Etcdctl.Output(1, "Error: detected custom v2 content in WAL records\n"));
+        assertThat(done("check v2store --data-dir=" + data)).startsWith("No custom content found");
         String migrate = "migrate-v2 --no-ttl=true --data-dir=" + backup;
         assertThat(utl(migrate + " --transformer=false").text()).contains("failed to transform keys", "exit status 1");
         assertThat(utl(migrate + " --transformer=cat").text()).contains("must write KeyValue messages");

@@ -1,7 +1,9 @@
 package dev.quoin.ctl.etcdutl;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -31,6 +33,12 @@ class EtcdutlTest {
         "defrag --data-dir=DIR --, 1, Failed to defragment",
         "migrate --data-dir=DIR --target-version=3.4, 128, not supported",
         "backup --data-dir=DIR --backup-dir=DIR/b, 1, no WAL",
+        "check v2store --data-dir=DIR, 1, no WAL",
+        "completion zsh, 0, '#compdef etcdutl'",
+        "completion fish, 0, -l bump-revision",
+        "completion powershell, 0, Register-ArgumentCompleter",
+        "completion csh, 1, the shell must be",
+        "completion, 1, SHELL",
         "write-back, 1, --data-dir",
         "write-back --data-dir=DIR --target-version=x, 1, is not a version",
         "write-back --data-dir DIR, 1, 'etcdutl: '",
@@ -42,5 +50,22 @@ class EtcdutlTest {
         assertThat(Etcdutl.commandLine(Map.of()).setOut(writer).setErr(writer).execute(arguments))
                 .isEqualTo(status);
         assertThat(output.toString()).contains(text).doesNotContain("\tat ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "mig, migrate migrate-v2",
+        "-w json snapshot re, restore",
+        "snapshot restore file --b, --bump-revision",
+        "defrag --data-dir snapshot --w, --wal-dir --write-out"
+    })
+    void bashCompletesCommandsAndOptions(String typed, String candidates) throws IOException {
+        StringWriter script = new StringWriter();
+        Etcdutl.commandLine(Map.of()).setOut(new PrintWriter(script)).execute("completion", "bash");
+        script.append("COMP_WORDS=(etcdutl " + typed + "); COMP_CWORD=$((${#COMP_WORDS[@]} - 1)); _etcdutl;")
+                .append("echo \"${COMPREPLY[*]}\"");
+        Process bash = new ProcessBuilder("bash", "-c", script.toString()).start();
+        assertThat(new String(bash.getInputStream().readAllBytes(), UTF_8).strip().split(" ", -1))
+                .containsExactlyInAnyOrder(candidates.split(" ", -1));
     }
 }

@@ -231,10 +231,10 @@ public final class Bootstrap {
         checkpoints.deleteUnfinished();
     }
 
-    private boolean mustRebuild(StateStore store, long snapshotIndex) throws BackendException {
+    private boolean mustRebuild(StateStore store, long snapshotIndex) throws IOException {
         long index = ConsistentIndex.read(store);
-        boolean etcdLeftIt = index == 0 && etcdDatabase.exists();
-        return etcdLeftIt || ImageImport.unfinished(store) || index < snapshotIndex;
+        boolean hasBase = index == 0 && (etcdDatabase.exists() || checkpoints.indexes().contains(0L));
+        return hasBase || ImageImport.unfinished(store) || index < snapshotIndex;
     }
 
     private StateStore openStore() throws BackendException {
@@ -309,7 +309,7 @@ public final class Bootstrap {
                 importReceived(store, indexOf(source));
             } else if (etcdDatabase.exists()) {
                 etcdDatabase.takeOver(store, indexOf(source), checkpoints);
-            } else if (source.isPresent()) {
+            } else if (source.isPresent() || checkpoints.indexes().contains(0L)) {
                 LOG.atWarn().addKeyValue("index", indexOf(source)).log("rebuilding the backend from a checkpoint");
                 try (BackendSnapshot image = checkpoints.open(indexOf(source))) {
                     ImageImport.copy(image, store);

@@ -66,10 +66,8 @@ final class EtcdDatabase {
             throw new BootException("the database " + file + " ends at index " + ConsistentIndex.read(store)
                     + ", before the newest snapshot at " + snapshotIndex + "; start etcd once on this directory first");
         }
-        if (snapshotIndex > 0) {
-            checkpoints.adopt(snapshotIndex, file);
-            checkpoints.deleteBefore(snapshotIndex);
-        }
+        checkpoints.adopt(snapshotIndex, file);
+        checkpoints.deleteBefore(snapshotIndex);
         setAside();
     }
 

@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
  * Complete database images at the index of a {@code .snap}, from which the member rebuilds a lost backend by itself.
  *
  * <p>A file gets a checkpoint's name only when it is whole, and its {@code .snap} and the log's mark are durable: the log is kept
- * from the newest one on, and older ones go.
+ * from the newest one on, and older ones go. Before the first snapshot there may be one of index 0: a database that came from
+ * etcd or from a migration of v2 keys, and may hold what no entry does.
  */
 public final class Checkpoints {
 

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 
 /** The SHA-256 of the database that {@code snapshot save} puts behind it. */
 public final class SavedDigest {
@@ -46,8 +47,11 @@ public final class SavedDigest {
             while (stored.hasRemaining()) {
                 read(file, stored, position + stored.position(), path);
             }
-            if (!MessageDigest.isEqual(digest.digest(), stored.array())) {
-                throw new DamagedImageException(path + ": does not match the SHA-256 at its end");
+            byte[] computed = digest.digest();
+            if (!MessageDigest.isEqual(computed, stored.array())) {
+                throw new DamagedImageException(path + ": does not match the SHA-256 at its end: expected sha256 "
+                        + HexFormat.of().formatHex(stored.array()) + ", got "
+                        + HexFormat.of().formatHex(computed));
             }
             return true;
         }

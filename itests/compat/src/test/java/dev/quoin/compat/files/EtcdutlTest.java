@@ -1,22 +1,31 @@
 package dev.quoin.compat.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.quoin.compat.Etcdutl;
+import dev.quoin.compat.Release;
 import dev.quoin.compat.Seeds;
 import dev.quoin.compat.Server;
+import dev.quoin.env.LocalDisk;
+import dev.quoin.env.fixture.EtcdLevel;
 import dev.quoin.env.fixture.Etcdctl;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** {@code bin/etcdutl} on Quoin's directories, and Quoin on what it writes. */
 class EtcdutlTest {
+    private static final Release LEVEL = new Release(5);
+
     @TempDir
     private Path directory;
 
@@ -43,6 +52,75 @@ class EtcdutlTest {
         try (Server quoin = Server.start(Server.Kind.QUOIN, backup, backend, "--force-new-cluster")) {
             assertThat(quoin.etcdctl("get", "key").text()).isEqualTo("key\nvalue-11\n");
             assertThat(quoin.etcdctl("member", "list").text().lines()).hasSize(1);
+        }
+    }
+
+    /** Without a snapshot, the memory engine has no checkpoint before the migration. */
+    static Stream<Arguments> migrations() {
+        Stream<Arguments> few = Stream.of(
+                Arguments.of("xodus", 100_000), Arguments.of("mvstore", 3), Arguments.of("memory", 100_000));
+        Stream<Arguments> others =
+                Stream.of(Arguments.of("xodus", 3), Arguments.of("mvstore", 100_000), Arguments.of("memory", 3));
+        return Seeds.full() ? Stream.concat(few, others) : few;
+    }
+
+    @ParameterizedTest
+    @MethodSource("migrations")
+    void migratesTheStorageVersionAndV2Keys(String engine, int snapshotCount) throws Exception {
+        Path data = directory.resolve("data");
+        String[] flags = {"--storage-backend=" + engine, "--snapshot-count=" + snapshotCount, "--enable-v2"};
+        boolean stored = !engine.equals("memory") || snapshotCount == 3;
+        try (Server quoin = Server.start(Server.Kind.QUOIN, LEVEL, data, flags)) {
+            for (int i = 0; i < 6; i++) {
+                ProcessBuilder set = Etcdctl.process(
+                        "--endpoints=" + quoin.endpoint(), "--timeout=60s", "--total-timeout=60s", "set", "/d/k", "v" + i);
+                set.environment().put("ETCDCTL_API", "2");
+                assertThat(set.start().waitFor()).isZero();
+            }
+            if (engine.equals("memory") && stored) {
+                await().atMost(Duration.ofMinutes(2))
+                        .untilAsserted(() ->
+                                assertThat(data.resolve("member/snap")).isDirectoryContaining("glob:**.checkpoint"));
+            }
+            quoin.stop();
+        }
+        assertThat(done("migrate", "--data-dir=" + data, "--target-version=3.6"))
+                .startsWith(stored ? "updated storage version from 3.5 to 3.6" : "There is no database to migrate");
+        if (stored) {
+            assertThat(done("migrate", "--data-dir=" + data, "--target-version=3.5"))
+                    .startsWith("updated storage version from 3.6 to 3.5");
+        }
+        assertThat(done("migrate-v2", "--data-dir=" + data)).endsWith("finished transforming keys\n");
+        if (engine.equals("mvstore")) {
+            // No entry of the WAL holds the new keys, and a backend that is lost is still rebuilt with them.
+            new LocalDisk().delete(data.resolve("member/snap/backend"));
+        }
+        try (Server quoin = Server.start(Server.Kind.QUOIN, LEVEL, data, flags)) {
+            assertThat(quoin.etcdctl("get", "", "--prefix").text()).isEqualTo("/d/k\nv5\n");
+            assertThat(quoin.etcdctl("put", "next", "1").status()).isZero();
+            quoin.stop();
+        }
+        if (!stored) {
+            assertThat(Etcdutl.run("migrate-v2", "--data-dir=" + data).text()).contains("the WAL has v3 writes");
+        }
+    }
+
+    @Test
+    void theMemoryEngineKeepsKeysThatEtcdctlMigratedBeforeTheFirstSnapshot() throws Exception {
+        assumeFalse(EtcdLevel.from3(5), "etcdctl has no migrate");
+        Path data = directory.resolve("data");
+        try (Server etcd = Server.start(Server.Kind.ETCD, data, "--enable-v2")) {
+            ProcessBuilder set = Etcdctl.process(
+                    "--endpoints=" + etcd.endpoint(), "--timeout=60s", "--total-timeout=60s", "set", "/k", "v");
+            set.environment().put("ETCDCTL_API", "2");
+            assertThat(set.start().waitFor()).isZero();
+            etcd.stop();
+        }
+        Etcdctl.print("migrate", "--data-dir=" + data);
+        for (int start = 0; start < 2; start++) {
+            try (Server quoin = Server.start(Server.Kind.QUOIN, data, "--storage-backend=memory")) {
+                assertThat(quoin.etcdctl("get", "/k").text()).isEqualTo("/k\nv\n");
+            }
         }
     }
 
