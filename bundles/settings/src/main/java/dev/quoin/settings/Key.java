@@ -1,5 +1,6 @@
 package dev.quoin.settings;
 
+import dev.quoin.settings.flags.EtcdUrls;
 import dev.quoin.settings.flags.FlagValueException;
 import dev.quoin.settings.flags.GoDuration;
 import dev.quoin.settings.flags.Kind;
@@ -38,7 +39,9 @@ record Key(String property, Kind kind, List<String> choices, boolean millis) {
                 case BOOL ->
                     value.matches("(?i)true|false") ? Boolean.valueOf(value) : kind.parse(value, choices);
                 case UINT, UINT32, INT, DURATION -> number(value);
-                case URLS, ORIGINS, STRINGS, NAMES -> kind.parse(elements(value), choices);
+                // This configuration does not know the level, and 3.3 takes any origin.
+                case ORIGINS -> EtcdUrls.anyOrigins(value);
+                case URLS, STRINGS, NAMES -> kind.parse(elements(value), choices);
                 case CHOICE -> kind.parse(value.toLowerCase(Locale.ROOT), choices);
                 case GATES -> kind.parse(value, choices);
             };

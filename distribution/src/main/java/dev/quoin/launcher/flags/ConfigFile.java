@@ -134,11 +134,11 @@ final class ConfigFile {
     }
 
     /** Null where the value leaves the default in force. */
-    private static @Nullable Object converted(Flag flag, Node node) throws FlagValueException, Refusal {
+    private @Nullable Object converted(Flag flag, Node node) throws FlagValueException, Refusal {
         Object value = node instanceof ScalarNode scalar ? YamlScalar.value(scalar) : node;
         return switch (flag.kind()) {
             case STRING, BOOLS -> flag.parse(text(flag, node));
-            case URLS, ORIGINS, CHOICE, GATES -> text(flag, node).isEmpty() ? null : flag.parse(text(flag, node));
+            case URLS, ORIGINS, CHOICE, GATES -> text(flag, node).isEmpty() ? null : settings.parse(flag, text(flag, node));
             case BOOL -> {
                 if (!(value instanceof Boolean)) {
                     throw mismatch(flag.key(), typeOf(node), "bool");

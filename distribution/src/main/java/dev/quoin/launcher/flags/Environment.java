@@ -27,7 +27,7 @@ final class Environment {
 
     /**
      * Takes the variables into the settings. A variable whose flag is on the command line is a conflict, even an empty
-     * one; else empty ones count as absent.
+     * one, except in etcd 3.3, where the flag wins; else empty ones count as absent.
      */
     void apply() throws Refusal {
         Map<String, Flag> flags = new HashMap<>();
@@ -49,6 +49,10 @@ final class Environment {
     /** Returns why the value is refused: told only after all variables have been looked at. */
     private @Nullable Refusal apply(@Nullable Flag flag, String key, String value) throws Refusal {
         if (flag != null && settings.isExplicit(flag.name())) {
+            if (settings.readsAs33()) {
+                log.shadowedVariable(key);
+                return null;
+            }
             log.conflictingVariable(key);
             throw new Refusal(Refusal.Form.TOLD, key);
         }

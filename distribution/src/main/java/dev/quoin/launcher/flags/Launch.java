@@ -70,6 +70,9 @@ public final class Launch {
     }
 
     private boolean read(List<String> arguments) throws Refusal, IOException {
+        if (namesLevel33(arguments)) {
+            settings.readAs33();
+        }
         CommandLine commandLine = new CommandLine(settings);
         commandLine.parse(arguments);
         if (commandLine.isHelpAsked()) {
@@ -92,6 +95,17 @@ public final class Launch {
             new Environment(variables, settings, log).apply();
         }
         return file.isEmpty() || readFile(file);
+    }
+
+    private boolean namesLevel33(List<String> arguments) {
+        String level = variables.getOrDefault("ETCD_COMPATIBILITY_LEVEL", "");
+        for (int i = 0; i < arguments.size(); i++) {
+            String[] parts = arguments.get(i).split("=", 2);
+            if (parts[0].matches("--?compatibility-level")) {
+                level = parts.length == 2 ? parts[1] : arguments.get(Math.min(i + 1, arguments.size() - 1));
+            }
+        }
+        return level.equals("3.3");
     }
 
     private boolean readFile(String file) throws Refusal {

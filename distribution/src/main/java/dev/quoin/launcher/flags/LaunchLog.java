@@ -87,6 +87,13 @@ public final class LaunchLog {
         }
     }
 
+    void shadowedVariable(String key) {
+        log.write(
+                LogLevel.WARN,
+                FLAGS_AREA,
+                "recognized environment variable " + key + ", but unused: shadowed by corresponding flag");
+    }
+
     void conflictingVariable(String key) {
         String advice = "(either unset environment variable or disable flag)";
         if (classic) {

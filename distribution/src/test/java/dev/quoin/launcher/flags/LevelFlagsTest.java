@@ -2,6 +2,7 @@ package dev.quoin.launcher.flags;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.launcher.proxy.ProxyPlan;
 import dev.quoin.lib.log.LineForm;
 import dev.quoin.lib.log.LogLevel;
 import dev.quoin.lib.log.LogSettings;
@@ -93,6 +94,59 @@ class LevelFlagsTest {
         Launched refused = at("3.4", "--peer-ca-file=a.pem");
         assertThat(refused.plan()).isEmpty();
         assertThat(String.join("\n", refused.log())).contains("use --peer-trusted-ca-file");
+    }
+
+    @Test
+    void onlyLevel33TakesOriginsWithoutAPort() throws IOException {
+        String data = "--data-dir=" + directory.resolve("data");
+        String cors = "--cors=https://a.test, http://b.test:81";
+        Path file = Files.writeString(
+                directory.resolve("etcd.yml"),
+                "cors: https://a.test\ncompatibility-level: '3.3'\ndata-dir: " + directory.resolve("data"));
+        assertThat(Launched.with(directory, data, cors, "--compatibility-level", "3.3")
+                        .settings()
+                        .list("cors"))
+                .containsExactly("http://b.test:81", "https://a.test");
+        assertThat(Launched.with(directory, "--config-file=" + file).settings().list("cors"))
+                .containsExactly("https://a.test");
+        assertThat(at("3.4", cors).status()).isEqualTo(2);
+    }
+
+    @Test
+    void onlyAtLevel33AFlagWinsOverItsVariable() throws IOException {
+        List<String> flags = List.of("--data-dir=" + directory.resolve("data"), "--auth-token=simple");
+        Launched old =
+                Launched.with(directory, Map.of("ETCD_AUTH_TOKEN", "jwt", "ETCD_COMPATIBILITY_LEVEL", "3.3"), flags);
+        assertThat(old.settings().text("auth-token")).isEqualTo("simple");
+        assertThat(String.join("\n", old.log())).contains("ETCD_AUTH_TOKEN, but unused: shadowed");
+        assertThat(Launched.with(directory, Map.of("ETCD_AUTH_TOKEN", "jwt", "ETCD_COMPATIBILITY_LEVEL", "3.4"), flags)
+                        .plan())
+                .isEmpty();
+    }
+
+    @Test
+    void logOutputAndDebugChooseTheLog() throws IOException {
+        LogSettings chosen =
+                at("3.3", "--log-output=stdout", "--debug").plan().orElseThrow().logging();
+        assertThat(chosen.outputs()).containsExactly("stdout");
+        assertThat(chosen.level()).isEqualTo(LogLevel.DEBUG);
+    }
+
+    @Test
+    void discoveryFallsBackToAProxyUnlessToldToExit() throws IOException {
+        String discovery = "--discovery=http://127.0.0.1:1/token";
+        assertThat(ProxyMode.fallsBack(at("3.3", discovery).settings())).isTrue();
+        assertThat(ProxyMode.fallsBack(
+                        at("3.3", discovery, "--discovery-fallback=exit").settings()))
+                .isFalse();
+    }
+
+    @Test
+    void theProxyGetsItsDialAndWriteTimeouts() throws IOException {
+        Launched proxy = at("3.3", "--proxy=on", "--proxy-dial-timeout=7", "--proxy-write-timeout=8");
+        assertThat(ProxyPlan.v2(proxy.plan().orElseThrow()).configurations().get("dev.quoin.proxy.v2"))
+                .containsEntry("proxy-dial-timeout", 7L)
+                .containsEntry("proxy-write-timeout", 8L);
     }
 
     @Test

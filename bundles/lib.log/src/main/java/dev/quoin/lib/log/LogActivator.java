@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LogActivator implements BundleActivator {
     private static final List<String> NAMES =
-            List.of(LogSettings.LEVEL, LogSettings.FORM, LogSettings.OUTPUTS, LogSettings.ROTATION);
+            List.of(LogSettings.LEVEL, LogSettings.FORM, LogSettings.OUTPUTS, LogSettings.ROTATION, LogSettings.LOGGER_LEVELS);
 
     private static volatile boolean stopped;
 

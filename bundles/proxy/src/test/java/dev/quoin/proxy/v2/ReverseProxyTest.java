@@ -16,6 +16,8 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.channels.SocketChannel;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -58,12 +60,15 @@ final class ReverseProxyTest {
     }
 
     private void send(String method, long readMillis) {
-        HttpBackends members =
-                new HttpBackends(network, ClientTls.system(), new HttpBackends.Timeouts(0, 0, readMillis));
+        send(method, new HttpBackends.Timeouts(0, 0, readMillis), new byte[0]);
+    }
+
+    private void send(String method, HttpBackends.Timeouts timeouts, byte[] body) {
+        HttpBackends members = new HttpBackends(network, ClientTls.system(), timeouts);
         Map<String, List<String>> headers =
                 Map.of("x-forwarded-for", List.of("earlier"), "connection", List.of("close"));
         new ReverseProxy(members, director, false, Meters.NONE)
-                .handle(new HttpRequest(method, "/k", Map.of(), headers, new byte[0], "client", "[::1]:9", ""), answer);
+                .handle(new HttpRequest(method, "/k", Map.of(), headers, body, "client", "[::1]:9", ""), answer);
     }
 
     private static List<String> head(Socket member) throws IOException {
@@ -93,6 +98,32 @@ final class ReverseProxyTest {
         send(method, 50);
         assertThat(answer.result.join())
                 .isEqualTo("502 {\"message\":\"httpproxy: unable to get response from " + attempts + " endpoint(s)\"}");
+    }
+
+    @Test
+    void theWriteTimeoutEndsARequestThatTheMemberDoesNotRead() {
+        send("PUT", new HttpBackends.Timeouts(0, 50, 0), new byte[32 << 20]);
+        assertThat(answer.result.join()).startsWith("502 ");
+    }
+
+    /** A listener whose backlog is full does not answer. Without the time-out, connecting takes two minutes. */
+    @Test
+    void theDialTimeoutEndsAConnectionThatIsNotAccepted() throws IOException {
+        director.replace(List.of("http://127.0.0.1:" + first.getLocalPort()));
+        List<SocketChannel> waiting = new ArrayList<>();
+        try {
+            for (int i = 0; i < 20; i++) {
+                waiting.add(SocketChannel.open());
+                waiting.get(i).configureBlocking(false);
+                waiting.get(i).connect(first.getLocalSocketAddress());
+            }
+            send("PUT", new HttpBackends.Timeouts(50, 0, 0), new byte[0]);
+            assertThat(answer.result).succeedsWithin(1, TimeUnit.MINUTES).asString().startsWith("502 ");
+        } finally {
+            for (SocketChannel channel : waiting) {
+                channel.close();
+            }
+        }
     }
 
     @Test

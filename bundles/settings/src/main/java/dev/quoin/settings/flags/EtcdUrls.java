@@ -27,6 +27,16 @@ public final class EtcdUrls {
         return text.equals("*") ? List.of(text) : list(text);
     }
 
+    /** Origins as etcd 3.3 reads them: unchecked. */
+    public static List<String> anyOrigins(String text) {
+        Set<String> origins = new TreeSet<>();
+        for (String origin : text.split(",", -1)) {
+            origins.add(origin.strip());
+        }
+        origins.remove("");
+        return new ArrayList<>(origins);
+    }
+
     /** At least one URL. */
     public static List<String> parsed(String text) throws FlagValueException {
         Set<String> urls = new TreeSet<>();

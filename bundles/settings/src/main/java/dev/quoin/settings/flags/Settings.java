@@ -13,6 +13,8 @@ public final class Settings {
     /** Given by someone, as against {@link #replace filled in} from other values. */
     private final Set<String> explicit = new LinkedHashSet<>();
 
+    private boolean readsAs33;
+
     public Settings(FlagTable table) {
         this.table = table;
     }
@@ -23,7 +25,21 @@ public final class Settings {
 
     /** Takes a value that someone gave; the last one counts. */
     public void give(Flag flag, String text) throws FlagValueException {
-        give(flag, flag.parse(text));
+        give(flag, parse(flag, text));
+    }
+
+    /** etcd 3.3 takes any origin, such as {@code https://example.com}; later versions require a port. */
+    public Object parse(Flag flag, String text) throws FlagValueException {
+        return flag.kind() == Kind.ORIGINS && readsAs33() ? EtcdUrls.anyOrigins(text) : flag.parse(text);
+    }
+
+    /** Says that the level will turn out to be 3.3, for the values that are read before it. */
+    public void readAs33() {
+        readsAs33 = true;
+    }
+
+    public boolean readsAs33() {
+        return readsAs33 || level() == Level.V3_3;
     }
 
     public void give(Flag flag, Object value) {
