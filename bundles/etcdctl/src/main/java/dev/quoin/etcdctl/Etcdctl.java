@@ -14,7 +14,7 @@ public final class Etcdctl {
     public static void main(String[] arguments) {
         Terminal terminal = Terminal.ofProcess();
         int code = run(Utf8.arguments(arguments), terminal);
-        // No shutdown: closing event loops would take longer than most commands.
+        // Not exit: after a signal, the shutdown has begun and its hook waits for this thread.
         Runtime.getRuntime().halt(code);
     }
 

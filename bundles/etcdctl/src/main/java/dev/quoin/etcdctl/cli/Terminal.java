@@ -218,7 +218,7 @@ public final class Terminal {
         }
     }
 
-    /** Whether the JVM ends with this run, so that nothing needs closing. */
+    /** Whether the JVM ends with this run. */
     public boolean endsProcess() {
         return process;
     }

@@ -232,8 +232,7 @@ final class Session implements AutoCloseable {
     @Override
     public synchronized void close() {
         terminal.flush();
-        if (!terminal.endsProcess()) {
-            opened.forEach(Client::close);
-        }
+        // Also before a halt: the JVM would wait 300 ms for the event loops, which are in native code.
+        opened.forEach(Client::close);
     }
 }
