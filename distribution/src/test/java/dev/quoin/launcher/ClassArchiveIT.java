@@ -48,7 +48,8 @@ class ClassArchiveIT {
         for (String part : List.of("bin", "lib")) {
             Files.createDirectories(home.resolve(part));
             try (Stream<Path> files = Files.list(BUILT.resolve(part))) {
-                for (Path file : files.filter(name -> !name.toString().endsWith(".jar")).toList()) {
+                for (Path file :
+                        files.filter(name -> !name.toString().endsWith(".jar")).toList()) {
                     Files.copy(file, home.resolve(part).resolve(file.getFileName()));
                 }
             }
@@ -107,7 +108,8 @@ class ClassArchiveIT {
         assertThat(home.resolve("shared")).doesNotExist();
         assertThat(options(Map.of())).contains("-XX:SharedArchiveFile=" + directory.resolve("cache/quoin"));
 
-        Map<String, String> nowhere = Map.of("XDG_CACHE_HOME", home.resolve("cache").toString());
+        Map<String, String> nowhere =
+                Map.of("XDG_CACHE_HOME", home.resolve("cache").toString());
         assertThat(options(nowhere)).doesNotContain("SharedArchiveFile");
         assertThat(finish(start(home.resolve("bin/share-classes"), nowhere), 1)).contains("set XDG_CACHE_HOME");
     }
@@ -132,7 +134,8 @@ class ClassArchiveIT {
         Files.createDirectories(jvm.resolve("bin"));
         executable(jvm.resolve("bin/java"), MOCK_JAVA);
         Files.writeString(
-                jvm.resolve("release"), "JAVA_VERSION=\"" + version + "\"\nJAVA_RUNTIME_VERSION=\"" + version + "+1\"\n");
+                jvm.resolve("release"),
+                "JAVA_VERSION=\"" + version + "\"\nJAVA_RUNTIME_VERSION=\"" + version + "+1\"\n");
         return jvm;
     }
 

@@ -74,7 +74,8 @@ class DistributionIT {
     /** A bundle on the class path cannot see a library that is not. */
     @Test
     void sharesEveryBundleButScr() throws IOException {
-        Process list = new ProcessBuilder("sh", "-c", "home=$0; . \"$0/lib/class-archive.sh\"; shared_bundles", HOME.toString())
+        Process list = new ProcessBuilder(
+                        "sh", "-c", "home=$0; . \"$0/lib/class-archive.sh\"; shared_bundles", HOME.toString())
                 .start();
         List<String> shared = list.inputReader(StandardCharsets.UTF_8).lines().toList();
         try (Stream<Path> files = Files.walk(HOME.resolve("system"))) {
@@ -96,7 +97,12 @@ class DistributionIT {
         } finally {
             etcd.destroyForcibly().waitFor();
         }
-        for (String name : List.of("dev.quoin.server.MemberComponent", "dev.quoin.peer.HttpTransport", "io.netty.handler.ssl.SslContext", "sun.security.ssl.SSLContextImpl", "io.grpc.Server")) {
+        for (String name : List.of(
+                "dev.quoin.server.MemberComponent",
+                "dev.quoin.peer.HttpTransport",
+                "io.netty.handler.ssl.SslContext",
+                "sun.security.ssl.SSLContextImpl",
+                "io.grpc.Server")) {
             assertThat(Files.readAllLines(classes))
                     .anyMatch(line -> line.contains(name + " source: shared objects file"));
         }

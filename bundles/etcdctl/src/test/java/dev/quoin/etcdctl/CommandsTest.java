@@ -184,7 +184,10 @@ class CommandsTest {
     private static String v2(String... arguments) {
         List<String> line = new ArrayList<>(List.of(arguments));
         line.addAll(line.get(0).equals("__complete") ? 1 : 0, List.of("--timeout=60s", "--total-timeout=60s"));
-        return new Run(Map.of("ETCDCTL_API", "2", "ETCDCTL_ENDPOINTS", source.url()), InputStream.nullInputStream(), line)
+        return new Run(
+                        Map.of("ETCDCTL_API", "2", "ETCDCTL_ENDPOINTS", source.url()),
+                        InputStream.nullInputStream(),
+                        line)
                 .result();
     }
 

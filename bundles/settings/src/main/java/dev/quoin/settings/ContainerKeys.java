@@ -12,8 +12,9 @@ final class ContainerKeys {
     private static final Pattern FOR_COMPONENTS = Pattern.compile(".+\\.(target|cardinality\\.minimum)");
 
     /** Added by Config Admin, File Install, Karaf, consoles and the like, or in a third party's name space. */
-    private static final Pattern FOREIGN = Pattern.compile("(?i)[:._].*|(service|component|osgi|felix|karaf|eclipse|equinox"
-            + "|jmx|jcr|sling|fabric|kura|org|com|net|io)[.:].*");
+    private static final Pattern FOREIGN =
+            Pattern.compile("(?i)[:._].*|(service|component|osgi|felix|karaf|eclipse|equinox"
+                    + "|jmx|jcr|sling|fabric|kura|org|com|net|io)[.:].*");
 
     private ContainerKeys() {}
 

@@ -36,8 +36,7 @@ record Key(String property, Kind kind, List<String> choices, boolean millis) {
         try {
             return switch (kind) {
                 case STRING, BOOLS -> text;
-                case BOOL ->
-                    value.matches("(?i)true|false") ? Boolean.valueOf(value) : kind.parse(value, choices);
+                case BOOL -> value.matches("(?i)true|false") ? Boolean.valueOf(value) : kind.parse(value, choices);
                 case UINT, UINT32, INT, DURATION -> number(value);
                 // This configuration does not know the level, and 3.3 takes any origin.
                 case ORIGINS -> EtcdUrls.anyOrigins(value);

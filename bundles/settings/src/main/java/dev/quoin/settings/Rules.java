@@ -77,8 +77,8 @@ final class Rules {
         for (String listener : listeners) {
             for (String url : settings.list("listen-" + listener + "-urls")) {
                 if (url.matches("(https|unixs):.*") && !certificate && !settings.isOn(prefix + "auto-tls")) {
-                    throw new FlagValueException(
-                            url + " needs " + prefix + "cert-file and " + prefix + "key-file, or " + prefix + "auto-tls");
+                    throw new FlagValueException(url + " needs " + prefix + "cert-file and " + prefix + "key-file, or "
+                            + prefix + "auto-tls");
                 }
             }
         }

@@ -26,8 +26,9 @@ final class Schema {
     static final List<String> PIDS = List.of(LOG, MVCC, ENDPOINT, MEMBER, GATEWAY, GRPC_PROXY, V2_PROXY);
 
     private static final int TYPOS_MAX = 2;
-    private static final String V2_PROXY_FLAGS = "proxy(-.*)?|data-dir|initial-cluster|discovery(-proxy|-srv|-srv-name)?"
-            + "|(peer-)?(cert-file|key-file|trusted-ca-file|auto-tls)";
+    private static final String V2_PROXY_FLAGS =
+            "proxy(-.*)?|data-dir|initial-cluster|discovery(-proxy|-srv|-srv-name)?"
+                    + "|(peer-)?(cert-file|key-file|trusted-ca-file|auto-tls)";
 
     private final FlagTable table = FlagTable.load();
     private final Map<String, Map<String, Key>> keys = new HashMap<>();

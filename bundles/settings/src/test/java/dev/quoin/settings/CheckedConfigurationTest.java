@@ -112,7 +112,8 @@ final class CheckedConfigurationTest {
 
     @Test
     void anEmptyNumberIsUnsetAndAnEmptyListIsEmpty() {
-        assertThat(check("member", Map.of("snapshot-count", "", "pre-vote", " ")).values())
+        assertThat(check("member", Map.of("snapshot-count", "", "pre-vote", " "))
+                        .values())
                 .isEmpty();
         assertThat(check("endpoint", Map.of("listen-peer-urls", "")).values().get("listen-peer-urls"))
                 .isEqualTo(new String[0]);
@@ -171,7 +172,8 @@ final class CheckedConfigurationTest {
         List<Map.Entry<String, Key>> keys = List.copyOf(SCHEMA.keys(pid).entrySet());
         Map.Entry<String, Key> key = keys.get(choice % keys.size());
 
-        CheckedConfiguration checked = new CheckedConfiguration(SCHEMA, pid, Map.of(key.getKey(), text, "x" + name, ""));
+        CheckedConfiguration checked =
+                new CheckedConfiguration(SCHEMA, pid, Map.of(key.getKey(), text, "x" + name, ""));
 
         assertThat(checked.errors())
                 .isNotEmpty()

@@ -138,7 +138,8 @@ final class ConfigFile {
         Object value = node instanceof ScalarNode scalar ? YamlScalar.value(scalar) : node;
         return switch (flag.kind()) {
             case STRING, BOOLS -> flag.parse(text(flag, node));
-            case URLS, ORIGINS, CHOICE, GATES -> text(flag, node).isEmpty() ? null : settings.parse(flag, text(flag, node));
+            case URLS, ORIGINS, CHOICE, GATES ->
+                text(flag, node).isEmpty() ? null : settings.parse(flag, text(flag, node));
             case BOOL -> {
                 if (!(value instanceof Boolean)) {
                     throw mismatch(flag.key(), typeOf(node), "bool");

@@ -75,7 +75,8 @@ public final class ServerFramework {
     private Runnable whenServing = () -> {};
     private Consumer<BundleContext> beforeBundles = context -> {};
 
-    private ServerFramework(Path home, Framework framework, Map<String, String> properties, ClassPathBundles classPath) {
+    private ServerFramework(
+            Path home, Framework framework, Map<String, String> properties, ClassPathBundles classPath) {
         this.home = home;
         this.framework = framework;
         this.updates = new Updates(properties.get(FrameworkFacts.UPDATES));

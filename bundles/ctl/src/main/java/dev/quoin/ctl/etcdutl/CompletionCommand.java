@@ -83,16 +83,19 @@ final class CompletionCommand extends OfflineCommand {
         collect(spec.root().commandLine());
         String patterns = each("|", row -> "'" + row.command + "'");
         String cases = each(
-                "\n", row -> "    '%s') names='%s' options='%s' ;;".formatted(row.command, row.subcommands, row.options));
-        String script = switch (shell) {
-            case "bash" -> BASH.formatted(patterns, cases);
-            case "zsh" -> ZSH.formatted(patterns, cases);
-            case "fish" -> FISH.formatted(patterns.replace('|', ' '), each("\n", CompletionCommand::fish));
-            case "powershell" ->
-                POWERSHELL.formatted(each(
-                        "\n", row -> "    '%s' = '%s', '%s'".formatted(row.command, row.subcommands, row.options)));
-            default -> throw new CommandException("the shell must be bash, zsh, fish or powershell");
-        };
+                "\n",
+                row -> "    '%s') names='%s' options='%s' ;;".formatted(row.command, row.subcommands, row.options));
+        String script =
+                switch (shell) {
+                    case "bash" -> BASH.formatted(patterns, cases);
+                    case "zsh" -> ZSH.formatted(patterns, cases);
+                    case "fish" -> FISH.formatted(patterns.replace('|', ' '), each("\n", CompletionCommand::fish));
+                    case "powershell" ->
+                        POWERSHELL.formatted(each(
+                                "\n",
+                                row -> "    '%s' = '%s', '%s'".formatted(row.command, row.subcommands, row.options)));
+                    default -> throw new CommandException("the shell must be bash, zsh, fish or powershell");
+                };
         out().append(script).flush();
     }
 

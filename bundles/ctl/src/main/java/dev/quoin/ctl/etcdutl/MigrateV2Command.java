@@ -96,8 +96,9 @@ final class MigrateV2Command extends OfflineCommand {
             }
             InternalRaftRequest request = InternalRaftRequest.parseFrom(entry.data());
             if (request.hasPut() || request.hasDeleteRange() || request.hasTxn()) {
-                throw new CommandException("the WAL has v3 writes that the database lacks; nothing was changed. Start the"
-                        + " member, switch it from the memory engine if it is on that, and stop it with SIGTERM");
+                throw new CommandException(
+                        "the WAL has v3 writes that the database lacks; nothing was changed. Start the"
+                                + " member, switch it from the memory engine if it is on that, and stop it with SIGTERM");
             }
         }
     }

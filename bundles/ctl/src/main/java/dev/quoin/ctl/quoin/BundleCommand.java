@@ -36,7 +36,8 @@ final class BundleCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "missing subcommand: install, uninstall, stop, start, update or revert");
+        throw new ParameterException(
+                spec.commandLine(), "missing subcommand: install, uninstall, stop, start, update or revert");
     }
 
     @Command(
@@ -87,8 +88,7 @@ final class BundleCommand implements Runnable {
                 "If one cannot be resolved or started, none is installed."
             },
             mixinStandardHelpOptions = true)
-    int install(
-            @Parameters(paramLabel = "FILE", arity = "1..*", description = "A bundle's jar.") List<Path> files)
+    int install(@Parameters(paramLabel = "FILE", arity = "1..*", description = "A bundle's jar.") List<Path> files)
             throws Exception {
         InstallBundlesRequest.Builder request = InstallBundlesRequest.newBuilder();
         files.forEach(file -> request.addFiles(file.toAbsolutePath().toString()));

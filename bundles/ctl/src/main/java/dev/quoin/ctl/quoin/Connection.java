@@ -28,7 +28,8 @@ final class Connection implements AutoCloseable {
     static Connection to(Path socket) {
         EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory("quoin-client", true), NioIoHandler.newFactory());
-        ManagedChannel channel = NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(MemberSocket.address(socket)))
+        ManagedChannel channel = NettyChannelBuilder.forAddress(
+                        UnixDomainSocketAddress.of(MemberSocket.address(socket)))
                 .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
                 .eventLoopGroup(loop)
                 .overrideAuthority("member")

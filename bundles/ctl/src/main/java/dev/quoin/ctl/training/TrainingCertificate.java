@@ -36,8 +36,14 @@ final class TrainingCertificate {
             throw new IOException("keytool failed: " + printed);
         }
         KeyStore store = KeyStore.getInstance(directory.resolve(NAME).toFile(), NAME.toCharArray());
-        writePem(directory.resolve(CERTIFICATE), "CERTIFICATE", store.getCertificate(NAME).getEncoded());
-        writePem(directory.resolve(KEY), "PRIVATE KEY", store.getKey(NAME, NAME.toCharArray()).getEncoded());
+        writePem(
+                directory.resolve(CERTIFICATE),
+                "CERTIFICATE",
+                store.getCertificate(NAME).getEncoded());
+        writePem(
+                directory.resolve(KEY),
+                "PRIVATE KEY",
+                store.getKey(NAME, NAME.toCharArray()).getEncoded());
     }
 
     private static void writePem(Path file, String label, byte[] content) throws IOException {

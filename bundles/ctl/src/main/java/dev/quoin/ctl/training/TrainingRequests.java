@@ -39,8 +39,10 @@ final class TrainingRequests {
                 .failoverTimeout(WAIT_MAX)
                 .requestTimeout(WAIT_MAX)
                 .build()) {
-            client.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()).join();
-            client.call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance()).join();
+            client.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
+                    .join();
+            client.call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())
+                    .join();
             useKeys(client, rounds);
         } catch (CompletionException e) {
             System.err.println("share-classes: going on without requests: " + e.getMessage());
@@ -48,7 +50,8 @@ final class TrainingRequests {
     }
 
     private static void useKeys(Client client, int rounds) {
-        try (Watch watch = client.watch(Keys.watchOfPrefix(Keys.of("k")).setPrevKv(true).build(), events -> {});
+        try (Watch watch = client.watch(
+                        Keys.watchOfPrefix(Keys.of("k")).setPrevKv(true).build(), events -> {});
                 Lease lease = client.lease(WAIT_MAX).join()) {
             watch.created().join();
             for (int round = 0; round < rounds; round++) {
@@ -56,10 +59,14 @@ final class TrainingRequests {
                                 .mapToObj(i -> useKey(client, "k" + i, lease))
                                 .toArray(CompletableFuture<?>[]::new))
                         .join();
-                client.range(Keys.rangeOfPrefix(Keys.of("k")).setLimit(KEYS - 1).build()).join();
+                client.range(Keys.rangeOfPrefix(Keys.of("k")).setLimit(KEYS - 1).build())
+                        .join();
             }
             long revision = client.delete("k0").join().getHeader().getRevision();
-            client.call(KVGrpc.getCompactMethod(), CompactionRequest.newBuilder().setRevision(revision).build()).join();
+            client.call(
+                            KVGrpc.getCompactMethod(),
+                            CompactionRequest.newBuilder().setRevision(revision).build())
+                    .join();
         }
     }
 
@@ -76,7 +83,8 @@ final class TrainingRequests {
                                 .setTarget(Compare.CompareTarget.MOD)
                                 .setModRevision(written.getHeader().getRevision()))
                         .addSuccess(RequestOp.newBuilder().setRequestPut(put))
-                        .addFailure(RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(put.getKey())))
+                        .addFailure(RequestOp.newBuilder()
+                                .setRequestRange(RangeRequest.newBuilder().setKey(put.getKey())))
                         .build()))
                 .thenCompose(written -> client.get(key));
     }

@@ -65,7 +65,9 @@ class EtcdutlTest {
         script.append("COMP_WORDS=(etcdutl " + typed + "); COMP_CWORD=$((${#COMP_WORDS[@]} - 1)); _etcdutl;")
                 .append("echo \"${COMPREPLY[*]}\"");
         Process bash = new ProcessBuilder("bash", "-c", script.toString()).start();
-        assertThat(new String(bash.getInputStream().readAllBytes(), UTF_8).strip().split(" ", -1))
+        assertThat(new String(bash.getInputStream().readAllBytes(), UTF_8)
+                        .strip()
+                        .split(" ", -1))
                 .containsExactlyInAnyOrder(candidates.split(" ", -1));
     }
 }

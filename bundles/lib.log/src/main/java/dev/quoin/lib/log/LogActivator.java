@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
  * is started before anything that logs, and stopped after it: then the files are closed.
  */
 public final class LogActivator implements BundleActivator {
-    private static final List<String> NAMES =
-            List.of(LogSettings.LEVEL, LogSettings.FORM, LogSettings.OUTPUTS, LogSettings.ROTATION, LogSettings.LOGGER_LEVELS);
+    private static final List<String> NAMES = List.of(
+            LogSettings.LEVEL, LogSettings.FORM, LogSettings.OUTPUTS, LogSettings.ROTATION, LogSettings.LOGGER_LEVELS);
 
     private static volatile boolean stopped;
 

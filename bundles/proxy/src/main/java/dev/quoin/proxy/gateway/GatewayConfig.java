@@ -4,7 +4,10 @@ import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
 /** The flags of {@code etcd gateway start}. */
-@ObjectClassDefinition(name = "Quoin gateway", description = "The TCP gateway; property names are etcd's flag names", pid = GatewayConfig.PID)
+@ObjectClassDefinition(
+        name = "Quoin gateway",
+        description = "The TCP gateway; property names are etcd's flag names",
+        pid = GatewayConfig.PID)
 @interface GatewayConfig {
     String PID = "dev.quoin.proxy.gateway";
 

@@ -4,7 +4,10 @@ import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
 /** The flags of {@code etcd grpc-proxy start}. Those of its listener belong to {@code dev.quoin.endpoint}. */
-@ObjectClassDefinition(name = "Quoin gRPC proxy", description = "The gRPC proxy; property names are etcd's flag names", pid = GrpcProxyConfig.PID)
+@ObjectClassDefinition(
+        name = "Quoin gRPC proxy",
+        description = "The gRPC proxy; property names are etcd's flag names",
+        pid = GrpcProxyConfig.PID)
 @interface GrpcProxyConfig {
     String PID = "dev.quoin.proxy.grpc";
 

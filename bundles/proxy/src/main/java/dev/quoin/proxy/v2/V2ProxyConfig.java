@@ -4,7 +4,10 @@ import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
 /** etcd's flags for its v2 proxy. The listeners are those of {@code dev.quoin.endpoint}. */
-@ObjectClassDefinition(name = "Quoin v2 proxy", description = "The HTTP proxy; property names are etcd's flag names", pid = V2ProxyConfig.PID)
+@ObjectClassDefinition(
+        name = "Quoin v2 proxy",
+        description = "The HTTP proxy; property names are etcd's flag names",
+        pid = V2ProxyConfig.PID)
 @interface V2ProxyConfig {
     String PID = "dev.quoin.proxy.v2";
 

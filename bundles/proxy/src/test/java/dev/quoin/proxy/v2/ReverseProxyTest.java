@@ -118,7 +118,10 @@ final class ReverseProxyTest {
                 waiting.get(i).connect(first.getLocalSocketAddress());
             }
             send("PUT", new HttpBackends.Timeouts(50, 0, 0), new byte[0]);
-            assertThat(answer.result).succeedsWithin(1, TimeUnit.MINUTES).asString().startsWith("502 ");
+            assertThat(answer.result)
+                    .succeedsWithin(1, TimeUnit.MINUTES)
+                    .asString()
+                    .startsWith("502 ");
         } finally {
             for (SocketChannel channel : waiting) {
                 channel.close();

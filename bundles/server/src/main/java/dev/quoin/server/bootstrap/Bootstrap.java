@@ -233,7 +233,8 @@ public final class Bootstrap {
 
     private boolean mustRebuild(StateStore store, long snapshotIndex) throws IOException {
         long index = ConsistentIndex.read(store);
-        boolean hasBase = index == 0 && (etcdDatabase.exists() || checkpoints.indexes().contains(0L));
+        boolean hasBase =
+                index == 0 && (etcdDatabase.exists() || checkpoints.indexes().contains(0L));
         return hasBase || ImageImport.unfinished(store) || index < snapshotIndex;
     }
 

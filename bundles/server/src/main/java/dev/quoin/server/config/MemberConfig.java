@@ -4,7 +4,10 @@ import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
 /** etcd's flags for a member, by their names; durations are milliseconds, sizes bytes. */
-@ObjectClassDefinition(name = "Quoin member", description = "One member; property names are etcd's flag names", pid = MemberConfig.PID)
+@ObjectClassDefinition(
+        name = "Quoin member",
+        description = "One member; property names are etcd's flag names",
+        pid = MemberConfig.PID)
 public @interface MemberConfig {
 
     String PID = "dev.quoin.member";

@@ -81,7 +81,8 @@ public final class ReadyHandler {
     private String warnings(Optional<Health> present, List<String> checks, boolean withSettings) {
         StringBuilder lines = new StringBuilder();
         // Who of several is wrong is not known: failing the check would leave no member to serve.
-        String difference = checks.contains(REPLICAS) ? present.map(Health::difference).orElse("") : "";
+        String difference =
+                checks.contains(REPLICAS) ? present.map(Health::difference).orElse("") : "";
         if (!difference.isEmpty()) {
             lines.append("[!]" + REPLICAS + " warning: ").append(difference).append('\n');
         }

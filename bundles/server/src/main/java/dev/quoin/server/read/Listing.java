@@ -69,7 +69,8 @@ public final class Listing extends Answer {
         }
         Pass pass = measuring == null ? new Pass() : measuring;
         measuring = pass;
-        boolean asStored = ranking == null && !query.filtered() && !query.request().getKeysOnly();
+        boolean asStored =
+                ranking == null && !query.filtered() && !query.request().getKeysOnly();
         while (!allowance.sliceEnded()) {
             // What is not kept is read again in the second pass; now only its size counts.
             boolean skips = asStored && !allowance.keeping();

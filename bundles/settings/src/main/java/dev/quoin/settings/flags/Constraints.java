@@ -36,9 +36,10 @@ public final class Constraints {
         ways += settings.text("discovery").isEmpty() ? 0 : 1;
         ways += settings.list("discovery-endpoints").isEmpty() ? 0 : 1;
         if (ways > 1) {
-            throw new FlagValueException("multiple discovery or bootstrap flags are set. Choose one of \"initial-cluster\", \""
-                    + (v3Discovery ? "discovery-endpoints" : "discovery")
-                    + "\" or \"discovery-srv\"");
+            throw new FlagValueException(
+                    "multiple discovery or bootstrap flags are set. Choose one of \"initial-cluster\", \""
+                            + (v3Discovery ? "discovery-endpoints" : "discovery")
+                            + "\" or \"discovery-srv\"");
         }
         if (settings.text("discovery-token").isEmpty()
                 != settings.list("discovery-endpoints").isEmpty()) {
@@ -60,8 +61,8 @@ public final class Constraints {
                     + "ms] should be at least as 5 times as --heartbeat-interval[" + heartbeat + "ms]");
         }
         if (election > ELECTION_TIMEOUT_MAX) {
-            throw new FlagValueException("--election-timeout[" + election + "ms] is too long, and should be set less than "
-                    + ELECTION_TIMEOUT_MAX + "ms");
+            throw new FlagValueException("--election-timeout[" + election
+                    + "ms] is too long, and should be set less than " + ELECTION_TIMEOUT_MAX + "ms");
         }
     }
 
@@ -90,7 +91,8 @@ public final class Constraints {
         for (String flag : List.of("experimental-compact-hash-check-time", "compact-hash-check-time")) {
             long millis = settings.number(flag);
             if (millis <= 0) {
-                throw new FlagValueException("--" + flag + " must be >0 (set to " + (millis == 0 ? "0s" : millis + "ms") + ")");
+                throw new FlagValueException(
+                        "--" + flag + " must be >0 (set to " + (millis == 0 ? "0s" : millis + "ms") + ")");
             }
         }
     }
@@ -100,7 +102,8 @@ public final class Constraints {
         String max = settings.text("tls-max-version");
         for (String version : List.of(min, max)) {
             if (!version.isEmpty() && !version.equals("TLS1.2") && !version.equals("TLS1.3")) {
-                throw new FlagValueException("unexpected TLS version " + Quoted.text(version) + " (must be one of: TLS1.2, TLS1.3)");
+                throw new FlagValueException(
+                        "unexpected TLS version " + Quoted.text(version) + " (must be one of: TLS1.2, TLS1.3)");
             }
         }
         if (!max.isEmpty() && min.compareTo(max) > 0) {
@@ -118,12 +121,14 @@ public final class Constraints {
         for (String prefix : List.of("", "experimental-")) {
             long rate = settings.number(prefix + "distributed-tracing-sampling-rate");
             if (rate < 0 || rate > 1_000_000) {
-                throw new FlagValueException("distributed tracing configuration is not valid: (tracing sampling rate must be "
-                        + (rate < 0 ? "positive)" : "less than 1000000)"));
+                throw new FlagValueException(
+                        "distributed tracing configuration is not valid: (tracing sampling rate must be "
+                                + (rate < 0 ? "positive)" : "less than 1000000)"));
             }
             String flag = prefix + "distributed-tracing-address";
             if (!settings.text(flag).matches("([A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+])(:[0-9]{1,5})?")) {
-                throw new FlagValueException("--" + flag + " must be host:port (set to " + Quoted.text(settings.text(flag)) + ")");
+                throw new FlagValueException(
+                        "--" + flag + " must be host:port (set to " + Quoted.text(settings.text(flag)) + ")");
             }
         }
     }

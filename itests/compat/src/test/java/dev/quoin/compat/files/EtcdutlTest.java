@@ -57,8 +57,8 @@ class EtcdutlTest {
 
     /** Without a snapshot, the memory engine has no checkpoint before the migration. */
     static Stream<Arguments> migrations() {
-        Stream<Arguments> few = Stream.of(
-                Arguments.of("xodus", 100_000), Arguments.of("mvstore", 3), Arguments.of("memory", 100_000));
+        Stream<Arguments> few =
+                Stream.of(Arguments.of("xodus", 100_000), Arguments.of("mvstore", 3), Arguments.of("memory", 100_000));
         Stream<Arguments> others =
                 Stream.of(Arguments.of("xodus", 3), Arguments.of("mvstore", 100_000), Arguments.of("memory", 3));
         return Seeds.full() ? Stream.concat(few, others) : few;
@@ -73,7 +73,12 @@ class EtcdutlTest {
         try (Server quoin = Server.start(Server.Kind.QUOIN, LEVEL, data, flags)) {
             for (int i = 0; i < 6; i++) {
                 ProcessBuilder set = Etcdctl.process(
-                        "--endpoints=" + quoin.endpoint(), "--timeout=60s", "--total-timeout=60s", "set", "/d/k", "v" + i);
+                        "--endpoints=" + quoin.endpoint(),
+                        "--timeout=60s",
+                        "--total-timeout=60s",
+                        "set",
+                        "/d/k",
+                        "v" + i);
                 set.environment().put("ETCDCTL_API", "2");
                 assertThat(set.start().waitFor()).isZero();
             }
