@@ -148,6 +148,7 @@
   <feature name="quoin-commands" version="${project.version}" install="manual"
            description="The quoin:* shell commands, and Felix Health Checks">
     <feature>quoin-server</feature>
+    <bundle start-level="10">mvn:info.picocli/picocli/${picocli.version}</bundle>
     <bundle start-level="40">mvn:dev.quoin/shell/${project.version}</bundle>
   </feature>
 

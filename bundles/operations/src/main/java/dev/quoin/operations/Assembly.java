@@ -78,16 +78,7 @@ final class Assembly implements AutoCloseable {
         BundleDependencies needs = new BundleDependencies(bundles, components);
         startStop = new StartStop(states, missing, hold, readiness);
         BundleUpdate replacement = new BundleUpdate(new BundleUpdate.Tools(
-                context,
-                overrides,
-                needs,
-                components,
-                missing,
-                hold,
-                readiness,
-                launcher,
-                thread,
-                tracker::engine));
+                context, overrides, needs, components, missing, hold, readiness, launcher, thread, tracker::engine));
         operations = new PartsOperations(
                 new PartsOperations.Tools(
                         context,

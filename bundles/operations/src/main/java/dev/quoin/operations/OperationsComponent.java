@@ -6,7 +6,9 @@ import dev.quoin.api.operations.Operations;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.server.Ready;
 import dev.quoin.api.settings.SettingsCheck;
+import dev.quoin.operations.admin.AdminService;
 import dev.quoin.operations.work.Readiness;
+import dev.quoin.rpc.grpc.admin.AdminGrpc;
 import java.util.List;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
@@ -22,7 +24,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 
-/** Offers {@link Operations} and {@link Absence}, and the socket. */
+/** Offers {@link Operations} and {@link Absence}, and the admin service: on the socket, and to the shell. */
 @Component(
         service = {},
         immediate = true,
@@ -30,9 +32,11 @@ import org.osgi.service.component.runtime.ServiceComponentRuntime;
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Capability(namespace = "osgi.service", uses = Operations.class, attribute = OperationsComponent.OPERATIONS)
 @Capability(namespace = "osgi.service", uses = Absence.class, attribute = OperationsComponent.ABSENCE)
+@Capability(namespace = "osgi.service", uses = AdminGrpc.class, attribute = OperationsComponent.ADMIN)
 public final class OperationsComponent {
     static final String OPERATIONS = "objectClass:List<String>=\"dev.quoin.api.operations.Operations\"";
     static final String ABSENCE = "objectClass:List<String>=\"dev.quoin.api.operations.Absence\"";
+    static final String ADMIN = "objectClass:List<String>=\"dev.quoin.rpc.grpc.admin.AdminGrpc$AsyncService\"";
 
     private final MemberTracker tracker = new MemberTracker();
     private final Readiness readiness = new Readiness();
@@ -45,7 +49,8 @@ public final class OperationsComponent {
         assembly = new Assembly(context, runtime, tracker, readiness, config);
         offered = List.of(
                 context.registerService(Operations.class, assembly.operations(), null),
-                context.registerService(Absence.class, assembly.missing(), null));
+                context.registerService(Absence.class, assembly.missing(), null),
+                context.registerService(AdminGrpc.AsyncService.class, new AdminService(assembly.operations()), null));
         assembly.start();
     }
 

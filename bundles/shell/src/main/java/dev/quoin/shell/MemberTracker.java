@@ -8,6 +8,7 @@ import dev.quoin.api.server.PinnedImage;
 import dev.quoin.api.server.Reply;
 import dev.quoin.rpc.etcdserverpb.MemberListRequest;
 import dev.quoin.rpc.etcdserverpb.MemberListResponse;
+import dev.quoin.shell.commands.TextTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;

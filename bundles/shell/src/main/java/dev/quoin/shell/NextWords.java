@@ -11,11 +11,15 @@ record NextWords(Operations operations) {
     /** The words that may follow these, the first of which is a command with its scope; none where anything may. */
     List<String> after(List<String> words) {
         return switch (String.join(" ", words)) {
-            case "quoin:backend" -> List.of("switch");
+            case "quoin:backend" -> List.of("list", "switch");
             case "quoin:backend switch" ->
                 operations.backends().stream().map(InstalledBackend::name).toList();
-            case "quoin:bundle" -> List.of("start", "stop", "update", "revert");
-            case "quoin:bundle start", "quoin:bundle stop", "quoin:bundle update", "quoin:bundle revert" ->
+            case "quoin:bundle" -> List.of("start", "stop", "update", "revert", "install", "uninstall");
+            case "quoin:bundle start",
+                    "quoin:bundle stop",
+                    "quoin:bundle update",
+                    "quoin:bundle revert",
+                    "quoin:bundle uninstall" ->
                 operations.bundles(false).stream().map(BundleState::name).toList();
             default -> List.of();
         };

@@ -2,6 +2,7 @@ package dev.quoin.shell;
 
 import dev.quoin.api.operations.Operations;
 import dev.quoin.api.server.Member;
+import dev.quoin.rpc.grpc.admin.AdminGrpc;
 import java.util.Map;
 import org.apache.karaf.shell.api.console.SessionFactory;
 import org.osgi.framework.BundleContext;
@@ -20,29 +21,22 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
         service = {},
         immediate = true)
 public final class ShellComponent {
-    private static final Map<String, Object> COMMANDS =
-            Map.of("osgi.command.scope", "quoin", "osgi.command.function", new String[] {
-                "status",
-                "members",
-                "bundles",
-                "bundle",
-                "backends",
-                "backend",
-                "defragment",
-                "cancel",
-                "snapshot",
-                "features"
-            });
-
-    private final QuoinCommands commands;
+    private final MemberTracker tracker = new MemberTracker();
     private final ServiceRegistration<?> registration;
     private final Completions completions;
 
     @Activate
-    public ShellComponent(BundleContext context, @Reference Operations operations) {
-        commands = new QuoinCommands(operations, new MemberTracker());
-        registration =
-                context.registerService(QuoinCommands.class.getName(), commands, FrameworkUtil.asDictionary(COMMANDS));
+    public ShellComponent(
+            BundleContext context, @Reference Operations operations, @Reference AdminGrpc.AsyncService admin) {
+        String version = context.getBundle().getHeaders("").get("Implementation-Version");
+        registration = context.registerService(
+                GogoCommands.class.getName(),
+                new GogoCommands(admin, tracker, String.valueOf(version)),
+                FrameworkUtil.asDictionary(Map.of(
+                        "osgi.command.scope",
+                        "quoin",
+                        "osgi.command.function",
+                        GogoCommands.NAMES.toArray(String[]::new))));
         completions = new Completions(context, new NextWords(operations));
     }
 
@@ -56,11 +50,11 @@ public final class ShellComponent {
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
     void bindMember(Member member) {
-        commands.bind(member);
+        tracker.bind(member);
     }
 
     void unbindMember(Member member) {
-        commands.unbind(member);
+        tracker.unbind(member);
     }
 
     /** Takes an object, because the interface is not there without Karaf. */

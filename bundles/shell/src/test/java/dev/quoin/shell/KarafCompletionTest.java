@@ -44,7 +44,7 @@ final class KarafCompletionTest {
         registerGogos();
         completion();
         assertThat(completed("quoin:ba")).containsExactly("quoin:backend");
-        assertThat(completed("quoin:backend ")).containsExactly("switch");
+        assertThat(completed("quoin:backend ")).containsExactly("list", "switch");
         assertThat(completed("quoin:backend switch ")).containsExactly("memory", "xodus");
         assertThat(completed("backend switch ")).containsExactly("memory", "xodus");
         assertThat(completed("quoin:bundle update ")).containsExactly("dev.quoin.v3");
@@ -56,7 +56,7 @@ final class KarafCompletionTest {
         registerGogos();
         assertThat(completed("quoin:backend ")).isEmpty();
         listeners.get(0).bundleChanged(STARTED);
-        assertThat(completed("quoin:backend ")).containsExactly("switch");
+        assertThat(completed("quoin:backend ")).containsExactly("list", "switch");
     }
 
     @Test

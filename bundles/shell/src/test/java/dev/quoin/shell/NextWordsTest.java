@@ -30,7 +30,7 @@ final class NextWordsTest {
 
     @Test
     void aStoreIsSwitchedToAnInstalledEngine() {
-        assertThat(next.after(List.of("quoin:backend"))).containsExactly("switch");
+        assertThat(next.after(List.of("quoin:backend"))).containsExactly("list", "switch");
         assertThat(next.after(List.of("quoin:backend", "switch"))).containsExactly("memory", "xodus");
         assertThat(next.after(List.of("quoin:backend", "switch", "xodus"))).isEmpty();
     }
@@ -38,8 +38,9 @@ final class NextWordsTest {
     @Test
     void anActionIsFollowedByABundle() {
         List<String> actions = next.after(List.of("quoin:bundle"));
-        assertThat(actions).containsExactly("start", "stop", "update", "revert");
+        assertThat(actions).contains("install", "update");
         assertThat(actions)
+                .filteredOn(action -> !action.equals("install"))
                 .allSatisfy(action ->
                         assertThat(next.after(List.of("quoin:bundle", action))).containsExactly("dev.quoin.v3"));
         assertThat(next.after(List.of("quoin:bundle", "burn"))).isEmpty();

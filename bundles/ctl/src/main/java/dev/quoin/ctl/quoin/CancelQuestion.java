@@ -1,13 +1,15 @@
 package dev.quoin.ctl.quoin;
 
 import dev.quoin.rpc.admin.CancelRequest;
+import dev.quoin.shell.commands.Connection;
+import dev.quoin.shell.commands.ProgressView;
 import io.grpc.StatusRuntimeException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.Charset;
-import java.nio.file.Path;
 import java.util.Locale;
+import java.util.function.Supplier;
 
 /**
  * On Ctrl-C, asks whether the operation is to be given up. Ctrl-C at the question ends this command, and the operation goes
@@ -20,22 +22,24 @@ final class CancelQuestion {
     /** As a shell has it for a process that SIGINT ended. */
     private static final int EXIT_INTERRUPTED = 130;
 
-    private final Path socket;
+    private final Supplier<Connection> member;
+    private final boolean terminal;
     private final ProgressView view;
     private final BufferedReader answers =
             new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset()));
 
-    private CancelQuestion(Path socket, ProgressView view) {
-        this.socket = socket;
+    private CancelQuestion(Supplier<Connection> member, ProgressView view, boolean terminal) {
+        this.member = member;
+        this.terminal = terminal;
         this.view = view;
     }
 
-    static void onInterrupt(Path socket, ProgressView view) {
-        Interrupts.handle(new CancelQuestion(socket, view)::interrupted);
+    static void onInterrupt(Supplier<Connection> member, ProgressView view, boolean terminal) {
+        Interrupts.handle(new CancelQuestion(member, view, terminal)::interrupted);
     }
 
     private void interrupted() {
-        if (!Target.isTerminal() || !view.ask(QUESTION)) {
+        if (!terminal || !view.ask(QUESTION)) {
             System.err.println("\nThe operation continues; 'quoin follow' shows it, 'quoin cancel' cancels it.");
             System.exit(EXIT_INTERRUPTED);
         }
@@ -59,7 +63,7 @@ final class CancelQuestion {
 
     private void cancel() {
         view.say("Canceling...");
-        try (Connection connection = Connection.to(socket)) {
+        try (Connection connection = member.get()) {
             if (!connection
                     .questions()
                     .cancel(CancelRequest.getDefaultInstance())

@@ -1,48 +1,44 @@
 package dev.quoin.ctl.quoin;
 
+import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.Commands;
-import dev.quoin.ctl.TextTable;
-import dev.quoin.rpc.admin.CancelRequest;
-import dev.quoin.rpc.admin.DefragmentRequest;
-import dev.quoin.rpc.admin.Feature;
-import dev.quoin.rpc.admin.FollowRequest;
-import dev.quoin.rpc.admin.ListFeaturesRequest;
-import dev.quoin.rpc.admin.ListFeaturesResponse;
+import dev.quoin.shell.commands.AdminException;
+import dev.quoin.shell.commands.Connection;
+import dev.quoin.shell.commands.ProgressView;
+import dev.quoin.shell.commands.QuoinCommand;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
 
-/** The command line of {@code bin/quoin}. */
+/** {@code bin/quoin}: the commands of the container's shell, over the member's Unix socket. */
 @Command(
         name = "quoin",
         description = {
             "Inspects and manages the bundles and the backend of a running Quoin member.",
             "It connects to quoin.sock in the data directory: run it on the member's machine, as the member's user."
         },
-        synopsisSubcommandLabel = "COMMAND",
-        mixinStandardHelpOptions = true,
-        subcommands = {
-            StatusCommand.class,
-            BundlesCommand.class,
-            BundleCommand.class,
-            BackendCommand.class,
-            UsageCommand.class
-        },
+        subcommands = UsageCommand.class,
         footer = {
             "",
             "Begin with 'quoin status' and 'quoin bundles'; see 'quoin COMMAND --help' for details.",
+            "During 'backend switch' and 'defrag', Ctrl-C offers to cancel; a second Ctrl-C leaves it running.",
             "Exit status: 0 success, 1 failure, 2 usage error."
         })
-public final class Quoin implements Runnable {
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    /** Shared by all commands below this one. */
-    @Mixin
-    final Target target = new Target();
+public final class Quoin extends QuoinCommand {
+    @Option(
+            names = "--data-dir",
+            scope = ScopeType.INHERIT,
+            paramLabel = "DIR",
+            defaultValue = "${env:ETCD_DATA_DIR:-}",
+            description = {
+                "The member's --data-dir.",
+                "Default: ETCD_DATA_DIR, else the only running member below the current directory."
+            })
+    private String dataDirectory = "";
 
     public static void main(String[] arguments) {
         Commands.silenceLibraries();
@@ -52,59 +48,33 @@ public final class Quoin implements Runnable {
     /** The parser of all commands. */
     public static CommandLine commandLine() {
         CommandLine line = Commands.parser(new Quoin());
-        String version = Quoin.class.getPackage().getImplementationVersion();
-        setVersion(line, "quoin version: " + (version == null ? "unknown" : version));
+        setVersion(line, Objects.requireNonNullElse(Quoin.class.getPackage().getImplementationVersion(), "unknown"));
         return line;
     }
 
-    private static void setVersion(CommandLine line, String version) {
-        line.getCommandSpec().version(version);
-        line.getSubcommands().values().forEach(command -> setVersion(command, version));
+    /** Empty if none is given. */
+    String dataDirectory() {
+        return dataDirectory;
     }
 
     @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "missing command");
-    }
-
-    @Command(
-            description = {
-                "Defragments the store while serving.",
-                "Ctrl-C offers to cancel; a second Ctrl-C detaches and leaves it running."
-            },
-            mixinStandardHelpOptions = true)
-    int defrag() throws Exception {
-        return target.carryOutOrCancel(stub -> stub.defragment(DefragmentRequest.getDefaultInstance()));
-    }
-
-    @Command(
-            description = "Shows the running operation, or the result of the last one.",
-            mixinStandardHelpOptions = true)
-    int follow() throws Exception {
-        return target.carryOut(stub -> stub.follow(FollowRequest.getDefaultInstance()));
-    }
-
-    @Command(description = "Cancels the running backend switch or defragmentation.", mixinStandardHelpOptions = true)
-    int cancel() throws Exception {
-        target.ask(
-                stub -> stub.cancel(CancelRequest.getDefaultInstance()),
-                answer -> answer.getCancelled() ? "canceling\n" : "nothing to cancel\n");
-        return 0;
-    }
-
-    @Command(
-            description = "Lists the features of the distribution, and which of them are installed.",
-            mixinStandardHelpOptions = true)
-    int features() throws Exception {
-        target.ask(stub -> stub.listFeatures(ListFeaturesRequest.getDefaultInstance()), Quoin::table);
-        return 0;
-    }
-
-    static String table(ListFeaturesResponse response) {
-        TextTable table = new TextTable("FEATURE", "INSTALLED");
-        for (Feature feature : response.getFeaturesList()) {
-            table.row(feature.getName(), feature.getInstalled() ? "yes" : "");
+    protected Supplier<Connection> member() throws AdminException {
+        try {
+            Path socket = MemberSocket.find(dataDirectory, Path.of(""));
+            return () -> SocketConnection.to(socket);
+        } catch (CommandException e) {
+            throw new AdminException(String.valueOf(e.getMessage()), e);
         }
-        return table.toString();
+    }
+
+    /** As {@code bin/quoin} has found out: JVMs report it in different ways. */
+    @Override
+    protected boolean isTerminal() {
+        return Boolean.getBoolean("quoin.terminal");
+    }
+
+    @Override
+    protected void cancellable(Supplier<Connection> member, ProgressView view) {
+        CancelQuestion.onInterrupt(member, view, isTerminal());
     }
 }

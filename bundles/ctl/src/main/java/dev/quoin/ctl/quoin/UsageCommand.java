@@ -14,6 +14,7 @@ import dev.quoin.ctl.offline.OfflineMember;
 import dev.quoin.rpc.etcdserverpb.SnapshotRequest;
 import dev.quoin.rpc.etcdserverpb.SnapshotResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
+import dev.quoin.shell.commands.Sizes;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -104,7 +105,7 @@ final class UsageCommand implements Callable<Integer> {
         Row total = rows.stream().reduce(new Row("total", 0, 0, 0, 0), Row::plus);
         List<Row> shown = rows.subList(0, top == 0 ? rows.size() : Math.min(top, rows.size()));
         PrintWriter out = spec.commandLine().getOut();
-        if (quoin.target.isJson()) {
+        if (quoin.isJson()) {
             out.println(new Gson().toJson(new TreeMap<>(Map.of("prefixes", shown, "total", total))));
         } else {
             TextTable table = new TextTable("PREFIX", "KEYS", "SIZE", "REVISIONS", "SIZE WITH HISTORY");
@@ -134,8 +135,8 @@ final class UsageCommand implements Callable<Integer> {
         if (file != null) {
             return KeyUsage.of(file, prefix, depth, warnings);
         }
-        if (endpoints.isEmpty() && !quoin.target.dataDirectory().isEmpty()) {
-            Path data = Path.of(quoin.target.dataDirectory());
+        if (endpoints.isEmpty() && !quoin.dataDirectory().isEmpty()) {
+            Path data = Path.of(quoin.dataDirectory());
             if (OfflineMember.at(data, null).running()) {
                 throw new CommandException("the member in " + data + " is running: pass its client URL as --endpoints");
             }
@@ -154,8 +155,7 @@ final class UsageCommand implements Callable<Integer> {
     private void download(Path snapshot) throws IOException, CommandException {
         String urls =
                 endpoints.isEmpty() ? System.getenv().getOrDefault("ETCDCTL_ENDPOINTS", "127.0.0.1:2379") : endpoints;
-        Progress progress =
-                new Progress(Target.isTerminal() ? spec.commandLine().getErr() : null);
+        Progress progress = new Progress(quoin.isTerminal() ? spec.commandLine().getErr() : null);
         try (Client client = Clients.connect(urls, authority, certificate, key, user);
                 OutputStream target = Files.newOutputStream(snapshot)) {
             Iterator<SnapshotResponse> pieces =

@@ -8,6 +8,8 @@ import dev.quoin.rpc.admin.FollowRequest;
 import dev.quoin.rpc.admin.OperationEvent;
 import dev.quoin.rpc.admin.OperationEvent.Outcome;
 import dev.quoin.rpc.grpc.admin.AdminGrpc;
+import dev.quoin.shell.commands.Follower;
+import dev.quoin.shell.commands.ProgressView;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
@@ -76,7 +78,8 @@ final class FollowerTest {
                 .start();
         try {
             ProgressView view = new ProgressView(new PrintStream(shown, true, UTF_8), false, false);
-            return new Follower(socket, view).run(stub -> stub.follow(FollowRequest.getDefaultInstance()));
+            return new Follower(() -> SocketConnection.to(socket), view)
+                    .run(stub -> stub.follow(FollowRequest.getDefaultInstance()));
         } finally {
             member.shutdownNow().awaitTermination();
             loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();

@@ -2,9 +2,6 @@ package dev.quoin.ctl.quoin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.rpc.admin.Bundle;
-import dev.quoin.rpc.admin.ListBundlesResponse;
-import dev.quoin.rpc.admin.StatusResponse;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -49,18 +46,5 @@ final class QuoinTest {
         String named = directory.toString();
         assertThat(run(line.replace("DIR", named).split(" "))).isEqualTo(1);
         assertThat(err.toString()).contains("no member is running on " + named, "Check that it is running");
-    }
-
-    @Test
-    void messagesBecomeJsonWithEveryField() {
-        assertThat(MessageJson.of(Bundle.newBuilder().setName("a\"b").build()))
-                .isEqualTo("{\"name\":\"a\\\"b\",\"version\":\"\",\"state\":\"\",\"reason\":\"\",\"updated\":false}");
-        assertThat(MessageJson.of(ListBundlesResponse.newBuilder()
-                        .addBundles(Bundle.newBuilder().setName("a"))
-                        .build()))
-                .startsWith("{\"bundles\":[{\"name\":\"a\"");
-        assertThat(MessageJson.of(StatusResponse.getDefaultInstance()))
-                .contains("\"term\":0")
-                .doesNotContain("operation");
     }
 }

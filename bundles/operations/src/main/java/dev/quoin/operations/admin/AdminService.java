@@ -31,10 +31,10 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 
 /** Hands calls to {@link Operations}. Refusals are FAILED_PRECONDITION, with the advice in a line of its own. */
-final class AdminService extends AdminGrpc.AdminImplBase {
+public final class AdminService extends AdminGrpc.AdminImplBase {
     private final Operations operations;
 
-    AdminService(Operations operations) {
+    public AdminService(Operations operations) {
         this.operations = operations;
     }
 

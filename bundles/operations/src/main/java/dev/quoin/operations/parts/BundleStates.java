@@ -14,7 +14,8 @@ public final class BundleStates {
     private final Predicate<Bundle> updated;
     private final Predicate<Bundle> added;
 
-    public BundleStates(InstalledBundles bundles, Components components, Predicate<Bundle> updated, Predicate<Bundle> added) {
+    public BundleStates(
+            InstalledBundles bundles, Components components, Predicate<Bundle> updated, Predicate<Bundle> added) {
         this.bundles = bundles;
         this.components = components;
         this.updated = updated;
@@ -23,7 +24,10 @@ public final class BundleStates {
 
     /** The bundles of the product and those installed by command, or all. */
     public List<BundleState> list(boolean all) {
-        return bundles.list(true).stream().filter(bundle -> all || InstalledBundles.isOurs(bundle) || added.test(bundle)).map(this::of).toList();
+        return bundles.list(true).stream()
+                .filter(bundle -> all || InstalledBundles.isOurs(bundle) || added.test(bundle))
+                .map(this::of)
+                .toList();
     }
 
     /** One bundle. */

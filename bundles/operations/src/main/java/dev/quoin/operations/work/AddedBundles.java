@@ -28,7 +28,8 @@ public final class AddedBundles {
     /** Whether a bundle was installed from this directory. */
     public boolean contains(Bundle bundle) {
         return directory != null
-                && bundle.getLocation().startsWith(directory.resolve("x").toUri().toString().replaceFirst("x/?$", ""));
+                && bundle.getLocation()
+                        .startsWith(directory.resolve("x").toUri().toString().replaceFirst("x/?$", ""));
     }
 
     /** Where the jar of a new bundle will stay. */

@@ -77,9 +77,8 @@ public final class BundleUninstall {
         }
         // Only a serving member shows what it is bound to: a stopped engine may still hold the store.
         boolean serving = readiness.isReady() && !active.isEmpty();
-        boolean mayBeEngine =
-                String.valueOf(target.getHeaders("").get(Constants.IMPORT_PACKAGE))
-                        .contains(BackendFactory.class.getPackageName());
+        boolean mayBeEngine = String.valueOf(target.getHeaders("").get(Constants.IMPORT_PACKAGE))
+                .contains(BackendFactory.class.getPackageName());
         if (!serving && (mayBeEngine || InstalledBundles.isOurs(target))) {
             throw new OperationException(
                     "the member is not serving, and may need " + name + " to start",

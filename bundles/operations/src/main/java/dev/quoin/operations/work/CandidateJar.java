@@ -33,7 +33,8 @@ record CandidateJar(Path file, String name, String version) {
     static CandidateJar read(Path file) throws OperationException {
         if (!Files.isReadable(file)) {
             throw new OperationException(
-                    "cannot read " + file, "The jar must be on the member's machine and readable by the member's user.");
+                    "cannot read " + file,
+                    "The jar must be on the member's machine and readable by the member's user.");
         }
         try (JarFile jar = new JarFile(file.toFile())) {
             Manifest manifest = jar.getManifest();

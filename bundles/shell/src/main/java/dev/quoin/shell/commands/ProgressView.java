@@ -1,4 +1,4 @@
-package dev.quoin.ctl.quoin;
+package dev.quoin.shell.commands;
 
 import dev.quoin.rpc.admin.OperationEvent;
 import java.io.PrintStream;
@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Shows the steps of an operation: lines, and where something is copied a bar that stays in its line on a terminal. While a
  * question is open, only the operation's end is shown.
  */
-final class ProgressView {
+public final class ProgressView {
     /** DECAWM: without it the terminal cuts what is wider than itself, and only it knows its width after every change. */
     private static final String WRAP_OFF = "\u001b[?7l";
 
@@ -28,7 +28,7 @@ final class ProgressView {
     /** The latest event that came while a question was open. */
     private @Nullable OperationEvent held;
 
-    ProgressView(PrintStream out, boolean terminal, boolean json) {
+    public ProgressView(PrintStream out, boolean terminal, boolean json) {
         this.out = out;
         this.terminal = terminal;
         this.json = json;
@@ -67,14 +67,14 @@ final class ProgressView {
     }
 
     /** Writes a line of its own. */
-    synchronized void say(String line) {
+    public synchronized void say(String line) {
         endLine();
         out.println(line);
         out.flush();
     }
 
     /** Leaves the question alone in the last line until it is {@link #answered}. Returns false where one is open already. */
-    synchronized boolean ask(String question) {
+    public synchronized boolean ask(String question) {
         if (asking) {
             return false;
         }
@@ -87,7 +87,7 @@ final class ProgressView {
     }
 
     /** The Enter of the answer has ended the question's line. */
-    synchronized void answered() {
+    public synchronized void answered() {
         lineOpen = false;
         asking = false;
         OperationEvent latest = held;

@@ -1,6 +1,7 @@
 package dev.quoin.ctl.quoin;
 
-import dev.quoin.rpc.grpc.admin.AdminGrpc;
+import dev.quoin.shell.commands.Connection;
+import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoopGroup;
@@ -13,13 +14,11 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /** A connection to a member's socket. */
-final class Connection implements AutoCloseable {
-    private static final int QUESTION_SECONDS_MAX = 10;
-
+final class SocketConnection implements Connection {
     private final EventLoopGroup loop;
     private final ManagedChannel channel;
 
-    private Connection(EventLoopGroup loop, ManagedChannel channel) {
+    private SocketConnection(EventLoopGroup loop, ManagedChannel channel) {
         this.loop = loop;
         this.channel = channel;
     }
@@ -36,17 +35,12 @@ final class Connection implements AutoCloseable {
                 .usePlaintext()
                 .directExecutor()
                 .build();
-        return new Connection(loop, channel);
+        return new SocketConnection(loop, channel);
     }
 
-    /** For questions: they end within {@value #QUESTION_SECONDS_MAX} s. */
-    AdminGrpc.AdminBlockingStub questions() {
-        return AdminGrpc.newBlockingStub(channel).withDeadlineAfter(QUESTION_SECONDS_MAX, TimeUnit.SECONDS);
-    }
-
-    /** For operations: they take what they take. */
-    AdminGrpc.AdminBlockingStub operations() {
-        return AdminGrpc.newBlockingStub(channel);
+    @Override
+    public Channel channel() {
+        return channel;
     }
 
     /** Ends its thread too: a JVM that leaves it behind takes a third of a second longer to end. */

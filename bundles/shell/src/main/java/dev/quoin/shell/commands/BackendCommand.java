@@ -1,6 +1,5 @@
-package dev.quoin.ctl.quoin;
+package dev.quoin.shell.commands;
 
-import dev.quoin.ctl.TextTable;
 import dev.quoin.rpc.admin.Backend;
 import dev.quoin.rpc.admin.ListBackendsRequest;
 import dev.quoin.rpc.admin.ListBackendsResponse;
@@ -21,7 +20,8 @@ final class BackendCommand implements Runnable {
     private CommandSpec spec = CommandSpec.create();
 
     @ParentCommand
-    private Quoin quoin = new Quoin();
+    @SuppressWarnings("NullAway.Init") // Set by picocli.
+    private QuoinCommand quoin;
 
     @Override
     public void run() {
@@ -36,10 +36,7 @@ final class BackendCommand implements Runnable {
 
     @Command(
             name = "switch",
-            description = {
-                "Migrates the data to another storage engine while serving.",
-                "Ctrl-C offers to cancel; a second Ctrl-C detaches and leaves it running."
-            },
+            description = "Migrates the data to another storage engine while serving.",
             mixinStandardHelpOptions = true)
     int change(@Parameters(paramLabel = "NAME") String name) throws Exception {
         SwitchBackendRequest request =

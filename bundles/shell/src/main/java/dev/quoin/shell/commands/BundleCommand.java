@@ -1,4 +1,4 @@
-package dev.quoin.ctl.quoin;
+package dev.quoin.shell.commands;
 
 import dev.quoin.rpc.admin.BundleRequest;
 import dev.quoin.rpc.admin.InstallBundlesRequest;
@@ -32,7 +32,8 @@ final class BundleCommand implements Runnable {
     private CommandSpec spec = CommandSpec.create();
 
     @ParentCommand
-    private Quoin quoin = new Quoin();
+    @SuppressWarnings("NullAway.Init") // Set by picocli.
+    private QuoinCommand quoin;
 
     @Override
     public void run() {

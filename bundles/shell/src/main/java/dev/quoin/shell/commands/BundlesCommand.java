@@ -1,6 +1,5 @@
-package dev.quoin.ctl.quoin;
+package dev.quoin.shell.commands;
 
-import dev.quoin.ctl.TextTable;
 import dev.quoin.rpc.admin.Bundle;
 import dev.quoin.rpc.admin.ListBundlesRequest;
 import dev.quoin.rpc.admin.ListBundlesResponse;
@@ -15,7 +14,8 @@ import picocli.CommandLine.ParentCommand;
         mixinStandardHelpOptions = true)
 final class BundlesCommand implements Callable<Integer> {
     @ParentCommand
-    private Quoin quoin = new Quoin();
+    @SuppressWarnings("NullAway.Init") // Set by picocli.
+    private QuoinCommand quoin;
 
     @Option(names = "--all", description = "Include third-party bundles.")
     private boolean all;

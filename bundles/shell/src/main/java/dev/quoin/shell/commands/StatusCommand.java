@@ -1,7 +1,6 @@
-package dev.quoin.ctl.quoin;
+package dev.quoin.shell.commands;
 
 import com.google.gson.JsonObject;
-import dev.quoin.ctl.TextTable;
 import dev.quoin.rpc.admin.ListSettingsProblemsRequest;
 import dev.quoin.rpc.admin.StatusRequest;
 import dev.quoin.rpc.admin.StatusResponse;
@@ -19,7 +18,8 @@ import picocli.CommandLine.ParentCommand;
         mixinStandardHelpOptions = true)
 final class StatusCommand implements Callable<Integer> {
     @ParentCommand
-    private Quoin quoin = new Quoin();
+    @SuppressWarnings("NullAway.Init") // Set by picocli.
+    private QuoinCommand quoin;
 
     private record Report(StatusResponse status, List<String> problems) {}
 

@@ -1,19 +1,19 @@
-package dev.quoin.shell;
+package dev.quoin.shell.commands;
 
 import java.util.ArrayList;
 import java.util.List;
 
 /** Rows under heads, as wide as what stands in them. */
-final class TextTable {
+public final class TextTable {
     private static final int GAP = 2;
 
     private final List<List<String>> rows = new ArrayList<>();
 
-    TextTable(String... heads) {
+    public TextTable(String... heads) {
         rows.add(List.of(heads));
     }
 
-    TextTable row(String... cells) {
+    public TextTable row(String... cells) {
         rows.add(List.of(cells));
         return this;
     }

@@ -1,4 +1,4 @@
-package dev.quoin.ctl.quoin;
+package dev.quoin.shell.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.quoin.ctl.quoin;
+package dev.quoin.shell.commands;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;

@@ -1,4 +1,4 @@
-package dev.quoin.ctl.quoin;
+package dev.quoin.shell.commands;
 
 import dev.quoin.rpc.admin.OperationEvent;
 

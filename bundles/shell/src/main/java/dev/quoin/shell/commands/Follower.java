@@ -1,16 +1,15 @@
-package dev.quoin.ctl.quoin;
+package dev.quoin.shell.commands;
 
-import dev.quoin.ctl.CommandException;
 import dev.quoin.rpc.admin.FollowRequest;
 import dev.quoin.rpc.admin.OperationEvent;
 import dev.quoin.rpc.grpc.admin.AdminGrpc;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,24 +17,24 @@ import org.jspecify.annotations.Nullable;
  * the operation does not: it is asked for again. A member that was started anew knows nothing of it, and the end of another
  * operation there is not taken for its end.
  */
-final class Follower {
+public final class Follower {
     private static final int AWAY_SECONDS_MAX = 60;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final Path socket;
+    private final Supplier<Connection> member;
     private final ProgressView view;
 
     /** The operation's name, from its first event on. */
     private @Nullable String followed;
 
-    Follower(Path socket, ProgressView view) {
-        this.socket = socket;
+    public Follower(Supplier<Connection> member, ProgressView view) {
+        this.member = member;
         this.view = view;
     }
 
     /** Returns the last event. */
-    OperationEvent run(Function<AdminGrpc.AdminBlockingStub, Iterator<OperationEvent>> beginning)
-            throws CommandException {
+    public OperationEvent run(Function<AdminGrpc.AdminBlockingStub, Iterator<OperationEvent>> beginning)
+            throws AdminException {
         OperationEvent end = once(beginning);
         if (end == null) {
             view.remark("connection lost; retrying for up to " + AWAY_SECONDS_MAX + " s");
@@ -43,7 +42,7 @@ final class Follower {
         long limit = System.nanoTime() + TimeUnit.SECONDS.toNanos(AWAY_SECONDS_MAX);
         while (end == null) {
             if (System.nanoTime() > limit) {
-                throw new CommandException("the member is not responding\nCheck its log.");
+                throw new AdminException("the member is not responding\nCheck its log.");
             }
             LockSupport.parkNanos(PAUSE_NANOS);
             end = once(stub -> stub.follow(FollowRequest.getDefaultInstance()));
@@ -53,8 +52,8 @@ final class Follower {
 
     /** The last event, or null where the connection ended before it. */
     private @Nullable OperationEvent once(Function<AdminGrpc.AdminBlockingStub, Iterator<OperationEvent>> call)
-            throws CommandException {
-        try (Connection connection = Connection.to(socket)) {
+            throws AdminException {
+        try (Connection connection = member.get()) {
             Iterator<OperationEvent> events = call.apply(connection.operations());
             while (events.hasNext()) {
                 OperationEvent event = events.next();
@@ -69,6 +68,10 @@ final class Follower {
             }
             return null;
         } catch (StatusRuntimeException e) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw new AdminException(
+                        "interrupted. The operation continues; 'quoin follow' shows it, 'quoin cancel' cancels it.", e);
+            }
             Status.Code code = e.getStatus().getCode();
             if (followed != null && code == Status.Code.NOT_FOUND) {
                 throw forgotten();
@@ -80,8 +83,8 @@ final class Follower {
         }
     }
 
-    private CommandException forgotten() {
-        return new CommandException("the member is back but has no record of '" + followed + "'\nCheck quoin status"
+    private AdminException forgotten() {
+        return new AdminException("the member is back but has no record of '" + followed + "'\nCheck quoin status"
                 + " and the member's log.");
     }
 }

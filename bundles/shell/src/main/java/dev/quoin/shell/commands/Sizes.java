@@ -1,14 +1,14 @@
-package dev.quoin.ctl.quoin;
+package dev.quoin.shell.commands;
 
 import java.util.Locale;
 
 /** Bytes and times for people. */
-final class Sizes {
+public final class Sizes {
     private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB"};
 
     private Sizes() {}
 
-    static String bytes(long bytes) {
+    public static String bytes(long bytes) {
         double value = bytes;
         int unit = 0;
         while (value >= 1024 && unit < UNITS.length - 1) {

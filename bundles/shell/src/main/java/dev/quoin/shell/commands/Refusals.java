@@ -1,6 +1,5 @@
-package dev.quoin.ctl.quoin;
+package dev.quoin.shell.commands;
 
-import dev.quoin.ctl.CommandException;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
@@ -8,22 +7,22 @@ import io.grpc.StatusRuntimeException;
 final class Refusals {
     private Refusals() {}
 
-    static CommandException explain(StatusRuntimeException failure) {
+    static AdminException explain(StatusRuntimeException failure) {
         Status status = failure.getStatus();
         String text = String.valueOf(status.getDescription());
         return switch (status.getCode()) {
             case UNAVAILABLE ->
-                new CommandException(
+                new AdminException(
                         "cannot connect to the member's socket (" + text + ")\nCheck that the process is still"
                                 + " running.",
                         failure);
-            case DEADLINE_EXCEEDED -> new CommandException("the request timed out\nCheck the member's log.", failure);
+            case DEADLINE_EXCEEDED -> new AdminException("the request timed out\nCheck the member's log.", failure);
             case UNIMPLEMENTED ->
-                new CommandException(
+                new AdminException(
                         "the member does not support this command: " + text + "\nUse bin/quoin from the"
                                 + " distribution that the member runs.",
                         failure);
-            default -> new CommandException(text, failure);
+            default -> new AdminException(text, failure);
         };
     }
 }
