@@ -21,8 +21,10 @@
 
   <dependencies>
     <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-api</artifactId>
+      <groupId>dev.quoin</groupId>
+      <artifactId>quoin-junit-jupiter-default</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
     </dependency>
     <!-- Built before: its target folder is what the jar carries. -->
     <dependency>
@@ -64,6 +66,9 @@
 
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-javadoc-plugin</artifactId>
+      </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>

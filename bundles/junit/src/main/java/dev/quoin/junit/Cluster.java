@@ -92,6 +92,12 @@ public final class Cluster implements AutoCloseable {
         });
     }
 
+    /** Returns when every member enforces it. */
+    void enableAuth(String rootPassword) {
+        member(0).withAuthCalls(calls -> calls.enable(rootPassword));
+        members.forEach(member -> member.withAuthCalls(calls -> calls.authenticate(rootPassword)));
+    }
+
     private interface Work {
         Callable<Member> on(Member member);
     }

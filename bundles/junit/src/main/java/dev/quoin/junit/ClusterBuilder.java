@@ -31,6 +31,8 @@ public final class ClusterBuilder {
     private final List<String> features = new ArrayList<>();
     private final List<Path> bundles = new ArrayList<>();
     private Tls tls = Tls.off();
+    private String rootPassword = "";
+    private boolean v2;
 
     ClusterBuilder(int members) {
         if (members < 1 || members > Cluster.MEMBERS_MAX) {
@@ -61,7 +63,26 @@ public final class ClusterBuilder {
         return this;
     }
 
-    /** Adds features to install; all that the distribution has where this is not called. */
+    /**
+     * Enables authentication for the v3 API, with the user {@code root}, who has the role {@code root}.
+     *
+     * @throws IllegalArgumentException if the password is empty
+     */
+    public ClusterBuilder auth(String rootPassword) {
+        if (rootPassword.isEmpty()) {
+            throw new IllegalArgumentException("the password of root must not be empty");
+        }
+        this.rootPassword = rootPassword;
+        return this;
+    }
+
+    /** Serves the v2 API too, on the client URLs. */
+    public ClusterBuilder v2() {
+        v2 = true;
+        return this;
+    }
+
+    /** Adds features to install. Without a call: all engines and APIs, the cluster protocol, auth and the client. */
     public ClusterBuilder features(String... names) {
         features.addAll(List.of(names));
         return this;
@@ -85,6 +106,9 @@ public final class ClusterBuilder {
             Cluster cluster = build();
             try {
                 cluster.startAll();
+                if (!rootPassword.isEmpty()) {
+                    cluster.enableAuth(rootPassword);
+                }
                 return cluster;
             } catch (RuntimeException e) {
                 close(cluster, e);
@@ -104,6 +128,24 @@ public final class ClusterBuilder {
         }
     }
 
+    private List<String> allFlags() {
+        List<String> all = new ArrayList<>(v2 ? List.of("--enable-v2") : List.of());
+        all.addAll(flags);
+        return List.copyOf(all);
+    }
+
+    /** Empty for the default features, which include these. */
+    private List<String> allFeatures() {
+        List<String> all = new ArrayList<>(features);
+        if (!features.isEmpty() && !rootPassword.isEmpty()) {
+            all.addAll(List.of("auth", "api-v3"));
+        }
+        if (!features.isEmpty() && v2) {
+            all.add("api-v2");
+        }
+        return List.copyOf(all);
+    }
+
     private Cluster build() {
         Installation installation = Installation.acquire();
         TemporaryDirectory directory = TemporaryDirectory.create("quoin-cluster-");
@@ -115,7 +157,7 @@ public final class ClusterBuilder {
         String initial = places.stream()
                 .map(place -> place.name() + "=" + place.peerUrl())
                 .collect(Collectors.joining(","));
-        Shared shared = new Shared(initial, tls, List.copyOf(flags), List.copyOf(features), List.copyOf(bundles));
+        Shared shared = new Shared(initial, tls, allFlags(), allFeatures(), List.copyOf(bundles));
         places.forEach(place -> place.share(shared));
         return new Cluster(
                 installation,

@@ -138,6 +138,17 @@ public final class Member {
         return apart("service", () -> Optional.ofNullable(type.cast(running().service(type.getName(), filter))));
     }
 
+    interface AuthStep {
+        void run(AuthCalls calls) throws Exception;
+    }
+
+    void withAuthCalls(AuthStep step) {
+        apart("auth", () -> {
+            step.run(AuthCalls.to(running(), installation.loader()));
+            return this;
+        });
+    }
+
     private <T> T apart(String what, Callable<T> work) {
         return OwnThread.await(OwnThread.start("quoin-" + what + "-" + name(), installation.loader(), work));
     }

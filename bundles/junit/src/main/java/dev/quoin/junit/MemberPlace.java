@@ -103,6 +103,7 @@ final class MemberPlace {
                 // A cluster on one machine needs no more, and a test does not wait for elections.
                 "--heartbeat-interval=50",
                 "--election-timeout=500",
+                "--bcrypt-cost=4",
                 // What is written survives the process, and a test needs no more either.
                 "--unsafe-no-fsync"));
         flags.addAll(common.tls().flags());

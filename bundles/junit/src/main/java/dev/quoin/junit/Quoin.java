@@ -31,7 +31,13 @@ public @interface Quoin {
     /** Whether clients and members speak TLS, with certificates that the members make; see {@link Member#certificate()}. */
     boolean autoTls() default false;
 
-    /** Features to install, by name; none means all that the distribution has. */
+    /** If not empty, authentication is enabled, with the user {@code root} and this password. */
+    String rootPassword() default "";
+
+    /** Whether the members serve the v2 API too. */
+    boolean v2() default false;
+
+    /** Features to install, by name; none means all engines and APIs, the cluster protocol, auth and the client. */
     String[] features() default {};
 
     /** Jars of further bundles, relative to the working directory. They are started in each member's framework. */

@@ -42,15 +42,18 @@ final class QuoinExtension implements BeforeAllCallback, BeforeEachCallback, Par
     }
 
     private static Cluster start(Quoin asked) {
-        return Cluster.of(asked.members())
+        ClusterBuilder builder = Cluster.of(asked.members())
                 .flags(asked.flags())
                 .tls(asked.autoTls() ? Tls.auto() : Tls.off())
                 .features(asked.features())
-                .bundles(Stream.of(asked.bundles()).map(Path::of).toArray(Path[]::new))
-                .start();
+                .bundles(Stream.of(asked.bundles()).map(Path::of).toArray(Path[]::new));
+        if (!asked.rootPassword().isEmpty()) {
+            builder.auth(asked.rootPassword());
+        }
+        return (asked.v2() ? builder.v2() : builder).start();
     }
 
-    @SuppressWarnings("deprecation") // its successor is missing in JUnit before 5.15, which is supported too
+    @SuppressWarnings("deprecation") // its successor is missing in JUnit 5
     private static <T> void once(Store store, Class<T> type, Function<Class<T>, T> maker) {
         store.getOrComputeIfAbsent(type, maker, type);
     }
@@ -74,8 +77,8 @@ final class QuoinExtension implements BeforeAllCallback, BeforeEachCallback, Par
     }
 
     /** Closed by JUnit with the store that it is in. */
-    @SuppressWarnings("deprecation") // older versions of JUnit 5 close nothing else
-    private record HeldCluster(Cluster cluster) implements Store.CloseableResource {
+    @SuppressWarnings("deprecation") // JUnit before 5.13 needs CloseableResource; later ones warn without AutoCloseable
+    private record HeldCluster(Cluster cluster) implements Store.CloseableResource, AutoCloseable {
         @Override
         public void close() {
             cluster.close();
@@ -83,8 +86,8 @@ final class QuoinExtension implements BeforeAllCallback, BeforeEachCallback, Par
     }
 
     /** Closed by JUnit after the last test. */
-    @SuppressWarnings("deprecation") // older versions of JUnit 5 close nothing else
-    private static final class HeldInstallation implements Store.CloseableResource {
+    @SuppressWarnings("deprecation") // JUnit before 5.13 needs CloseableResource; later ones warn without AutoCloseable
+    private static final class HeldInstallation implements Store.CloseableResource, AutoCloseable {
         HeldInstallation() {
             Installation.acquire();
         }
