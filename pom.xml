@@ -58,7 +58,10 @@
     <module>features</module>
     <module>distribution</module>
     <module>distribution/custom-distribution</module>
+    <module>distribution/bom</module>
+    <module>bundles/junit/jupiter-default</module>
     <module>bundles/junit</module>
+    <module>bundles/exam</module>
     <module>distribution/examples/leader-election</module>
   </modules>
 
@@ -76,6 +79,9 @@
     <!-- Most tests are over before the JVM's second compiler helps: without it they take half of the processor time. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <test.heap>-Xmx512m</test.heap>
+
+    <!-- After package, so that a plain build makes only the Javadoc that goes into the archive. -->
+    <javadoc.phase>verify</javadoc.phase>
 
     <!-- libraries -->
     <grpc.version>1.83.1</grpc.version>
@@ -459,6 +465,28 @@
           <artifactId>maven-assembly-plugin</artifactId>
           <version>3.8.0</version>
         </plugin>
+        <!-- Named by the modules that users program against. -->
+        <plugin>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>3.12.0</version>
+          <executions>
+            <execution>
+              <id>javadoc</id>
+              <phase>${javadoc.phase}</phase>
+              <goals>
+                <goal>jar</goal>
+              </goals>
+              <configuration>
+                <doclint>none</doclint>
+                <legacyMode>true</legacyMode>
+                <quiet>true</quiet>
+                <notimestamp>true</notimestamp>
+                <detectOfflineLinks>false</detectOfflineLinks>
+                <additionalJOptions>-J-XX:TieredStopAtLevel=1</additionalJOptions>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
         <plugin>
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.4</version>
@@ -544,6 +572,21 @@ Import-Package: !org.jspecify.annotations,*
         </configuration>
       </plugin>
       <plugin>
+        <artifactId>maven-source-plugin</artifactId>
+        <version>3.4.0</version>
+        <executions>
+          <execution>
+            <id>sources</id>
+            <goals>
+              <goal>jar-no-fork</goal>
+            </goals>
+          </execution>
+        </executions>
+        <configuration>
+          <excludeResources>true</excludeResources>
+        </configuration>
+      </plugin>
+      <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>3.4.0</version>
@@ -580,6 +623,19 @@ Import-Package: !org.jspecify.annotations,*
         <module>itests/operations</module>
         <module>itests/kubernetes</module>
       </modules>
+    </profile>
+    <!-- -Dfast: without source and Javadoc jars. -->
+    <profile>
+      <id>fast</id>
+      <activation>
+        <property>
+          <name>fast</name>
+        </property>
+      </activation>
+      <properties>
+        <maven.source.skip>true</maven.source.skip>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
+      </properties>
     </profile>
     <profile>
       <id>one-test</id>

@@ -52,6 +52,12 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>shell</artifactId>
+      <version>${project.version}</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>ctl</artifactId>
       <version>${project.version}</version>
       <scope>runtime</scope>
@@ -208,7 +214,7 @@
             <configuration>
               <outputDirectory>${project.build.directory}/quoin/lib</outputDirectory>
               <includeScope>runtime</includeScope>
-              <includeArtifactIds>lib.log,settings,ctl,etcdctl,operator,client,picocli,snakeyaml,jna,org.apache.felix.framework</includeArtifactIds>
+              <includeArtifactIds>lib.log,settings,ctl,shell,etcdctl,operator,client,picocli,snakeyaml,jna,org.apache.felix.framework</includeArtifactIds>
               <stripVersion>true</stripVersion>
             </configuration>
           </execution>
@@ -241,6 +247,41 @@
               <repository>${project.build.directory}/quoin/system</repository>
             </configuration>
           </execution>
+          <!-- The Karaf archive. Karaf has the feature scr, but not its bundles. -->
+          <execution>
+            <id>karaf-scr</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>features-add-to-repository</goal>
+            </goals>
+            <configuration>
+              <descriptors>
+                <descriptor>mvn:org.apache.karaf.features/standard/${karaf.version}/xml/features</descriptor>
+              </descriptors>
+              <features>scr</features>
+              <repository>${project.build.directory}/kar/repository</repository>
+            </configuration>
+          </execution>
+          <execution>
+            <id>kar</id>
+            <phase>package</phase>
+            <goals>
+              <goal>kar</goal>
+            </goals>
+            <configuration>
+              <featuresFile>mvn:dev.quoin/features/${project.version}/xml/features</featuresFile>
+              <resourcesDir>${project.build.directory}/kar</resourcesDir>
+              <finalName>quoin-${project.version}</finalName>
+              <classifier>karaf</classifier>
+              <archive>
+                <compress>false</compress>
+                <!-- Without it Karaf installs the features of every repository in the archive. -->
+                <manifestEntries>
+                  <Karaf-Feature-Repos>mvn:dev.quoin/features/${project.version}/xml/features</Karaf-Feature-Repos>
+                </manifestEntries>
+              </archive>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -257,6 +298,7 @@
         <configuration>
           <systemPropertyVariables>
             <quoin.home>${project.build.directory}/quoin</quoin.home>
+            <quoin.version>${project.version}</quoin.version>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -11,6 +11,10 @@
   </parent>
   <artifactId>api</artifactId>
 
+  <properties>
+    <javadoc.phase>package</javadoc.phase>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.quoin</groupId>
@@ -23,4 +27,12 @@
       <scope>provided</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-javadoc-plugin</artifactId>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -12,6 +12,10 @@
   <artifactId>client</artifactId>
   <description>An asynchronous client for etcd's v3 API</description>
 
+  <properties>
+    <javadoc.phase>package</javadoc.phase>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.quoin</groupId>
@@ -46,4 +50,12 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-javadoc-plugin</artifactId>
+      </plugin>
+    </plugins>
+  </build>
 </project>

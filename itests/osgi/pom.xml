@@ -14,16 +14,11 @@
 
   <properties>
     <whole.containers>%regex[.*(CustomDistributionTest|LeakTest|KarafTest|GuideTest|ContainerTest).*]</whole.containers>
-    <equinox.tests>ContainerTest#servesAndKeepsItsDataWhenTheContainerIsStartedAnew</equinox.tests>
-    <without.equinox>false</without.equinox>
+    <without.equinox>true</without.equinox>
     <without.short.karaf>false</without.short.karaf>
     <quoin.home>${project.basedir}/../../distribution/target/quoin</quoin.home>
     <bnd.skip>true</bnd.skip>
     <maven.install.skip>true</maven.install.skip>
-    <!-- Of the two frameworks on the class path tests must see one. -->
-    <equinox.coordinates>org.eclipse.platform:org.eclipse.osgi</equinox.coordinates>
-    <felix.coordinates>org.apache.felix:org.apache.felix.framework</felix.coordinates>
-    <other.framework>${equinox.coordinates}</other.framework>
     <!-- Nothing that opens the JDK; without the property Netty keeps the class loaders that LeakTest looks for. -->
     <container.jvm>${test.compiler} -Xmx768m -XX:+UseSerialGC -Dio.netty.jfr.enabled=false</container.jvm>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -81,49 +76,24 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <groupId>org.ops4j.pax.exam</groupId>
-      <artifactId>pax-exam-container-native</artifactId>
-      <version>${pax.exam.version}</version>
+      <groupId>dev.quoin</groupId>
+      <artifactId>quoin-exam</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- Installed before, for the example projects. -->
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>quoin-junit</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.ops4j.pax.exam</groupId>
-      <artifactId>pax-exam-container-karaf</artifactId>
-      <version>${pax.exam.version}</version>
-      <scope>test</scope>
-      <!-- A framework in this process would not find its own. -->
-      <exclusions>
-        <exclusion>
-          <groupId>org.apache.felix</groupId>
-          <artifactId>org.apache.felix.configadmin</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.osgi</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.felix</groupId>
-      <artifactId>org.apache.felix.framework</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.eclipse.platform</groupId>
-      <artifactId>org.eclipse.osgi</artifactId>
-      <version>3.24.300</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.ops4j.pax.exam</groupId>
-      <artifactId>pax-exam</artifactId>
-      <version>${pax.exam.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.ops4j.pax.exam</groupId>
-      <artifactId>pax-exam-spi</artifactId>
-      <version>${pax.exam.version}</version>
+      <groupId>dev.quoin</groupId>
+      <artifactId>quoin-bom</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -249,15 +219,13 @@
             <dev.quoin.log.outputs>${project.build.directory}/quoin.log</dev.quoin.log.outputs>
             <quoin.memory.system>${project.build.directory}/memory/system</quoin.memory.system>
             <quoin.containers>${project.build.directory}/containers</quoin.containers>
+            <quoin.kar>${quoin.home}/../quoin-${project.version}-karaf.kar</quoin.kar>
             <quoin.examples>${project.basedir}/../../distribution/examples</quoin.examples>
             <quoin.docs>${project.basedir}/../../distribution/docs</quoin.docs>
             <maven.home>${maven.home}</maven.home>
             <maven.offline>offline=${settings.offline}</maven.offline>
             <maven.repo.local>${settings.localRepository}</maven.repo.local>
           </systemPropertyVariables>
-          <classpathDependencyExcludes>
-            <classpathDependencyExclude>${other.framework}</classpathDependencyExclude>
-          </classpathDependencyExcludes>
         </configuration>
         <executions>
           <!-- The first of KarafTest's steps; -Dfull runs them all. -->
@@ -269,10 +237,10 @@
             </goals>
             <configuration>
               <skip>${without.short.karaf}</skip>
-              <test>KarafTest#servesOnceTheFeatureIsInstalled</test>
+              <test>KarafTest#servesOnceTheArchiveIsDeployedWithoutANetwork</test>
             </configuration>
           </execution>
-          <!-- What every container has to do, in Equinox too. -->
+          <!-- With -Dfull, what every container has to do, in Equinox too; QuoinOptionTest always starts a member there. -->
           <execution>
             <id>equinox</id>
             <phase>test</phase>
@@ -281,13 +249,13 @@
             </goals>
             <configuration>
               <skip>${without.equinox}</skip>
-              <test>${equinox.tests}</test>
+              <test>ContainerTest,LeakTest</test>
               <excludedGroups>felix</excludedGroups>
               <reportNameSuffix>equinox</reportNameSuffix>
               <argLine>${container.jvm}</argLine>
-              <classpathDependencyExcludes combine.self="override">
-                <classpathDependencyExclude>${felix.coordinates}</classpathDependencyExclude>
-              </classpathDependencyExcludes>
+              <systemPropertyVariables>
+                <quoin.container>equinox</quoin.container>
+              </systemPropertyVariables>
             </configuration>
           </execution>
         </executions>
@@ -314,7 +282,7 @@
       </activation>
       <properties>
         <whole.containers>none</whole.containers>
-        <equinox.tests>ContainerTest,LeakTest</equinox.tests>
+        <without.equinox>false</without.equinox>
         <without.short.karaf>true</without.short.karaf>
       </properties>
     </profile>
@@ -338,9 +306,6 @@
           <name>equinox</name>
         </property>
       </activation>
-      <properties>
-        <other.framework>${felix.coordinates}</other.framework>
-      </properties>
       <build>
         <plugins>
           <plugin>
@@ -348,6 +313,9 @@
             <configuration>
               <excludedGroups>felix</excludedGroups>
               <argLine>${container.jvm}</argLine>
+              <systemPropertyVariables>
+                <quoin.container>equinox</quoin.container>
+              </systemPropertyVariables>
             </configuration>
           </plugin>
         </plugins>

@@ -5,7 +5,44 @@
     <format>tar.gz</format>
   </formats>
   <baseDirectory>quoin-${project.version}</baseDirectory>
+  <files>
+    <file>
+      <source>${project.basedir}/src/main/assembly/README.md</source>
+      <filtered>true</filtered>
+    </file>
+  </files>
   <fileSets>
+    <fileSet>
+      <directory>${project.basedir}/examples</directory>
+      <outputDirectory>examples</outputDirectory>
+      <excludes>
+        <exclude>**/target/**</exclude>
+      </excludes>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../bundles/api/target</directory>
+      <outputDirectory>sdk</outputDirectory>
+      <includes>
+        <include>*-${project.version}-sources.jar</include>
+        <include>*-${project.version}-javadoc.jar</include>
+      </includes>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../bundles/client/target</directory>
+      <outputDirectory>sdk</outputDirectory>
+      <includes>
+        <include>*-${project.version}-sources.jar</include>
+        <include>*-${project.version}-javadoc.jar</include>
+      </includes>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../bundles/rpc/target</directory>
+      <outputDirectory>sdk</outputDirectory>
+      <includes>
+        <include>*-${project.version}-sources.jar</include>
+        <include>*-${project.version}-javadoc.jar</include>
+      </includes>
+    </fileSet>
     <fileSet>
       <directory>${project.build.directory}/quoin</directory>
       <outputDirectory>/</outputDirectory>
@@ -28,7 +65,6 @@
       <outputDirectory>/</outputDirectory>
       <includes>
         <include>LICENSE</include>
-        <include>README.md</include>
         <include>CHANGELOG.md</include>
       </includes>
     </fileSet>

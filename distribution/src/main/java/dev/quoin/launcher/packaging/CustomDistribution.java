@@ -31,6 +31,7 @@ public final class CustomDistribution {
             "bin",
             "docs",
             "etc",
+            "examples",
             "features",
             "lib",
             "system/dev/quoin/features",

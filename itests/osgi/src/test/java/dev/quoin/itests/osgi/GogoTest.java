@@ -15,6 +15,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.jar.JarOutputStream;
@@ -57,6 +58,14 @@ final class GogoTest {
             assertThat(execute(framework, "quoin:bundles")).containsPattern("dev\\.quoin\\.v3 +\\S+ +stopped");
             execute(framework, "quoin:bundle start v3");
             assertThat(client.tryPut("key", "2")).isEqualTo(Status.OK);
+
+            for (String command : List.of("bundles --all", "follow -w json")) {
+                assertThat(execute(framework, "quoin:" + command).replaceFirst("null\n$", ""))
+                        .isEqualTo(new Shell(data)
+                                .run("'%s/bin/quoin' --data-dir . %s".formatted(Features.HOME, command)));
+            }
+            assertThat(execute(framework, "quoin:bundle update shell")).contains("update dev.quoin.shell: ");
+            assertThat(execute(framework, "quoin:backend list")).containsPattern("xodus +yes +yes +[\\d.]+ \\w*B");
         }
     }
 
@@ -88,12 +97,11 @@ final class GogoTest {
             assertThat(client.range("key")).isEqualTo(Map.of("key", "1"));
 
             assertThat(execute(framework, "felix:help")).contains("quoin:backend", "quoin:defragment");
-            assertThat(execute(framework, "felix:help quoin:backend"))
-                    .contains("while serving", "as listed by quoin:backends");
-            assertThat(execute(framework, "quoin:defragment --help")).contains("defragments the store");
+            assertThat(execute(framework, "felix:help quoin:backend")).contains("while serving");
+            assertThat(execute(framework, "quoin:defrag --help")).contains("Defragments the store");
             assertThat(execute(framework, "quoin:snapshot --help")).contains("quoin:snapshot FILE");
             assertThatThrownBy(() -> execute(framework, "quoin:backend mvstore"))
-                    .hasStackTraceContaining("quoin:backend ACTION ENGINE");
+                    .hasStackTraceContaining("Unmatched argument");
         }
     }
 

@@ -1,104 +1,78 @@
 package dev.quoin.itests.osgi;
 
-import static org.awaitility.Awaitility.await;
-
 import dev.quoin.env.fixture.Ports;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Properties;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
-import org.ops4j.pax.exam.CoreOptions;
-import org.ops4j.pax.exam.Option;
-import org.ops4j.pax.exam.karaf.container.internal.KarafTestContainerFactory;
-import org.ops4j.pax.exam.karaf.options.KarafDistributionBaseConfigurationOption;
-import org.ops4j.pax.exam.karaf.options.KarafDistributionOption;
-import org.ops4j.pax.exam.spi.DefaultExamSystem;
 
-/**
- * Karaf as it is published, in a process of its own, worked with through its shell. Artifacts of ours come from the {@code
- * system} directory of the built distribution, which is a Maven repository.
- */
+/** Karaf as it is published, in a process of its own, without any Maven repository but its own directories. */
 final class KarafContainer implements AutoCloseable {
     private static final Path ARCHIVE = Path.of(System.getProperty("quoin.containers"), "apache-karaf.tar.gz");
     private static final String CLIENT = "bin/client";
-    private static final int DEPTH_MAX = 4;
     private static final String USER = "karaf";
+    private static final String JVM = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 
     private final Path home;
     private final int shellPort;
-    private final ProcessHandle process;
+    private final Process process;
 
-    private KarafContainer(Path home, int shellPort, ProcessHandle process) {
+    private KarafContainer(Path home, int shellPort) throws IOException {
         this.home = home;
         this.shellPort = shellPort;
-        this.process = process;
+        ProcessBuilder karaf = new ProcessBuilder(home.resolve("bin/karaf").toString(), "daemon")
+                .redirectErrorStream(true)
+                .redirectOutput(home.resolve("output.txt").toFile());
+        karaf.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        karaf.environment().put("EXTRA_JAVA_OPTS", JVM);
+        process = karaf.start();
     }
 
-    /** Unpacks Karaf below a directory and starts it. */
-    static KarafContainer unpacked(Path directory) throws IOException {
+    /** Unpacks Karaf into a directory and starts it. */
+    static KarafContainer unpacked(Path home) throws IOException, InterruptedException {
+        new Shell(home).run("tar xzf '" + ARCHIVE + "' --strip-components=1");
         int shellPort = Ports.free();
-        run(
-                KarafDistributionOption.karafDistributionConfiguration()
-                        .frameworkUrl(ARCHIVE.toUri().toString())
-                        .unpackDirectory(directory.toFile()),
-                shellPort);
-        try (Stream<Path> files = Files.walk(directory, DEPTH_MAX)) {
-            Path client =
-                    files.filter(file -> file.endsWith(CLIENT)).findFirst().orElseThrow();
-            return running(client.getParent().getParent(), shellPort);
-        }
+        append(home, "org.apache.karaf.shell.cfg", "sshHost=127.0.0.1", "sshPort=" + shellPort);
+        append(
+                home,
+                "org.apache.karaf.management.cfg",
+                "rmiRegistryPort=" + Ports.free(),
+                "rmiServerPort=" + Ports.free());
+        append(
+                home,
+                "org.ops4j.pax.url.mvn.cfg",
+                "org.ops4j.pax.url.mvn.offline=true",
+                "org.ops4j.pax.url.mvn.repositories=",
+                "org.ops4j.pax.url.mvn.localRepository=" + home.resolve("empty"));
+        append(
+                home,
+                "users.properties",
+                USER + "=" + USER + ",_g_:admingroup",
+                "_g_\\:admingroup=group,admin,manager,viewer,systembundles,ssh");
+        return new KarafContainer(home, shellPort);
     }
 
-    /** Starts the same Karaf in a process anew. */
+    private static void append(Path home, String file, String... lines) throws IOException {
+        Files.writeString(
+                home.resolve("etc").resolve(file), "\n" + String.join("\n", lines) + "\n", StandardOpenOption.APPEND);
+    }
+
+    /** Starts the same Karaf in a new process. */
     KarafContainer startedAnew() throws IOException {
         close();
-        run(KarafDistributionOption.karafDistributionConfiguration().existing(home.toFile()), shellPort);
-        return running(home, shellPort);
+        return new KarafContainer(home, shellPort);
     }
 
-    private static KarafContainer running(Path home, int shellPort) {
-        Path pid = home.resolve("karaf.pid");
-        ProcessHandle process = await().atMost(Client.PATIENCE)
-                // The file is there a moment before the number in it.
-                .ignoreException(NumberFormatException.class)
-                .until(
-                        () -> Files.exists(pid)
-                                ? ProcessHandle.of(Long.parseLong(
-                                                Files.readString(pid).strip()))
-                                        .filter(ProcessHandle::isAlive)
-                                        .orElse(null)
-                                : null,
-                        Objects::nonNull);
-        return new KarafContainer(home, shellPort, process);
-    }
-
-    private static void run(KarafDistributionBaseConfigurationOption karaf, int shellPort) throws IOException {
-        String repository = Features.HOME.resolve("system").toUri() + "@id=quoin@snapshots";
-        Option[] options = {
-            // No bundle of Pax Exam's, no flag of ours: what runs is Karaf.
-            CoreOptions.serverMode(),
-            karaf.karafVersion("4.4.10").name("Karaf").useDeployFolder(false),
-            KarafDistributionOption.keepRuntimeFolder(),
-            KarafDistributionOption.configureConsole().ignoreLocalConsole().startRemoteShell(),
-            put("etc/org.apache.karaf.shell.cfg", "sshPort", Integer.toString(shellPort)),
-            put("etc/org.apache.karaf.shell.cfg", "sshHost", "127.0.0.1"),
-            put("etc/org.ops4j.pax.url.mvn.cfg", "org.ops4j.pax.url.mvn.defaultRepositories", repository),
-            put("etc/users.properties", USER, USER + ",_g_:admingroup"),
-            put("etc/users.properties", "_g_:admingroup", "group,admin,manager,viewer,systembundles,ssh"),
-        };
-        new KarafTestContainerFactory().create(DefaultExamSystem.create(options))[0].start();
-    }
-
-    private static Option put(String file, String key, String value) {
-        return KarafDistributionOption.editConfigurationFilePut(file, key, value);
+    /** Puts a file into {@code deploy/}, where Karaf installs it. */
+    void deploy(Path file) throws IOException {
+        Path whole = Files.copy(file, home.resolve(file.getFileName()));
+        Files.move(whole, home.resolve("deploy").resolve(file.getFileName()));
     }
 
     /** Runs commands in Karaf's shell, waiting for it to come up, and returns what they printed. */
@@ -147,15 +121,16 @@ final class KarafContainer implements AutoCloseable {
                         commands)
                 .redirectErrorStream(true);
         client.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        Process process = client.redirectOutput(output.toFile()).start();
+        client.environment().put("EXTRA_JAVA_OPTS", JVM);
+        Process running = client.redirectOutput(output.toFile()).start();
         try {
-            if (!process.waitFor(3 * Client.PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+            if (!running.waitFor(3 * Client.PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
                 throw new AssertionError(commands + " goes on and on: " + Files.readString(output));
             }
         } finally {
-            process.destroyForcibly();
+            running.destroyForcibly();
         }
-        return process.exitValue();
+        return running.exitValue();
     }
 
     /** Where Karaf keeps what its bundles store. */
@@ -199,16 +174,15 @@ final class KarafContainer implements AutoCloseable {
         return Files.readString(home.resolve("data/log/karaf.log"));
     }
 
-    /** By its shell, as Pax Exam's way needs bundles of its own inside. */
     @Override
     public void close() throws IOException {
         try {
-            shell("system:shutdown -f");
-            process.onExit().get(Client.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            process.destroy();
+            if (!process.waitFor(Client.PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+                throw new IOException("Karaf does not end");
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("Karaf does not end", e);
         } finally {
             process.destroyForcibly();
         }

@@ -35,8 +35,6 @@ final class KarafTest {
         client = new Client(port);
         // Others may have the usual ports. The member's file is left to the feature.
         karaf.configure(MemberSettings.ENDPOINT, ports);
-        karaf.shell("feature:repo-add "
-                + Features.HOME.resolve("features/feature.xml").toUri());
     }
 
     @AfterAll
@@ -47,15 +45,17 @@ final class KarafTest {
 
     @Test
     @Order(1)
-    void servesOnceTheFeatureIsInstalled() throws Exception {
-        karaf.shell("feature:install quoin");
+    void servesOnceTheArchiveIsDeployedWithoutANetwork() throws Exception {
+        karaf.deploy(Path.of(System.getProperty("quoin.kar")));
         client.putWhenServed("key/1", "1");
         try (Watched watched = client.watch("key/")) {
             client.put("key/2", "2");
             assertThat(watched.next()).isEqualTo("key/2=2");
         }
-        assertThat(karaf.shell("bundle:list -s -t 0"))
+        assertThat(karaf.shell("bundle:list -s -t 0; feature:list -i; quoin:backend list"))
                 .contains("dev.quoin.server")
+                .containsPattern("quoin-api-v3 .*The v3 gRPC API")
+                .containsPattern("xodus +yes")
                 .doesNotContain("dev.quoin.lib.log");
     }
 
@@ -63,7 +63,7 @@ final class KarafTest {
     @Order(2)
     void hasTheCommandsInItsOwnShell() throws Exception {
         assertThat(karaf.shell("quoin:status")).containsPattern("state +serving");
-        assertThat(karaf.shell("quoin:bundle --help")).contains("quoin:bundle ACTION NAME FILE");
+        assertThat(karaf.shell("quoin:bundle --help")).contains("Usage: quoin bundle", "install");
         assertThat(karaf.shell("quoin:backends")).contains("xodus", "mvstore", "memory");
         assertThat(karaf.completed("quoin:backend switch ")).contains("xodus", "mvstore", "memory");
         assertThat(karaf.completed("quoin:bundle update ")).contains("dev.quoin.v3");

@@ -24,7 +24,7 @@ final class LiveSettings {
         String log() throws Exception;
     }
 
-    private static final String TAKEN_UP = "the configuration changed; the member goes on with it";
+    private static final String TAKEN_UP = "applied the changed configuration";
     private static final Map<String, String> FULL = Map.of("quota-backend-bytes", "1");
 
     private LiveSettings() {}

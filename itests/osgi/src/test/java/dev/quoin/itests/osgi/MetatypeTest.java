@@ -44,8 +44,10 @@ final class MetatypeTest {
             Set<String> configured = new TreeSet<>();
             for (Element component : elements(jar, "OSGI-INF/", "scr:component")) {
                 if (component.hasAttribute("configuration-pid")) {
-                    configured.addAll(
-                            List.of(component.getAttribute("configuration-pid").replace(".effective", "").split(" ")));
+                    configured.addAll(List.of(component
+                            .getAttribute("configuration-pid")
+                            .replace(".effective", "")
+                            .split(" ")));
                 }
             }
             Set<String> designated = new TreeSet<>();

@@ -1,29 +1,21 @@
 package dev.quoin.itests.osgi;
 
-import dev.quoin.itests.osgi.Features.Jar;
-import java.io.IOException;
+import dev.quoin.exam.Distribution.Jar;
+import dev.quoin.exam.QuoinContainer;
+import dev.quoin.exam.QuoinOption;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Dictionary;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.ops4j.pax.exam.CoreOptions;
-import org.ops4j.pax.exam.Option;
-import org.ops4j.pax.exam.TestContainer;
-import org.ops4j.pax.exam.nat.internal.NativeTestContainer;
-import org.ops4j.pax.exam.nat.internal.NativeTestContainerFactory;
-import org.ops4j.pax.exam.options.UrlProvisionOption;
-import org.ops4j.pax.exam.spi.DefaultExamSystem;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
-import org.osgi.framework.ServiceReference;
 
 /**
  * A framework with the bundles of some features and nothing else, and one member in it. As with the launcher, services and
@@ -35,24 +27,13 @@ final class QuoinFramework implements AutoCloseable {
         "Felix", "Framework ", "Active Thread", "Start Level", "Refresh", "Bundle File Closer", "Equinox"
     };
 
-    private static final int FIRST_LEVEL_OF_OURS = 10;
-    private static final int ENDPOINT_LEVEL = 40;
-    private static final String CONFIG_ADMIN = "org.osgi.service.cm.ConfigurationAdmin";
-
-    private final TestContainer container;
-    private final Bundle system;
-
-    /** Equinox leaves its own, which knows the bundles that classes were found in, with the thread that starts it. */
-    private final ClassLoader contextBefore;
-
+    private final QuoinContainer container;
     private final MemberSettings settings;
     private final List<String> failures = new CopyOnWriteArrayList<>();
 
-    private QuoinFramework(TestContainer container, ClassLoader contextBefore, MemberSettings settings) {
+    private QuoinFramework(QuoinContainer container, MemberSettings settings) {
         this.settings = settings;
-        this.contextBefore = contextBefore;
         this.container = container;
-        this.system = ((NativeTestContainer) container).getSystemBundle();
     }
 
     /** Starts everything, the lower levels first, as the launcher does. */
@@ -82,55 +63,33 @@ final class QuoinFramework implements AutoCloseable {
 
     private static QuoinFramework installed(MemberSettings settings, Map<String, String> more, String... features)
             throws Exception {
-        TestContainer container =
-                new NativeTestContainerFactory().create(DefaultExamSystem.create(options(features)))[0];
-        ClassLoader context = Thread.currentThread().getContextClassLoader();
-        container.start();
-        QuoinFramework framework = new QuoinFramework(container, context, settings);
+        QuoinContainer container = QuoinOption.quoin()
+                .distribution(Features.HOME)
+                .features(features)
+                .installOnly()
+                .start(
+                        CoreOptions.frameworkProperty("felix.bootdelegation.implicit")
+                                .value("false"),
+                        CoreOptions.frameworkProperty("felix.cache.locking").value("false"));
+        QuoinFramework framework = new QuoinFramework(container, settings);
         framework.offerFailure();
         framework.configureMember(more);
         framework.configureEndpoint(Map.of());
         return framework;
     }
 
-    private static Option[] options(String... features) {
-        List<Option> options = new ArrayList<>(List.of(
-                CoreOptions.frameworkStartLevel(ENDPOINT_LEVEL),
-                CoreOptions.systemPackages("sun.misc", "sun.nio.ch"),
-                CoreOptions.frameworkProperty("felix.bootdelegation.implicit").value("false"),
-                CoreOptions.frameworkProperty("felix.cache.locking").value("false"),
-                CoreOptions.frameworkProperty("felix.resolver.parallelism").value("1"),
-                CoreOptions.frameworkProperty("ds.loglevel").value("warn")));
-        for (Jar jar : new Features().expand(features)) {
-            UrlProvisionOption bundle =
-                    CoreOptions.url("reference:" + jar.file().toUri()).startLevel(jar.startLevel());
-            options.add(jar.startLevel() < FIRST_LEVEL_OF_OURS ? bundle : bundle.noStart());
-        }
-        return options.toArray(Option[]::new);
-    }
-
     /** The member's settings, and these. */
-    void configureMember(Map<String, String> more) throws ReflectiveOperationException {
+    void configureMember(Map<String, String> more) {
         configure(MemberSettings.MEMBER, new TreeMap<>(settings.member(more)));
     }
 
     /** The endpoint's settings, and these. */
-    void configureEndpoint(Map<String, String> more) throws ReflectiveOperationException {
+    void configureEndpoint(Map<String, String> more) {
         configure(MemberSettings.ENDPOINT, new TreeMap<>(settings.endpoint(more)));
     }
 
-    /** By names: Config Admin's interface lives inside the framework. */
-    void configure(String pid, Map<String, Object> properties) throws ReflectiveOperationException {
-        BundleContext context = context();
-        ServiceReference<?> reference = context.getServiceReference(CONFIG_ADMIN);
-        Object admin = context.getService(reference);
-        ClassLoader loader = admin.getClass().getClassLoader();
-        Object configuration = Class.forName(CONFIG_ADMIN, false, loader)
-                .getMethod("getConfiguration", String.class, String.class)
-                .invoke(admin, pid, "?");
-        Class.forName("org.osgi.service.cm.Configuration", false, loader)
-                .getMethod("update", Dictionary.class)
-                .invoke(configuration, FrameworkUtil.asDictionary(properties));
+    void configure(String pid, Map<String, Object> properties) {
+        container.configure(pid, properties);
     }
 
     /** As the launcher does; it would end the process. */
@@ -147,7 +106,7 @@ final class QuoinFramework implements AutoCloseable {
     }
 
     BundleContext context() {
-        return system.getBundleContext();
+        return container.bundleContext();
     }
 
     /** All that the features brought, libraries too. */
@@ -183,8 +142,7 @@ final class QuoinFramework implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
-        container.stop();
-        Thread.currentThread().setContextClassLoader(contextBefore);
+    public void close() {
+        container.close();
     }
 }

@@ -49,7 +49,9 @@ final class SettingsTest {
             Map<String, String> good = Map.of("grpc-keepalive-timeout", "20s");
             framework.configureEndpoint(good);
             framework.configureMember(Map.of("backend-batch-interval", "100ms"));
-            await().atMost(Client.PATIENCE).ignoreExceptions().until(() -> readyz(port).equals("200 ok\n"));
+            await().atMost(Client.PATIENCE)
+                    .ignoreExceptions()
+                    .until(() -> readyz(port).equals("200 ok\n"));
 
             framework.configureMember(Map.of("backend-batch-interval", "fast", "quota-backend-bytes", "1"));
             framework.configureEndpoint(Map.of("listen-client-urls", "127.0.0.1"));
@@ -89,10 +91,10 @@ final class SettingsTest {
             framework.start("settings");
 
             await().atMost(Client.PATIENCE)
-                    .untilAsserted(() -> assertThat(
-                                    problems(framework, "dev.quoin.api.settings.SettingsCheck", "problems"))
-                            .hasSameSizeAs(described.keySet())
-                            .allMatch(problem -> problem.toString().contains("colour: unknown key")));
+                    .untilAsserted(
+                            () -> assertThat(problems(framework, "dev.quoin.api.settings.SettingsCheck", "problems"))
+                                    .hasSameSizeAs(described.keySet())
+                                    .allMatch(problem -> problem.toString().contains("colour: unknown key")));
         }
     }
 

@@ -16,7 +16,7 @@ import org.osgi.framework.Bundle;
 
 /** Nothing depends on the order in which a container happens to start bundles, or to stop them. */
 final class StartOrderTest {
-    private static final int ORDERS = 10;
+    private static final int ORDERS = Boolean.getBoolean("full") ? 10 : 3;
     private static final long SEED = Long.getLong("seed", 20261122L);
 
     @TempDir

@@ -1,0 +1,161 @@
+package dev.quoin.exam;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.parsers.ParserConfigurationException;
+import org.w3c.dom.Element;
+import org.w3c.dom.NodeList;
+import org.xml.sax.SAXException;
+
+/** The features and bundles of an unpacked distribution. */
+public final class Distribution {
+    private static final String PREFIX = "quoin-";
+    private static final int START_LEVEL_DEFAULT = 80;
+
+    /** A bundle's jar and its start level. */
+    public record Jar(Path file, int startLevel) {}
+
+    private final Path home;
+    private final List<Path> featureFiles;
+    private final Map<String, Element> known = new LinkedHashMap<>();
+
+    private Distribution(Path home, List<Path> featureFiles) {
+        this.home = home;
+        this.featureFiles = featureFiles;
+    }
+
+    /** Reads {@code features/*.xml} below {@code home}. */
+    public static Distribution at(Path home) {
+        Path absolute = home.toAbsolutePath().normalize();
+        try (Stream<Path> files = Files.list(absolute.resolve("features"))) {
+            Distribution distribution = new Distribution(
+                    absolute,
+                    files.filter(file -> file.toString().endsWith(".xml"))
+                            .sorted()
+                            .toList());
+            for (Path file : distribution.featureFiles) {
+                distribution.read(file);
+            }
+            return distribution;
+        } catch (IOException | SAXException | ParserConfigurationException e) {
+            throw new IllegalArgumentException(absolute + " is not an unpacked Quoin distribution: " + e, e);
+        }
+    }
+
+    private void read(Path file) throws IOException, SAXException, ParserConfigurationException {
+        DocumentBuilderFactory parsers = DocumentBuilderFactory.newDefaultInstance();
+        parsers.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
+        Element root = parsers.newDocumentBuilder().parse(file.toFile()).getDocumentElement();
+        children(root, "feature").forEach(feature -> known.put(feature.getAttribute("name"), feature));
+    }
+
+    /** The bundles of these features and of all that they need, each once, by start level. */
+    public List<Jar> bundles(List<String> features) {
+        Map<Path, Jar> jars = new LinkedHashMap<>();
+        for (Element feature : expand(features)) {
+            for (Element bundle : children(feature, "bundle")) {
+                Path file = file(bundle.getTextContent().strip());
+                String level = bundle.getAttribute("start-level");
+                jars.putIfAbsent(file, new Jar(file, level.isEmpty() ? START_LEVEL_DEFAULT : Integer.parseInt(level)));
+            }
+        }
+        return jars.values().stream()
+                .sorted(Comparator.comparingInt(Jar::startLevel))
+                .toList();
+    }
+
+    /** The names of these features and of all that they need, without the prefix {@code quoin-}. */
+    public Set<String> needed(List<String> features) {
+        return shortNames(expand(features).stream().map(feature -> feature.getAttribute("name")));
+    }
+
+    /** Those of {@code etc/features.cfg}. */
+    List<String> defaultFeatures() {
+        try {
+            return Files.readAllLines(home.resolve("etc/features.cfg")).stream()
+                    .filter(line -> !line.startsWith("#"))
+                    .flatMap(line -> Stream.of(line.split("[,\\s]+", -1)))
+                    .filter(name -> !name.isEmpty())
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The name that no other product's feature has in Karaf. */
+    String fullName(String feature) {
+        return known.containsKey(PREFIX + feature) ? PREFIX + feature : feature;
+    }
+
+    /** Without {@code felix.xml}, which holds what Karaf has itself. */
+    List<Path> karafRepositories() {
+        return featureFiles.stream().filter(file -> !file.endsWith("felix.xml")).toList();
+    }
+
+    Path system() {
+        return home.resolve("system");
+    }
+
+    /** Each feature after those that it needs. */
+    private Set<Element> expand(List<String> features) {
+        Set<Element> found = new LinkedHashSet<>();
+        Set<String> seen = new TreeSet<>();
+        features.forEach(name -> expand(name, seen, found));
+        return found;
+    }
+
+    private void expand(String name, Set<String> seen, Set<Element> found) {
+        Element feature = known.get(name);
+        if (feature == null) {
+            throw new IllegalArgumentException(
+                    "no feature \"" + name + "\" among " + shortNames(known.keySet().stream()));
+        }
+        if (seen.add(name)) {
+            children(feature, "feature")
+                    .forEach(needed -> expand(needed.getTextContent().strip(), seen, found));
+            found.add(feature);
+        }
+    }
+
+    private static Set<String> shortNames(Stream<String> names) {
+        return names.map(name -> name.startsWith(PREFIX) ? name.substring(PREFIX.length()) : name)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** {@code mvn:group/artifact/version[/type[/classifier]]} in Maven's layout. */
+    private Path file(String url) {
+        String[] part = url.substring("mvn:".length()).split("/", -1);
+        String ending = (part.length > 4 ? "-" + part[4] : "") + "." + (part.length > 3 ? part[3] : "jar");
+        return system().resolve(part[0].replace('.', '/'))
+                .resolve(part[1])
+                .resolve(part[2])
+                .resolve(part[1] + "-" + part[2] + ending);
+    }
+
+    /** What is marked as a dependency is for Karaf's resolver, and is left out. */
+    private static List<Element> children(Element parent, String name) {
+        List<Element> found = new ArrayList<>();
+        NodeList nodes = parent.getChildNodes();
+        for (int i = 0; i < nodes.getLength(); i++) {
+            if (nodes.item(i) instanceof Element element
+                    && element.getTagName().equals(name)
+                    && !element.getAttribute("dependency").equals("true")) {
+                found.add(element);
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,37 @@
+package dev.quoin.exam;
+
+import java.util.Arrays;
+import java.util.List;
+import org.ops4j.pax.exam.ExamSystem;
+import org.ops4j.pax.exam.Option;
+import org.ops4j.pax.exam.TestContainer;
+import org.ops4j.pax.exam.TestContainerFactory;
+import org.ops4j.pax.exam.karaf.container.internal.KarafTestContainerFactory;
+import org.ops4j.pax.exam.karaf.options.KarafDistributionBaseConfigurationOption;
+import org.ops4j.pax.exam.nat.internal.NativeTestContainerFactory;
+
+/**
+ * The factory that Pax Exam finds on the class path. Each {@link QuoinOption} of a configuration gives one container, in which
+ * all tests run. A configuration without one gets Pax Exam's own Karaf or native container.
+ */
+public final class QuoinContainerFactory implements TestContainerFactory {
+
+    /** For {@link java.util.ServiceLoader}. */
+    public QuoinContainerFactory() {}
+
+    @Override
+    public TestContainer[] create(ExamSystem system) {
+        QuoinOption[] quoins = system.getOptions(QuoinOption.class);
+        if (quoins.length == 0) {
+            return system.getOptions(KarafDistributionBaseConfigurationOption.class).length > 0
+                    ? new KarafTestContainerFactory().create(system)
+                    : new NativeTestContainerFactory().create(system);
+        }
+        List<Option> others = Arrays.stream(system.getOptions(Option.class))
+                .filter(option -> !(option instanceof QuoinOption))
+                .toList();
+        return Arrays.stream(quoins)
+                .map(quoin -> new QuoinContainer(quoin, others, true))
+                .toArray(TestContainer[]::new);
+    }
+}
