@@ -100,9 +100,9 @@ final class CompletionCommand extends OfflineCommand {
     }
 
     private static String fish(Row row) {
-        return "complete -c etcdutl -n '__etcdutl_at " + row.command + "'"
-                + (row.subcommands.isEmpty() ? "" : " -f -a '" + row.subcommands + "'")
-                + (" " + row.options).replace(" --", " -l ");
+        String complete = "complete -c etcdutl -n '__etcdutl_at " + row.command + "'";
+        String options = complete + (" " + row.options).replace(" --", " -l ");
+        return row.subcommands.isEmpty() ? options : options + "\n" + complete + " -f -a '" + row.subcommands + "'";
     }
 
     private String each(String separator, Function<Row, String> text) {

@@ -29,6 +29,7 @@ public final class Completion {
                     _etcdctl() {
                       local -a all
                       all=(${(f)"$("${words[1]}" __complete "${(@)words[2,CURRENT]}" 2>/dev/null)"})
+                      (( $#all )) || { _files; return }
                       compadd -S '' -- ${(M)all:#*/}
                       compadd -- ${all:#*/}
                     }
