@@ -88,7 +88,8 @@ final class BackupScenarioTest {
         assertThat(kubectl("get", "service", "example-client", "-o", "jsonpath={.spec.clusterIP}"))
                 .isEqualTo(service);
         assertThat(kubectl("get", "secrets", "-o", "name")).doesNotContain("-restore");
-        assertThat(kubectl("get", "etcdrestore", "example")).containsPattern("example +example +S3 +Succeeded +10000000");
+        assertThat(kubectl("get", "etcdrestore", "example"))
+                .containsPattern("example +example +S3 +Succeeded +10000000");
         assertThat(Files.readString(Programs.log(Sandbox.logName(KUBERNETES.awaitOperator(NAMESPACE)))))
                 .doesNotContain(Minio.PASSWORD);
         cluster.delete();
@@ -113,9 +114,13 @@ final class BackupScenarioTest {
                 .until(() -> status("etcdbackup/example-hourly", "observedGeneration")
                         .equals("2"));
         awaitPhase("etcdbackup/example-hourly", "Succeeded");
-        assertThat(s3.keys()).filteredOn(key -> key.startsWith("etcd/")).hasSize(3).contains(foreign);
+        assertThat(s3.keys())
+                .filteredOn(key -> key.startsWith("etcd/"))
+                .hasSize(3)
+                .contains(foreign);
         assertThat(kubectl("get", "etcdbackups")).containsPattern("example-hourly +S3 +3600 +Succeeded +11 ");
-        String metrics = "http://" + KUBERNETES.awaitOperator(NAMESPACE).getStatus().getPodIP() + ":8080/metrics";
+        String metrics =
+                "http://" + KUBERNETES.awaitOperator(NAMESPACE).getStatus().getPodIP() + ":8080/metrics";
         String path = status("etcdbackup/example-hourly", "path");
         assertThat(Http.get(metrics)).contains("etcd_operator_backups_last_success{namespace=\"backups\"");
         kubectl("delete", "etcdbackup", "example-hourly");
@@ -129,7 +134,8 @@ final class BackupScenarioTest {
         s3.put("damaged", bytes);
         List<String> before = names(cluster.pods());
         KUBERNETES.apply(NAMESPACE, example("restore").replaceFirst("path: my-bucket.*", "path: my-bucket/damaged"));
-        eventually("the refusal").until(() -> status("etcdrestore/example", "reason").contains("SHA-256"));
+        eventually("the refusal")
+                .until(() -> status("etcdrestore/example", "reason").contains("SHA-256"));
         assertThat(names(cluster.pods())).isEqualTo(before);
         kubectl("delete", "etcdrestore", "example");
     }
@@ -137,13 +143,17 @@ final class BackupScenarioTest {
     /** The seed cannot start its init containers before its ticket has died with the operator. */
     private static void killOperatorWhileTheSeedWaits(ManagedCluster cluster) {
         Pod operator = KUBERNETES.awaitOperator(NAMESPACE);
-        Pod seed = eventually("the seed").until(cluster::pods, pods -> pods.size() == 1).get(0);
+        Pod seed = eventually("the seed")
+                .until(cluster::pods, pods -> pods.size() == 1)
+                .get(0);
         KUBERNETES.worker(operator).hold(true);
         KUBERNETES.worker(operator).kill();
         assertThat(status("etcdrestore/example", "phase")).isEqualTo("Restoring");
         kubectl("set", "image", "pod/" + seed.getMetadata().getName(), "check-dns=busybox");
-        eventually("a failed download").until(() -> Files.exists(Programs.log(Sandbox.logName(seed)))
-                && Files.readString(Programs.log(Sandbox.logName(seed))).contains("Failed to restore the backup"));
+        eventually("a failed download")
+                .until(() -> Files.exists(Programs.log(Sandbox.logName(seed)))
+                        && Files.readString(Programs.log(Sandbox.logName(seed)))
+                                .contains("Failed to restore the backup"));
         cluster.patch("{\"pod\":null}");
         kubectl("delete", "pod", operator.getMetadata().getName());
     }
@@ -192,7 +202,8 @@ final class BackupScenarioTest {
                 """);
         cluster.awaitSteady(1);
         RangeResponse saved = fill(cluster, 10);
-        String file = "s3: {path: my-bucket/secure, awsSecret: aws, forcePathStyle: true, endpoint: '" + s3.url() + "'}";
+        String file =
+                "s3: {path: my-bucket/secure, awsSecret: aws, forcePathStyle: true, endpoint: '" + s3.url() + "'}";
         String endpoints = "etcdEndpoints: " + quoted(cluster.endpoints());
         create("EtcdBackup", "secure", endpoints, "clientTLSSecret: etcd-client", "storageType: S3", file);
         awaitPhase("etcdbackup/secure", "Succeeded");
@@ -206,7 +217,9 @@ final class BackupScenarioTest {
     private static RangeResponse fill(ManagedCluster cluster, int valueBytes) throws IOException {
         try (EtcdConnection etcd = cluster.connect()) {
             for (int i = 0; i < 10; i++) {
-                etcd.client().put("k" + i, Integer.toString(i).repeat(valueBytes)).join();
+                etcd.client()
+                        .put("k" + i, Integer.toString(i).repeat(valueBytes))
+                        .join();
             }
             return etcd.client().range(ALL).join();
         }

@@ -74,8 +74,9 @@ final class ClusterScenarioTest {
     private void awaitBudget(String expected) {
         String fields = "-o=jsonpath={.spec.minAvailable} {.status.disruptionsAllowed}";
         eventually("the disruption budget")
-                .untilAsserted(() -> assertThat(KUBERNETES.kubectl("get", "pdb", "-n", NAMESPACE, cluster.name(), fields))
-                        .isEqualTo(expected));
+                .untilAsserted(
+                        () -> assertThat(KUBERNETES.kubectl("get", "pdb", "-n", NAMESPACE, cluster.name(), fields))
+                                .isEqualTo(expected));
     }
 
     @Test
@@ -102,10 +103,12 @@ final class ClusterScenarioTest {
     }
 
     private void awaitReplaced(String member) {
-        eventually("the removal").until(() -> !names(cluster.pods()).contains(member)
-                && !cluster.status().members().ready().contains(member));
+        eventually("the removal")
+                .until(() -> !names(cluster.pods()).contains(member)
+                        && !cluster.status().members().ready().contains(member));
         cluster.awaitSteady(3);
-        assertThat(cluster.events()).contains("Replacing Dead Member: The dead member " + member + " is being replaced");
+        assertThat(cluster.events())
+                .contains("Replacing Dead Member: The dead member " + member + " is being replaced");
     }
 
     @Test
@@ -149,7 +152,9 @@ final class ClusterScenarioTest {
     }
 
     private List<String> images() {
-        return cluster.pods().stream().map(pod -> pod.getSpec().getContainers().get(0).getImage()).toList();
+        return cluster.pods().stream()
+                .map(pod -> pod.getSpec().getContainers().get(0).getImage())
+                .toList();
     }
 
     @Test
@@ -159,7 +164,8 @@ final class ClusterScenarioTest {
         List<String> old = names(cluster.pods());
         try (Writer writer = new Writer(cluster)) {
             cluster.patch("{\"repository\":\"misspelled\"}");
-            eventually("the reason").until(() -> String.valueOf(cluster.status().reason()).contains("ImagePullBackOff"));
+            eventually("the reason")
+                    .until(() -> String.valueOf(cluster.status().reason()).contains("ImagePullBackOff"));
             assertThat(names(cluster.pods())).containsAll(old);
 
             cluster.patch("{\"repository\":\"quoin\",\"version\":\"3.6.14\"}");
@@ -167,8 +173,9 @@ final class ClusterScenarioTest {
             writer.assertNothingLost();
         }
         assertThat(cluster.status().currentVersion()).isEqualTo("3.6.14");
-        assertThat(old).allSatisfy(member -> assertThat(cluster.events())
-                .contains("Member Upgraded: Member " + member + " upgraded from 3.5.33 to 3.6.14"));
+        assertThat(old)
+                .allSatisfy(member -> assertThat(cluster.events())
+                        .contains("Member Upgraded: Member " + member + " upgraded from 3.5.33 to 3.6.14"));
         try (EtcdConnection etcd = cluster.connect()) {
             assertThat(etcd.client()
                             .call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
@@ -201,7 +208,8 @@ final class ClusterScenarioTest {
             List<String> expected = names(cluster.pods()).stream()
                     .map(name -> "Member Defragmented: Member " + name + " defragmented")
                     .toList();
-            eventually("defragmentation").untilAsserted(() -> assertThat(cluster.events()).containsAll(expected));
+            eventually("defragmentation")
+                    .untilAsserted(() -> assertThat(cluster.events()).containsAll(expected));
             writer.assertNothingLost();
         }
     }
@@ -234,16 +242,18 @@ final class ClusterScenarioTest {
     @Test
     void namesWhatTheApiServerRefuses() {
         cluster.create(QUOIN + "size: 1\npod: {tolerations: [{key: a, operator: Sometimes}]}");
-        eventually("the event").untilAsserted(() -> assertThat(cluster.events())
-                .singleElement()
-                .asString()
-                .startsWith("Invalid Spec: spec.pod: ")
-                .contains("tolerations[0].operator"));
+        eventually("the event")
+                .untilAsserted(() -> assertThat(cluster.events())
+                        .singleElement()
+                        .asString()
+                        .startsWith("Invalid Spec: spec.pod: ")
+                        .contains("tolerations[0].operator"));
         assertThat(cluster.status().phase()).isEqualTo("Failed");
 
         cluster.patch("{\"pod\":{\"tolerations\":null,\"affinity\":{\"nodeAffinity\":[1]}}}");
         eventually("the reason")
-                .untilAsserted(() -> assertThat(cluster.status().reason()).startsWith("spec.pod.affinity.nodeAffinity: "));
+                .untilAsserted(
+                        () -> assertThat(cluster.status().reason()).startsWith("spec.pod.affinity.nodeAffinity: "));
 
         cluster.patch("{\"pod\":null}");
         cluster.awaitSteady(1);

@@ -37,7 +37,8 @@ final class CommandTest {
 
     @Test
     void roleScriptFillsInTheTemplates() {
-        assertThat(run("bash", CREATE_ROLE, "--print", "--namespace=123", "--role-name=r").output())
+        assertThat(run("bash", CREATE_ROLE, "--print", "--namespace=123", "--role-name=r")
+                        .output())
                 .contains("kind: ClusterRole\nmetadata:\n  name: \"r\"", "namespace: \"123\"")
                 .doesNotContain("<");
     }

@@ -40,7 +40,8 @@ final class ControlPlane implements AutoCloseable {
                 .pollInterval(Duration.ofSeconds(1))
                 .failFast("the API server exited; see " + Programs.log("kube-apiserver"), () -> !apiServer.isAlive())
                 .ignoreException(IllegalStateException.class)
-                .until(() -> Files.exists(certificate()) && kubectl("", "get", "--raw=/readyz").equals("ok"));
+                .until(() -> Files.exists(certificate())
+                        && kubectl("", "get", "--raw=/readyz").equals("ok"));
         start(
                 "kube-controller-manager",
                 Programs.beside(Programs.API_SERVER, "kube-controller-manager"),

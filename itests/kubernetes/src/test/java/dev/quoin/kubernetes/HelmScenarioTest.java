@@ -16,7 +16,8 @@ final class HelmScenarioTest {
     static final Kubernetes KUBERNETES = new Kubernetes();
 
     private static final String HELM = Programs.beside(Programs.KUBECTL, "helm");
-    private static final String CHART = Programs.MANIFESTS.resolve("helm/etcd-operator").toString();
+    private static final String CHART =
+            Programs.MANIFESTS.resolve("helm/etcd-operator").toString();
     private static final String NAMESPACE = "charted";
 
     @Test
@@ -39,7 +40,10 @@ final class HelmScenarioTest {
                 .isNotEqualTo(first.getMetadata().getName());
 
         KUBERNETES.run(HELM, "uninstall", "etcd-operator", "-n", NAMESPACE);
-        eventually("the operator's end").until(() -> KUBERNETES.pods(NAMESPACE, Map.of("app", "etcd-operator")).isEmpty());
+        eventually("the operator's end")
+                .until(() -> KUBERNETES
+                        .pods(NAMESPACE, Map.of("app", "etcd-operator"))
+                        .isEmpty());
         assertThat(cluster.endpoints()).hasSize(1);
         cluster.delete();
     }

@@ -91,7 +91,11 @@ final class Kubernetes implements BeforeAllCallback, AfterAllCallback {
     void createNamespace(String name) {
         kubectl("create", "namespace", name);
         eventually("the default service account")
-                .until(() -> client().serviceAccounts().inNamespace(name).withName("default").get() != null);
+                .until(() -> client().serviceAccounts()
+                                .inNamespace(name)
+                                .withName("default")
+                                .get()
+                        != null);
     }
 
     String createRole(String namespace) {
@@ -122,7 +126,10 @@ final class Kubernetes implements BeforeAllCallback, AfterAllCallback {
                                     .require()
                                     .getSpec()
                                     .getHolderIdentity();
-                            return client().pods().inNamespace(namespace).withName(holder).require();
+                            return client().pods()
+                                    .inNamespace(namespace)
+                                    .withName(holder)
+                                    .require();
                         },
                         pod -> Http.succeeds("http://" + pod.getStatus().getPodIP() + ":8080/readyz"));
     }
@@ -135,7 +142,8 @@ final class Kubernetes implements BeforeAllCallback, AfterAllCallback {
     List<String> events(String namespace, String name) {
         return client().v1().events().inNamespace(namespace).list().getItems().stream()
                 .filter(event -> name.equals(event.getInvolvedObject().getName()))
-                .sorted(Comparator.comparingLong(event -> Long.parseLong(event.getMetadata().getResourceVersion())))
+                .sorted(Comparator.comparingLong(
+                        event -> Long.parseLong(event.getMetadata().getResourceVersion())))
                 .map(event -> event.getReason() + ": " + event.getMessage())
                 .toList();
     }

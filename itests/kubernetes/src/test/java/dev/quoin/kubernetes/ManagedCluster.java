@@ -38,14 +38,28 @@ record ManagedCluster(Kubernetes kubernetes, String namespace, String name) {
     void delete() {
         List<PodWorker> workers = pods().stream().map(kubernetes::worker).toList();
         kubernetes.kubectl("delete", "-n", namespace, "etcd", name);
-        eventually("deletion").until(() -> kubernetes
-                .kubectl("get", "pods,services,pvc,pdb", "-n", namespace, "-l", "etcd_cluster=" + name, "-o", "name")
-                .isBlank());
+        eventually("deletion")
+                .until(() -> kubernetes
+                        .kubectl(
+                                "get",
+                                "pods,services,pvc,pdb",
+                                "-n",
+                                namespace,
+                                "-l",
+                                "etcd_cluster=" + name,
+                                "-o",
+                                "name")
+                        .isBlank());
         workers.forEach(PodWorker::awaitEnd);
     }
 
     EtcdCluster resource() {
-        return kubernetes.client().resources(EtcdCluster.class).inNamespace(namespace).withName(name).require();
+        return kubernetes
+                .client()
+                .resources(EtcdCluster.class)
+                .inNamespace(namespace)
+                .withName(name)
+                .require();
     }
 
     ClusterStatus status() {
@@ -57,11 +71,17 @@ record ManagedCluster(Kubernetes kubernetes, String namespace, String name) {
     }
 
     Pod pod(String member) {
-        return kubernetes.client().pods().inNamespace(namespace).withName(member).require();
+        return kubernetes
+                .client()
+                .pods()
+                .inNamespace(namespace)
+                .withName(member)
+                .require();
     }
 
     List<PersistentVolumeClaim> claims() {
-        return kubernetes.client()
+        return kubernetes
+                .client()
                 .persistentVolumeClaims()
                 .inNamespace(namespace)
                 .withLabel("etcd_cluster", name)
@@ -70,7 +90,10 @@ record ManagedCluster(Kubernetes kubernetes, String namespace, String name) {
     }
 
     static List<String> names(List<? extends HasMetadata> objects) {
-        return objects.stream().map(object -> object.getMetadata().getName()).sorted().toList();
+        return objects.stream()
+                .map(object -> object.getMetadata().getName())
+                .sorted()
+                .toList();
     }
 
     List<String> events() {
@@ -83,12 +106,15 @@ record ManagedCluster(Kubernetes kubernetes, String namespace, String name) {
             EtcdCluster cluster = resource();
             ClusterStatus status = Objects.requireNonNullElse(cluster.getStatus(), ClusterStatus.EMPTY);
             assertThat(status)
-                    .matches(it -> it.observedGeneration() == cluster.getMetadata().getGeneration())
+                    .matches(it ->
+                            it.observedGeneration() == cluster.getMetadata().getGeneration())
                     .matches(it -> "Running".equals(it.phase()) && it.size() == size && it.readyMembers() == size)
-                    .matches(it -> it.conditions().size() == 1 && it.conditions().get(0).status().equals("True"));
+                    .matches(it -> it.conditions().size() == 1
+                            && it.conditions().get(0).status().equals("True"));
             List<Pod> pods = pods();
             assertThat(names(pods)).isEqualTo(status.members().ready());
-            assertThat(names(pods.stream().filter(Readiness::isPodReady).toList())).hasSize(size);
+            assertThat(names(pods.stream().filter(Readiness::isPodReady).toList()))
+                    .hasSize(size);
         });
     }
 
@@ -108,7 +134,12 @@ record ManagedCluster(Kubernetes kubernetes, String namespace, String name) {
         String secretName = operatorSecret();
         Secret tls = secretName.isEmpty()
                 ? null
-                : kubernetes.client().secrets().inNamespace(namespace).withName(secretName).require();
+                : kubernetes
+                        .client()
+                        .secrets()
+                        .inNamespace(namespace)
+                        .withName(secretName)
+                        .require();
         return EtcdConnection.open(Client.builder().endpoints(endpoints()), tls);
     }
 }

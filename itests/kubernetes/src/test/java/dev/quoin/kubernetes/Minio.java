@@ -36,10 +36,14 @@ final class Minio implements AutoCloseable {
                         "--address=" + address,
                         Files.createDirectories(directory).toString()),
                 Map.of(
-                        "MINIO_ROOT_USER", USER,
-                        "MINIO_ROOT_PASSWORD", PASSWORD,
-                        "MINIO_UPDATE", "off",
-                        "MINIO_BROWSER", "off"));
+                        "MINIO_ROOT_USER",
+                        USER,
+                        "MINIO_ROOT_PASSWORD",
+                        PASSWORD,
+                        "MINIO_UPDATE",
+                        "off",
+                        "MINIO_BROWSER",
+                        "off"));
         client = S3Client.builder()
                 .endpointOverride(URI.create(url()))
                 .forcePathStyle(true)

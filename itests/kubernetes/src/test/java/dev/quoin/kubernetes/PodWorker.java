@@ -180,7 +180,8 @@ final class PodWorker {
             if (probe.getHttpGet() == null) {
                 new Socket(sandbox.address(), probe.getTcpSocket().getPort().getIntVal()).close();
             } else {
-                Http.get("http://" + sandbox.address() + ":" + probe.getHttpGet().getPort().getIntVal()
+                Http.get("http://" + sandbox.address() + ":"
+                        + probe.getHttpGet().getPort().getIntVal()
                         + probe.getHttpGet().getPath());
             }
             return true;
@@ -193,7 +194,8 @@ final class PodWorker {
         Pod current = pod;
         boolean gatesOpen = current.getSpec().getReadinessGates().stream()
                 .allMatch(gate -> current.getStatus().getConditions().stream()
-                        .anyMatch(it -> it.getType().equals(gate.getConditionType()) && it.getStatus().equals("True")));
+                        .anyMatch(it -> it.getType().equals(gate.getConditionType())
+                                && it.getStatus().equals("True")));
         if (ready != (containersReady && gatesOpen)) {
             ready = !ready;
             readyChanged = Instant.now();

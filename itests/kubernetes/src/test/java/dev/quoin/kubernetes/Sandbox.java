@@ -29,7 +29,8 @@ import java.util.stream.Stream;
  */
 final class Sandbox {
     /** The flags of the operator whose defaults listen on all addresses. */
-    private static final List<String> OPERATOR_LISTENERS = List.of("-listen-addr=0.0.0.0:8080", "-restore-listen-addr=0.0.0.0:19999");
+    private static final List<String> OPERATOR_LISTENERS =
+            List.of("-listen-addr=0.0.0.0:8080", "-restore-listen-addr=0.0.0.0:19999");
 
     /** Go resolves names only by /etc/hosts, so etcd gets a mount namespace with the tests' file there. */
     private static final String WITH_HOSTS =
@@ -94,14 +95,24 @@ final class Sandbox {
             return List.of(program);
         }
         String minor = image.replaceFirst(".*:v(\\d+\\.\\d+)\\..*", "$1");
-        Path etcd = minor.equals("3.4") ? Path.of("/usr/bin/etcd") : Path.of(System.getProperty("peers"), minor, "etcd");
+        Path etcd =
+                minor.equals("3.4") ? Path.of("/usr/bin/etcd") : Path.of(System.getProperty("peers"), minor, "etcd");
         if (!name.equals("etcd") || !program.equals("etcd") || !Files.isExecutable(etcd)) {
             throw new WaitingException("ImagePullBackOff");
         }
         String hosts = Programs.HOSTS.toString();
         String nsswitch = node.resolve("nsswitch.conf").toString();
         return List.of(
-                "unshare", "--map-root-user", "--mount", "sh", "-c", WITH_HOSTS, "sh", hosts, nsswitch, etcd.toString());
+                "unshare",
+                "--map-root-user",
+                "--mount",
+                "sh",
+                "-c",
+                WITH_HOSTS,
+                "sh",
+                hosts,
+                nsswitch,
+                etcd.toString());
     }
 
     private String value(Pod pod, EnvVar variable) {
@@ -128,7 +139,8 @@ final class Sandbox {
             Matcher path = Pattern.compile("(?<=^|=)" + Pattern.quote(mount.getKey()) + "(?=/|$)")
                     .matcher(word);
             if (path.find()) {
-                return path.replaceFirst(Matcher.quoteReplacement(mount.getValue().toString()));
+                return path.replaceFirst(
+                        Matcher.quoteReplacement(mount.getValue().toString()));
             }
         }
         return word.replace("0.0.0.0", address);
@@ -163,7 +175,8 @@ final class Sandbox {
             }
             Map<String, String> data = secret == null ? Map.of() : secret.getData();
             for (var entry : data.entrySet()) {
-                Path next = Files.write(directory.resolve(".next"), Base64.getDecoder().decode(entry.getValue()));
+                Path next = Files.write(
+                        directory.resolve(".next"), Base64.getDecoder().decode(entry.getValue()));
                 Files.move(next, directory.resolve(entry.getKey()), StandardCopyOption.ATOMIC_MOVE);
             }
             try (Stream<Path> files = Files.list(directory)) {

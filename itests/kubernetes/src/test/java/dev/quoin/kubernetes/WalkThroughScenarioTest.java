@@ -61,7 +61,9 @@ final class WalkThroughScenarioTest {
         ManagedCluster cluster = KUBERNETES.cluster("etcd", "default-etcd-cluster");
         cluster.awaitSteady(3);
 
-        assertThat(KUBERNETES.kubectl("get", "pods", "-n", "etcd", "--no-headers").lines())
+        assertThat(KUBERNETES
+                        .kubectl("get", "pods", "-n", "etcd", "--no-headers")
+                        .lines())
                 .hasSize(3)
                 .allMatch(line -> line.matches("default-etcd-cluster-\\w{10} +1/1 +Running .*"));
         assertThat(KUBERNETES.kubectl("get", "services", "-n", "etcd"))

@@ -40,7 +40,9 @@ final class Writer implements AutoCloseable {
         String key = "writer/" + ++attempts;
         boolean refresh = attempts % REFRESH_WRITES == 0;
         try {
-            acknowledged.put(key, connection.client().put(key, "value").join().getHeader().getRevision());
+            acknowledged.put(
+                    key,
+                    connection.client().put(key, "value").join().getHeader().getRevision());
         } catch (CompletionException e) {
             // The outcome is unknown, so the key may or may not exist.
             refresh = true;

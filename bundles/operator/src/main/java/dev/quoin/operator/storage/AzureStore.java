@@ -77,7 +77,9 @@ final class AzureStore implements BackupStore {
         try {
             BlockBlobClient blob = container.getBlobClient(key).getBlockBlobClient();
             List<String> blocks = new ArrayList<>();
-            for (byte[] bytes; (bytes = content.readNBytes(PART_BYTES)).length > 0; ) {
+            for (byte[] bytes = content.readNBytes(PART_BYTES);
+                    bytes.length > 0;
+                    bytes = content.readNBytes(PART_BYTES)) {
                 String id = Base64.getEncoder()
                         .encodeToString(UUID.randomUUID().toString().getBytes(UTF_8));
                 blob.stageBlock(id, BinaryData.fromBytes(bytes));

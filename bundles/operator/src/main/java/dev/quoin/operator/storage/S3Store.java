@@ -125,7 +125,9 @@ final class S3Store implements BackupStore {
                 .uploadId();
         try {
             List<CompletedPart> parts = new ArrayList<>();
-            for (byte[] bytes; (bytes = content.readNBytes(PART_BYTES)).length > 0; ) {
+            for (byte[] bytes = content.readNBytes(PART_BYTES);
+                    bytes.length > 0;
+                    bytes = content.readNBytes(PART_BYTES)) {
                 int number = parts.size() + 1;
                 String md5 = Md5Utils.md5AsBase64(bytes);
                 String tag = client.uploadPart(

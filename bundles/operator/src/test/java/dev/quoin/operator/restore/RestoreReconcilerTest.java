@@ -407,7 +407,8 @@ final class RestoreReconcilerTest {
             operator.close();
         }
         Scope scope = new Scope(NAMESPACE, "operator", false);
-        OperatorPod self = new OperatorPod(API.client(), scope, "", new InetSocketAddress("127.0.0.1", 0));
+        OperatorPod self =
+                new OperatorPod(API.client(), scope, "", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         operator = new RestoreReconciler(
                 API.client(),
                 scope,
