@@ -38,10 +38,9 @@ final class ManifestTest {
             "endpoint",
             "rpc",
             "operations",
-            "operator",
             "shell");
     /** Who may use the client library. */
-    private static final Set<String> CLIENTS = Set.of("client", "proxy", "discovery", "etcdctl", "ctl", "operator");
+    private static final Set<String> CLIENTS = Set.of("client", "proxy", "discovery", "etcdctl", "ctl");
     /** Who may use the generated messages alone. */
     private static final Set<String> FORMATS = Set.of("api", "wal", "snapshot", "mvcc", "auth", "v2store");
 

@@ -3,6 +3,9 @@ package dev.quoin.itests.walls;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +18,8 @@ import java.util.stream.Stream;
 
 /** What other programs can link against, one line for each type, supertype and member, as {@code javap} prints them. */
 final class Signatures {
+    private static final String ANNOTATION = ": is a java.lang.annotation.Annotation";
+
     private Signatures() {}
 
     /** Of the public types in a directory of classes whose packages are accepted. */
@@ -31,7 +36,28 @@ final class Signatures {
         if (ToolProvider.findFirst("javap").orElseThrow().run(out, out, arguments.toArray(String[]::new)) != 0) {
             throw new IOException(text.toString());
         }
-        return parse(text.toString());
+        NavigableSet<String> lines = parse(text.toString());
+        try (URLClassLoader loader = new URLClassLoader(new URL[] {classes.toUri().toURL()})) {
+            for (String line : List.copyOf(lines)) {
+                if (line.endsWith(ANNOTATION)) {
+                    markDefaults(lines, loader.loadClass(line.replace(ANNOTATION, "")));
+                }
+            }
+        } catch (ClassNotFoundException e) {
+            throw new IOException(e);
+        }
+        return lines;
+    }
+
+    /** {@code javap} calls every element of an annotation abstract, also one that users may leave out. */
+    private static void markDefaults(NavigableSet<String> lines, Class<?> annotation) {
+        for (Method element : annotation.getDeclaredMethods()) {
+            String head = annotation.getName() + ": public ";
+            String tail = " " + element.getGenericReturnType().getTypeName() + " " + element.getName() + "();";
+            if (element.getDefaultValue() != null && lines.remove(head + "abstract" + tail)) {
+                lines.add(head + "default" + tail);
+            }
+        }
     }
 
     private static NavigableSet<String> parse(String javap) {
