@@ -55,7 +55,9 @@ final class ReleaseTest {
 
     @Test
     void flagsAndFeaturesKeepTheirNames() throws IOException {
-        assertThat(names("bundles/settings/src/main/resources/dev/quoin/settings/flags/flags.txt", "(?m)^([\\w.-]+) \\|"))
+        assertThat(names(
+                        "bundles/settings/src/main/resources/dev/quoin/settings/flags/flags.txt",
+                        "(?m)^([\\w.-]+) \\|"))
                 .containsAll(Files.readAllLines(RELEASED.resolve("flags.txt")));
         assertThat(names("features/src/main/feature/feature.xml", "<feature name=\"([^\"]+)\""))
                 .containsAll(Files.readAllLines(RELEASED.resolve("features.txt")));

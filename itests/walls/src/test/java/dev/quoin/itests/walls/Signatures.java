@@ -37,7 +37,8 @@ final class Signatures {
             throw new IOException(text.toString());
         }
         NavigableSet<String> lines = parse(text.toString());
-        try (URLClassLoader loader = new URLClassLoader(new URL[] {classes.toUri().toURL()})) {
+        try (URLClassLoader loader =
+                new URLClassLoader(new URL[] {classes.toUri().toURL()})) {
             for (String line : List.copyOf(lines)) {
                 if (line.endsWith(ANNOTATION)) {
                     markDefaults(lines, loader.loadClass(line.replace(ANNOTATION, "")));
