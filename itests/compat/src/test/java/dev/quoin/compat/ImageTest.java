@@ -72,19 +72,21 @@ final class ImageTest {
                 .start();
         try {
             await().atMost(Duration.ofMinutes(3))
-                    .failFast(() -> assertThat(etcd.isAlive())
-                            .as(Files.readString(log))
-                            .isTrue())
+                    .failFast(() ->
+                            assertThat(etcd.isAlive()).as(Files.readString(log)).isTrue())
                     .until(() -> Files.readString(log).contains("serving client traffic"));
             String endpoint = "ETCDCTL_ENDPOINTS=" + client;
             assertThat(shell(volume, endpoint + " etcdctl put a b")).isEqualTo("OK\n");
             // The probe of coreos's operator.
             assertThat(shell(volume, endpoint + " ETCDCTL_API=3 etcdctl endpoint status"))
                     .startsWith(client);
-            assertThat(shell(volume, endpoint + " etcdctl snapshot save /var/etcd/db; etcdutl snapshot status /var/etcd/db"))
+            assertThat(shell(
+                            volume,
+                            endpoint + " etcdctl snapshot save /var/etcd/db; etcdutl snapshot status /var/etcd/db"))
                     .containsPattern("[0-9a-f]+, 2, ");
 
-            List<String> options = List.of(etcd.info().arguments().orElseThrow());
+            List<String> options = List.of(Files.readString(Path.of("/proc/" + etcd.pid() + "/cmdline"))
+                    .split("\0", -1));
             assertThat(options)
                     .filteredOn(option -> option.startsWith("-Xmx"))
                     .singleElement()
@@ -116,7 +118,8 @@ final class ImageTest {
     void buildsOnAnotherBaseImage() throws IOException {
         Image derived = build("derived", "--base=tar://" + directory.resolve("scratch.tar"), "--no-shared-classes");
         assertThat(derived.layers()).containsAll(image.layers());
-        for (String layer : derived.layers().subList(image.layers().size(), derived.layers().size())) {
+        for (String layer :
+                derived.layers().subList(image.layers().size(), derived.layers().size())) {
             assertThat(succeed(new ProcessBuilder("tar", "--warning=none", "-tf", directory + "/derived/" + layer)))
                     .doesNotContain("libc.so", "etc/passwd");
         }
