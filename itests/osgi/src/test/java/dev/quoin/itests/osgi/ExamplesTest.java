@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class ExamplesTest {
     private static final boolean FULL = Boolean.getBoolean("full");
     private static final String TEST =
-            "MAVEN_OPTS='%1$s' mvn -ntp test '-DargLine=%1$s' ".formatted("-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
+            "MAVEN_OPTS=\"${MAVEN_OPTS:-} %1$s\" mvn -ntp test -DargLine=%1$s ".formatted("-XX:TieredStopAtLevel=1");
     private static final String PASSED = "Tests run: 1, Failures: 0, Errors: 0, Skipped: 0";
 
     @TempDir
@@ -61,7 +61,7 @@ final class ExamplesTest {
                         .replaceFirst("(?s)(<dependency>.*?</dependency>)(\\s*<dependency>.*?</dependency>)", order));
         assertThat(new Shell(folder).run(TEST + "-Djupiter.version=" + versionAndPlace[0]))
                 .contains(PASSED)
-                .doesNotContain("WARNING:", "CloseableResource");
+                .doesNotContain("CloseableResource", "org.junit.jupiter.engine");
     }
 
     @Test

@@ -46,6 +46,7 @@ final class KarafTest {
     @Test
     @Order(1)
     void servesOnceTheArchiveIsDeployedWithoutANetwork() throws Exception {
+        assertThat(karaf.shell("system:version")).contains("4.4");
         karaf.deploy(Path.of(System.getProperty("quoin.kar")));
         client.putWhenServed("key/1", "1");
         try (Watched watched = client.watch("key/")) {
