@@ -125,11 +125,6 @@
                 <artifactId>distribution</artifactId>
                 <version>${quoin.version}</version>
               </dependency>
-              <dependency>
-                <groupId>org.osgi</groupId>
-                <artifactId>org.osgi.framework</artifactId>
-                <version>1.10.0</version>
-              </dependency>
             </dependencies>
           </plugin>
           <plugin>

@@ -18,7 +18,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- -Dfull runs the larger counts. -->
     <full>no</full>
-    <long.tests>%regex[.*(LeaderPortsTest|RevertTest|ClusterUpdateTest|CollectionTest|PausesTest|UpdateTest).*]</long.tests>
+    <long.tests>%regex[.*(LeaderPortsTest|RevertTest|ClusterUpdateTest|CollectionTest|PausesTest|NettyUpdateTest|/UpdateTest).*]</long.tests>
     <quoin.home>${project.basedir}/../../distribution/target/quoin</quoin.home>
   </properties>
 
@@ -46,6 +46,33 @@
       <artifactId>env</artifactId>
       <version>${project.version}</version>
       <classifier>tests</classifier>
+      <scope>test</scope>
+    </dependency>
+    <!-- The commands of bin/quoin, run in the tests' own process. -->
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>ctl</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>api</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -95,6 +95,7 @@ public final class CustomDistribution {
                 CHOICE_FILE,
                 "# The features of this distribution, by their names in features/*.xml.\n" + String.join("\n", chosen)
                         + "\n");
+        BundleCheck.check(files.values());
         try {
             takeOver(files);
             write(archive, root, files, texts);

@@ -86,15 +86,22 @@ public final class ServerFramework {
 
     /** Prepares a framework that keeps its files in {@code cache}; {@code more} are further properties of it. */
     public static ServerFramework create(Path home, CacheDirectory cache, Map<String, String> more) {
-        // The launcher's own, whatever else the thread that starts it may see.
-        ConnectFrameworkFactory factory = ServiceLoader.load(
-                        ConnectFrameworkFactory.class, ServerFramework.class.getClassLoader())
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException("no OSGi framework on the class path"));
         Map<String, String> properties = properties(cache.framework(), cache.configurations());
         properties.putAll(more);
         ClassPathBundles classPath = new ClassPathBundles(home);
-        return new ServerFramework(home, factory.newFramework(properties, classPath), properties, classPath);
+        return new ServerFramework(home, factory().newFramework(properties, classPath), properties, classPath);
+    }
+
+    /** A framework as a member has it, with nothing installed. */
+    public static Framework bare(CacheDirectory cache) {
+        return factory().newFramework(properties(cache.framework(), cache.configurations()), null);
+    }
+
+    /** The launcher's own, whatever else the calling thread may see. */
+    private static ConnectFrameworkFactory factory() {
+        return ServiceLoader.load(ConnectFrameworkFactory.class, ServerFramework.class.getClassLoader())
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("no OSGi framework on the class path"));
     }
 
     private static Map<String, String> properties(File storage, File configurations) {

@@ -44,8 +44,8 @@ class CustomDistributionTest {
                   <feature name="all"><feature>few</feature><bundle start-level="20">mvn:g/b/2</bundle></feature>
                 </features>
                 """);
-        file("system/g/a/1/a-1.jar", "a");
-        file("system/g/b/2/b-2.jar", "b");
+        jar(home.resolve("system/g/a/1/a-1.jar"), "a", "1", "Export-Package", "a.api;version=1.0");
+        jar(home.resolve("system/g/b/2/b-2.jar"), "b", "2");
     }
 
     @Test
@@ -110,6 +110,36 @@ class CustomDistributionTest {
     }
 
     @Test
+    void refusesABundleThatCannotResolveAndNamesEveryMissingPackage() throws IOException {
+        Path jar = bundle(
+                "com.example.hello",
+                "1",
+                "Import-Package",
+                "a.api;version=\"[2,3)\",not.there,maybe;resolution:=optional,javax.net,sun.misc");
+
+        assertThat(run("--bundle=" + jar, "--output=" + archive())).isEqualTo(1);
+        assertThat(text(errors))
+                .contains("com.example.hello cannot be resolved: missing package a.api [2.0.0,3.0.0), package"
+                        + " not.there\n");
+        assertThat(archive()).doesNotExist();
+
+        bundle("com.example.hello", "1", "Import-Package", "a.api;version=\"[1,2)\"");
+        assertThat(run("--bundle=" + jar, "--output=" + archive())).isZero();
+    }
+
+    @Test
+    void refusesAMemberWithoutAnEngine() throws IOException {
+        jar(home.resolve("system/g/b/2/b-2.jar"), "dev.quoin.server", "2", "Export-Package", "dev.quoin.api.backend");
+
+        assertThat(run("--output=" + archive())).isEqualTo(1);
+        assertThat(text(errors)).contains("a member needs a storage engine");
+        assertThat(archive()).doesNotExist();
+
+        Path engine = bundle("com.example.engine", "1", "Import-Package", "dev.quoin.api.backend");
+        assertThat(run("--bundle=" + engine, "--output=" + archive())).isZero();
+    }
+
+    @Test
     void writesLongNamesInTwoParts() throws IOException {
         String folder = "f".repeat(90);
         try (TarArchive tar = new TarArchive(archive())) {
@@ -133,13 +163,22 @@ class CustomDistributionTest {
         Files.writeString(file, content);
     }
 
-    private Path bundle(String symbolicName, String version) throws IOException {
+    private Path bundle(String symbolicName, String version, String... headers) throws IOException {
+        return jar(directory.resolve("bundles/anything.jar"), symbolicName, version, headers);
+    }
+
+    /** {@code headers} are names and values in turn. */
+    private static Path jar(Path jar, String symbolicName, String version, String... headers) throws IOException {
         Manifest manifest = new Manifest();
         Attributes attributes = manifest.getMainAttributes();
         attributes.put(Attributes.Name.MANIFEST_VERSION, "1.0");
         attributes.putValue("Bundle-SymbolicName", symbolicName);
         attributes.putValue("Bundle-Version", version);
-        Path jar = Files.createDirectories(directory.resolve("bundles")).resolve("anything.jar");
+        attributes.putValue("Bundle-ManifestVersion", "2");
+        for (int i = 0; i < headers.length; i += 2) {
+            attributes.putValue(headers[i], headers[i + 1]);
+        }
+        Files.createDirectories(jar.getParent());
         try (OutputStream file = Files.newOutputStream(jar)) {
             new JarOutputStream(file, manifest).close();
         }

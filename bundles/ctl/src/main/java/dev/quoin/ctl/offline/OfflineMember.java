@@ -107,7 +107,7 @@ public final class OfflineMember {
 
     /** The backend, on whichever installed engine the directory's marker names. */
     public ActiveBackend backend() {
-        return OfflineBackend.of(disk, engines());
+        return OfflineBackend.of(disk, engines(AddedEngines.loader(dataDirectory)));
     }
 
     /** Member ID and cluster ID, also while the member runs; empty if there is no readable WAL. */
@@ -128,10 +128,10 @@ public final class OfflineMember {
     }
 
     /** An engine that cannot be loaded is skipped with a warning: it matters only if the directory is on it. */
-    static List<BackendFactory> engines() {
+    static List<BackendFactory> engines(ClassLoader loader) {
         List<BackendFactory> engines = new ArrayList<>();
         Iterator<BackendFactory> found =
-                ServiceLoader.load(BackendFactory.class).iterator();
+                ServiceLoader.load(BackendFactory.class, loader).iterator();
         int failures = 0;
         while (failures < ENGINE_FAILURES_MAX) {
             try {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class OfflineMemberTest {
     @Test
     void findsTheEnginesOnTheClassPath() {
-        assertThat(OfflineMember.engines())
+        assertThat(OfflineMember.engines(getClass().getClassLoader()))
                 .extracting(BackendFactory::name)
                 .containsExactlyInAnyOrder("xodus", "mvstore", "memory");
     }
@@ -26,13 +26,11 @@ class OfflineMemberTest {
     void findsAThirdPartysEngineBesideOneThatCannotBeLoaded(@TempDir Path jar) throws IOException {
         Path services = Files.createDirectories(jar.resolve("META-INF/services"));
         Files.write(services.resolve(BackendFactory.class.getName()), List.of("no.such.Engine", Other.class.getName()));
-        Thread thread = Thread.currentThread();
-        ClassLoader before = thread.getContextClassLoader();
-        try (URLClassLoader loader = new URLClassLoader(new URL[] {jar.toUri().toURL()}, before)) {
-            thread.setContextClassLoader(loader);
-            assertThat(OfflineMember.engines()).extracting(BackendFactory::name).contains("xodus", "other");
-        } finally {
-            thread.setContextClassLoader(before);
+        try (URLClassLoader loader =
+                new URLClassLoader(new URL[] {jar.toUri().toURL()}, getClass().getClassLoader())) {
+            assertThat(OfflineMember.engines(loader))
+                    .extracting(BackendFactory::name)
+                    .contains("xodus", "other");
         }
     }
 

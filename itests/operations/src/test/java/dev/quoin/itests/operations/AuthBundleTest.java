@@ -84,7 +84,7 @@ final class AuthBundleTest {
                 } catch (StatusRuntimeException e) {
                     codes.add(e.getStatus().getCode().value());
                 }
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Extent.of(20, 5)));
             }
             return codes;
         } finally {

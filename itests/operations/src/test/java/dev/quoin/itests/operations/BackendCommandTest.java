@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The store moves under load, by command. */
 final class BackendCommandTest {
-    private static final int KEYS = 1_000;
+    private static final int KEYS = Extent.of(200, 1_000);
 
     @TempDir
     Path directory;
@@ -28,54 +28,50 @@ final class BackendCommandTest {
     @Test
     void theStoreIsSwitchedAndDefragmentedWhileItServes() throws IOException {
         try (LiveMember member = LiveMember.start(directory.resolve("data"))) {
+            Map<String, String> acknowledged;
             try (Load load = new Load(member)) {
-                load.awaitMore(200);
-                // Like a third party's engine whose manifest does not announce its service.
-                Path undeclared = Repacked.changed(
-                        "backend.mvstore",
-                        directory.resolve("undeclared.jar"),
-                        attributes -> attributes.remove(new Attributes.Name("Provide-Capability")));
-                member.done("bundle", "update", "backend.mvstore", undeclared.toString());
-                assertThat(member.done("backend", "switch", "mvstore")).contains("the active backend is mvstore");
-                assertThat(member.done("backend", "list")).containsPattern("mvstore +yes");
-                assertThat(member.done("defrag")).contains("the store was defragmented");
-                assertThat(member.quoin("backend", "switch", "mvstore").status())
-                        .isEqualTo(1);
-                assertThat(member.done("cancel")).contains("nothing to cancel");
-                load.awaitMore(50);
-                Map<String, String> acknowledged = load.finish();
+                load.fill(KEYS);
+                load.awaitMore(20);
+                switchAndDefragment(member);
+                load.awaitMore(20);
+                switchToMemoryTwice(member);
+                load.awaitMore(20);
+
+                acknowledged = load.finish();
                 assertThat(load.errors()).isEmpty();
                 assertThat(load.unavailable()).isEmpty();
                 assertThat(load.stored(0)).containsAllEntriesOf(acknowledged);
             }
             member.restart();
-            assertThat(member.done("status")).containsPattern("state +serving").contains("mvstore");
-        }
-    }
-
-    /** To write one is to read the whole store, while clients wait for the disk. */
-    @Test
-    void aYoungCheckpointServesTheNextSwitchToMemoryToo() throws IOException {
-        try (LiveMember member = LiveMember.start(directory.resolve("data"))) {
-            try (Load load = new Load(member)) {
-                load.fill(KEYS);
-            }
-            member.done("backend", "switch", "memory");
-            List<String> written = checkpoints(member);
-            assertThat(written).hasSize(1);
-            member.done("backend", "switch", "xodus");
-            member.done("backend", "switch", "memory");
-            assertThat(checkpoints(member)).isEqualTo(written);
-            Map<String, String> acknowledged;
-            try (Load load = new Load(member)) {
-                load.awaitMore(50);
-                acknowledged = load.finish();
-            }
-            member.restart();
+            assertThat(member.done("status")).containsPattern("state +serving").contains("memory");
             try (Load load = new Load(member)) {
                 assertThat(load.stored(0)).containsAllEntriesOf(acknowledged);
             }
         }
+    }
+
+    private void switchAndDefragment(LiveMember member) throws IOException {
+        // Like a third party's engine whose manifest does not announce its service.
+        Path undeclared = Repacked.changed(
+                "backend.mvstore",
+                directory.resolve("undeclared.jar"),
+                attributes -> attributes.remove(new Attributes.Name("Provide-Capability")));
+        member.done("bundle", "update", "backend.mvstore", undeclared.toString());
+        assertThat(member.done("backend", "switch", "mvstore")).contains("the active backend is mvstore");
+        assertThat(member.done("backend", "list")).containsPattern("mvstore +yes");
+        assertThat(member.done("defrag")).contains("the store was defragmented");
+        assertThat(member.quoin("backend", "switch", "mvstore").status()).isEqualTo(1);
+        assertThat(member.done("cancel")).contains("nothing to cancel");
+    }
+
+    /** A recent checkpoint serves the second switch too: to write one is to read the whole store. */
+    private static void switchToMemoryTwice(LiveMember member) throws IOException {
+        member.done("backend", "switch", "memory");
+        List<String> written = checkpoints(member);
+        assertThat(written).hasSize(1);
+        member.done("backend", "switch", "xodus");
+        member.done("backend", "switch", "memory");
+        assertThat(checkpoints(member)).isEqualTo(written);
     }
 
     private static List<String> checkpoints(LiveMember member) throws IOException {

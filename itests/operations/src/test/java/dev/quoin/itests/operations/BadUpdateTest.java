@@ -4,21 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.operations.LiveMember.Output;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.jar.Attributes;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Versions that are no good. One member for all of them: after each it is as it was before, and its clients noticed nothing. */
+@ExtendWith(SharedMember.class)
 final class BadUpdateTest {
     private static final String VERSION = "9.0.0";
 
@@ -30,13 +30,8 @@ final class BadUpdateTest {
     private Load load;
 
     @BeforeAll
-    static void start() throws IOException {
-        member = LiveMember.start(directory.resolve("data"));
-    }
-
-    @AfterAll
-    static void stop() {
-        member.close();
+    static void start(LiveMember shared) {
+        member = shared;
     }
 
     @BeforeEach
@@ -56,9 +51,7 @@ final class BadUpdateTest {
         assertThat(member.isAlive()).isTrue();
         assertThat(member.done("status")).containsPattern("state +serving");
         assertThat(member.done("bundles")).doesNotContain(VERSION);
-        try (var kept = Files.list(member.data().resolve("quoin.updates"))) {
-            assertThat(kept).isEmpty();
-        }
+        assertThat(member.data().resolve("quoin.updates").toFile().list()).isNullOrEmpty();
     }
 
     /** Tries the version; it must be taken back, and say what is wrong with it. */
@@ -110,9 +103,9 @@ final class BadUpdateTest {
         assertTakenBack("wal", broken, "the member fails to start with it");
     }
 
-    /** One of each way: in its place, and from outside. */
+    /** Each waits 5 s for the service. Of these, the launcher replaces {@code operations}. */
     static List<String> waiting() {
-        return Extent.of(List.of("v3", "operations"), List.of("endpoint", "metrics"));
+        return Extent.of(List.of("v3"), List.of("operations", "endpoint", "metrics"));
     }
 
     /** Its bundle starts, its components wait for ever: clients would miss it, and nothing else would notice. */

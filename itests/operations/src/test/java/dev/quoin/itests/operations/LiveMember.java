@@ -1,5 +1,6 @@
 package dev.quoin.itests.operations;
 
+import dev.quoin.api.operations.AdminSocketLink;
 import dev.quoin.env.fixture.EtcdProcess;
 import dev.quoin.env.fixture.Ports;
 import java.io.IOException;
@@ -62,7 +63,7 @@ final class LiveMember implements AutoCloseable {
     }
 
     private boolean takesCommands() {
-        try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(data.resolve("quoin.sock")))) {
+        try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(AdminSocketLink.resolve(data).orElse(data)))) {
             return channel.isConnected();
         } catch (IOException e) {
             return false;
@@ -78,6 +79,11 @@ final class LiveMember implements AutoCloseable {
         return process.stop();
     }
 
+    /** Ends the process with SIGKILL. */
+    void kill() throws IOException {
+        process.kill();
+    }
+
     /** Stops the process and starts it anew on the same directory. */
     void restart() throws IOException {
         process.close();
@@ -85,8 +91,15 @@ final class LiveMember implements AutoCloseable {
         awaitReady();
     }
 
-    /** Runs {@code bin/quoin} against it; standard output and error together. */
-    Output quoin(String... arguments) throws IOException {
+    /** Runs a command of {@code bin/quoin} in this process, which saves a JVM's start; both outputs together. */
+    Output quoin(String... arguments) {
+        List<String> words = new ArrayList<>(List.of("--data-dir=" + data));
+        words.addAll(List.of(arguments));
+        return QuoinCommands.run(words);
+    }
+
+    /** Runs {@code bin/quoin} itself against it; standard output and error together. */
+    Output script(String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(HOME.resolve("bin/quoin").toString()));
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
@@ -127,7 +140,7 @@ final class LiveMember implements AutoCloseable {
                 .toList();
     }
 
-    private static Output run(ProcessBuilder builder) throws IOException {
+    static Output run(ProcessBuilder builder) throws IOException {
         Process run = builder.redirectErrorStream(true).start();
         run.getOutputStream().close();
         String text = new String(run.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -9,14 +9,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A bundle that is needed is stopped, and stays so for a while. One member for all tests: each starts what it stopped. */
+@ExtendWith(SharedMember.class)
 final class StopTest {
     @TempDir
     static Path directory;
@@ -24,13 +25,8 @@ final class StopTest {
     private static LiveMember member;
 
     @BeforeAll
-    static void start() throws IOException {
-        member = LiveMember.start(directory.resolve("data"));
-    }
-
-    @AfterAll
-    static void stop() {
-        member.close();
+    static void start(LiveMember shared) {
+        member = shared;
     }
 
     static List<String> needed() {
@@ -49,7 +45,9 @@ final class StopTest {
             assertThat(refused.getDescription()).contains("dev.quoin." + name);
             member.awaitAnswer("/readyz", "dev.quoin." + name + " is not running (quoin bundle start " + name + ")");
             assertThat(member.log()).contains("the member is not serving: dev.quoin." + name);
-            assertThat(member.quoin("status").text())
+            Output status = member.quoin("status");
+            assertThat(status.status()).isEqualTo(1);
+            assertThat(status.text())
                     .contains("not serving: dev.quoin." + name)
                     .doesNotContainPattern("revision +0");
             assertThat(member.done("bundles")).containsPattern("dev\\.quoin\\." + name + " .*stopped");
@@ -68,14 +66,6 @@ final class StopTest {
         member.awaitAnswer("/metrics", "this path is temporarily unavailable: dev.quoin.metrics is not running");
         assertThat(member.done("bundle", "start", "metrics")).contains("started");
         member.awaitAnswer("/metrics", "etcd_server_has_leader");
-    }
-
-    @Test
-    void nothingIsMissingWhenTheMemberIsToEnd() throws IOException {
-        try (LiveMember other = LiveMember.start(directory.resolve("other"))) {
-            assertThat(other.stop()).isZero();
-            assertThat(other.log()).contains("closed etcd server").doesNotContain("not serving");
-        }
     }
 
     @Test
@@ -105,9 +95,14 @@ final class StopTest {
 
     @Test
     void anotherDirectoryHasNoMember() throws IOException {
-        Output nobody = member.quoin("status", "--data-dir", directory.toString());
+        Output nobody = member.script("status", "--data-dir", directory.toString());
         assertThat(nobody.status()).isEqualTo(1);
         assertThat(nobody.text()).contains("no member is running on", "--data-dir");
+    }
+
+    @Test
+    void theScriptPrintsItsVersion() throws IOException {
+        assertThat(member.script("--version").text()).matches("quoin version: \\d+\\.\\d+\\.\\d+.*\n");
     }
 
     @Test

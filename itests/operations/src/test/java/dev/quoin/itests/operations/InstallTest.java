@@ -1,0 +1,157 @@
+package dev.quoin.itests.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.itests.operations.LiveMember.Output;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Bundles reach a running member, and leave it, without a new distribution. */
+@ExtendWith(SharedMember.class)
+final class InstallTest {
+    private static final String ENGINE = "com.example.engine";
+    private static final String CODEC = "com.example.codec";
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void aThirdPartysEngineIsInstalledUsedKeptAndUninstalled() throws IOException {
+        // Longer than a socket's path may be.
+        Path data = directory.resolve("a data directory " + "d".repeat(159));
+        try (LiveMember member = LiveMember.start(data, "--enable-v2")) {
+            Map<String, String> acknowledged = installAndSwitch(member);
+            member.done("bundle", "uninstall", "v2");
+            member.awaitAnswer("/v2/keys/", "404 page not found");
+
+            member.kill();
+            assertOnlyFilesAndLinks(data);
+            assertThat(member.quoin("status").text()).contains("is not running");
+            Output offline = LiveMember.run(
+                    new ProcessBuilder(LiveMember.HOME.resolve("bin/etcdutl").toString(), "hashkv", data.toString()));
+            assertThat(offline.status()).as(offline.text()).isZero();
+            // As after an upgrade that an installed bundle does not fit.
+            Files.move(unresolvable(), data.resolve("quoin.bundles/old.jar"));
+            member.restart();
+
+            assertThat(member.script("status").text()).containsPattern("backend +text");
+            assertThat(member.log()).contains("the installed bundle com.example.old does not start");
+            assertThat(member.done("bundles"))
+                    .containsPattern(ENGINE + " +1.0.0 +running")
+                    .containsPattern(CODEC + " +1.1.0 +running +yes")
+                    .containsPattern("com.example.old .*unresolved")
+                    .doesNotContain("dev.quoin.v2 ");
+            member.done("bundle", "uninstall", "com.example.old");
+            refusesToUninstallTheEngineInUse(member);
+
+            member.done("backend", "switch", "xodus");
+            assertRefused(member.quoin("bundle", "uninstall", CODEC), "is required by " + ENGINE);
+            member.done("bundle", "uninstall", ENGINE);
+            member.done("bundle", "uninstall", CODEC);
+            assertThat(member.done("backend", "list")).doesNotContain("text");
+            member.done("bundle", "install", Repacked.original("v2").toString());
+            member.restart();
+
+            assertThat(member.done("bundles", "--all")).doesNotContain("com.example");
+            assertThat(data.resolve("quoin.updates")).isEmptyDirectory();
+            member.awaitAnswer("/v2/keys/", "\"action\":\"get\"");
+            try (Load load = new Load(member)) {
+                assertThat(load.stored(0)).containsAllEntriesOf(acknowledged);
+            }
+            assertThat(member.stop()).isZero();
+            assertThat(member.log()).contains("closed etcd server").doesNotContain("not serving");
+            assertThat(data.toFile().list()).doesNotContain("quoin.sock");
+        }
+    }
+
+    /** Returns what was acknowledged meanwhile. */
+    private Map<String, String> installAndSwitch(LiveMember member) throws IOException {
+        Path engine = ThirdParty.engine(directory, "1.0.0");
+        Path codec = ThirdParty.codec(directory, "1.0.0");
+        try (Load load = new Load(member)) {
+            load.awaitMore(20);
+            assertThat(member.done("bundle", "install", engine.toString(), codec.toString()))
+                    .contains("installed " + ENGINE + " 1.0.0, " + CODEC + " 1.0.0");
+            Files.delete(engine);
+            Files.delete(codec);
+            assertThat(member.done("backend", "switch", "text")).contains("the active backend is text");
+            load.awaitMore(20);
+            assertThat(load.unavailable()).isEmpty();
+
+            member.done("bundle", "update", CODEC, ThirdParty.codec(directory, "1.1.0").toString());
+            load.awaitMore(20);
+            Map<String, String> acknowledged = load.finish();
+            assertThat(load.errors()).isEmpty();
+            return acknowledged;
+        }
+    }
+
+    private static void refusesToUninstallTheEngineInUse(LiveMember member) throws IOException {
+        assertRefused(member.quoin("bundle", "uninstall", ENGINE), "storage engine in use", "quoin backend switch");
+        assertThat(member.done("bundle", "stop", ENGINE)).contains("quoin bundle start " + ENGINE);
+        assertRefused(member.quoin("bundle", "uninstall", ENGINE), "may need " + ENGINE);
+        assertThat(member.done("bundle", "start", ENGINE)).contains("serving again");
+    }
+
+    /** Go's {@code os.CopyFS} refuses anything else. */
+    private static void assertOnlyFilesAndLinks(Path data) throws IOException {
+        try (Stream<Path> files = Files.walk(data)) {
+            assertThat(files)
+                    .allMatch(file -> Files.isSymbolicLink(file) || Files.isRegularFile(file) || Files.isDirectory(file));
+        }
+    }
+
+    @Test
+    void whatCannotRunIsRefusedAndNothingStays(LiveMember member) throws IOException {
+        String codec = ThirdParty.codec(directory, "1.0.0").toString();
+        Path broken = ThirdParty.pack(
+                directory, "com.example.broken", "1", Map.of("Bundle-Activator", "com.example.Absent"), Map.of());
+        Path text = Files.writeString(directory.resolve("text.jar"), "text");
+
+        assertRefused(
+                member.quoin("bundle", "install", ThirdParty.engine(directory, "1").toString()),
+                ENGINE + " cannot be resolved: missing package com.example.codec [1.0.0,2.0.0)");
+        assertRefused(
+                member.quoin("bundle", "install", codec, unresolvable().toString()),
+                "missing package not.there, package nor.here; nothing was installed");
+        assertRefused(member.quoin("bundle", "install", codec, broken.toString()), "failed to start");
+        assertRefused(member.quoin("bundle", "install", codec, codec), "two of the jars");
+        assertRefused(member.quoin("bundle", "install", text.toString()), "is not a jar");
+        assertRefused(member.quoin("bundle", "install", text + ".absent"), "cannot read");
+        assertRefused(
+                member.quoin("bundle", "install", Repacked.original("v3").toString()),
+                "already installed",
+                "quoin bundle update v3");
+
+        assertThat(member.done("bundles", "--all")).doesNotContain("com.example");
+        assertThat(member.data().resolve("quoin.bundles").toFile().list()).isNullOrEmpty();
+    }
+
+    @Test
+    void whatTheMemberNeedsIsNotUninstalled(LiveMember member) throws IOException {
+        for (String name : List.of("wal", "server", "auth", "endpoint", "operations")) {
+            assertRefused(member.quoin("bundle", "uninstall", name), "the member needs dev.quoin." + name);
+        }
+        assertRefused(member.quoin("bundle", "uninstall", "backend.xodus"), "storage engine in use");
+        assertRefused(member.quoin("bundle", "uninstall", "lib.xodus"), "required by dev.quoin.backend.xodus");
+        assertRefused(member.quoin("bundle", "uninstall", "org.apache.felix.scr"), "OSGi runtime");
+        assertThat(member.done("status")).containsPattern("state +serving");
+    }
+
+    private Path unresolvable() throws IOException {
+        return ThirdParty.pack(
+                directory, "com.example.old", "1", Map.of("Import-Package", "not.there,nor.here"), Map.of());
+    }
+
+    private static void assertRefused(Output output, String... reasons) {
+        assertThat(output.text()).contains(reasons);
+        assertThat(output.status()).isEqualTo(1);
+    }
+}
