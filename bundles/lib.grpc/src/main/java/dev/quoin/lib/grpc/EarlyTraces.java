@@ -4,17 +4,31 @@ import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 
 /**
- * Initializes the class of grpc-java that keeps an exception made by its static initializer. The virtual machine keeps with
- * an exception the classes that were on the stack: made by the first bundle that opens a channel, it would hold that bundle's
- * class loader for as long as this one lives. Here nobody else is on the stack.
+ * Keeps gRPC and Netty from retaining stack traces of other bundles. An exception refers to the classes on its stack, so one that
+ * a library keeps would pin the class loader of its first caller. Classes with such a static exception are initialized here,
+ * where no other bundle is on the stack.
  */
 public final class EarlyTraces implements BundleActivator {
     /** Makes its {@code missingCallSite} when it is initialized. */
     static final String KEEPS_ONE = "io.grpc.internal.ManagedChannelOrphanWrapper$ManagedChannelReference";
 
+    /** Read when that class is initialized. If true, each channel keeps the stack trace of its creation. */
+    private static final String TRACKING = "io.grpc.ManagedChannel.enableAllocationTracking";
+
     @Override
     public void start(BundleContext context) throws ClassNotFoundException {
-        Class.forName(KEEPS_ONE);
+        // The property is restored for others in this JVM; the lock is one that all frameworks in it share.
+        synchronized (System.class) {
+            boolean unset = System.getProperties().putIfAbsent(TRACKING, "false") == null;
+            try {
+                Class.forName(KEEPS_ONE);
+            } finally {
+                if (unset) {
+                    System.clearProperty(TRACKING);
+                }
+            }
+        }
+        Class.forName("io.netty.util.concurrent.ImmediateEventExecutor");
     }
 
     @Override

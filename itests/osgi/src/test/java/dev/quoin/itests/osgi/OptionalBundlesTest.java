@@ -54,10 +54,9 @@ final class OptionalBundlesTest {
         Map<String, String> more = Map.of(
                 "enable-v2", "true",
                 "bcrypt-cost", "4",
-                "storage-backend", "memory",
                 "auth-audit-log", data.resolve("audit").toString());
         member = QuoinFramework.started(
-                settings, more, "storage-memory", "auth", "api-v3", "api-v2", "gateway", "discovery", "proxy");
+                settings, more, "storage-xodus", "auth", "api-v3", "api-v2", "gateway", "discovery", "proxy");
         client = new Client(PORT);
         client.putWhenServed("key", "1");
     }
@@ -111,11 +110,15 @@ final class OptionalBundlesTest {
             await().atMost(Client.PATIENCE)
                     .until(() -> client.range("/_etcd/registry/" + token).size() == 2);
             awaitAnswer(PORT, "GET /v2/keys/" + token, "", "joining=");
-            return () -> assertThat(List.of(v3, v2))
-                    .allSatisfy(query -> assertThat(query)
-                            .failsWithin(Client.PATIENCE)
-                            .withThrowableThat()
-                            .withMessageContaining("the bundle was stopped"));
+            return () -> {
+                assertThat(List.of(v3, v2))
+                        .allSatisfy(query -> assertThat(query)
+                                .failsWithin(Client.PATIENCE)
+                                .withThrowableThat()
+                                .withMessageContaining("the bundle was stopped"));
+                // A long poll cannot be interrupted; without a change it ends after 10 s.
+                awaitAnswer(PORT, "DELETE /v2/keys/" + token + "/1", "", "\"action\":\"delete\"");
+            };
         });
     }
 
@@ -191,10 +194,13 @@ final class OptionalBundlesTest {
     }
 
     private static void update(QuoinFramework framework, Bundle bundle) throws Exception {
+        // A singleton whose packages are in use does not resolve before the refresh.
+        bundle.stop(Bundle.STOP_TRANSIENT);
         bundle.update();
         CompletableFuture<Object> refreshed = new CompletableFuture<>();
         framework.context().getBundle().adapt(FrameworkWiring.class).refreshBundles(null, refreshed::complete);
         refreshed.get(Client.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        bundle.start(Bundle.START_TRANSIENT);
     }
 
     private static Stream<Thread> named(List<String> names) {
