@@ -16,6 +16,9 @@ final class ContainerKeys {
             Pattern.compile("(?i)[:._].*|(service|component|osgi|felix|karaf|eclipse|equinox"
                     + "|jmx|jcr|sling|fabric|kura|org|com|net|io)[.:].*");
 
+    /** What a properties reader makes of a blank line or comment after a byte order mark, read as UTF-8 or as Latin-1. */
+    private static final Pattern MARKED_COMMENT = Pattern.compile("(\\uFEFF|\\u00EF\\u00BB\\u00BF)([#!].*)?");
+
     private ContainerKeys() {}
 
     static boolean isForComponents(String key) {
@@ -26,7 +29,8 @@ final class ContainerKeys {
     static Map<String, Object> without(Dictionary<String, ?> properties) {
         Map<String, Object> own = new TreeMap<>();
         for (String key : Collections.list(properties.keys())) {
-            if (isForComponents(key) || !FOREIGN.matcher(key).matches()) {
+            boolean foreign = FOREIGN.matcher(key).matches() || MARKED_COMMENT.matcher(key).matches();
+            if (isForComponents(key) || !foreign) {
                 own.put(key, properties.get(key));
             }
         }

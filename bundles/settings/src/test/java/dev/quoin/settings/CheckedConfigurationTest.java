@@ -139,6 +139,7 @@ final class CheckedConfigurationTest {
                         "org.apache.karaf.features.configKey", "x",
                         ":org.apache.felix.configadmin.revision:", 3L,
                         "com.example.journal.size", "1",
+                        Character.toString(0xFEFF) + "#", "a comment after a byte order mark",
                         "Meters.target", "(a=b)"));
 
         assertThat(checked.errors()).isEmpty();
