@@ -29,6 +29,7 @@ public final class EarlyTraces implements BundleActivator {
             }
         }
         Class.forName("io.netty.util.concurrent.ImmediateEventExecutor");
+        Class.forName("io.netty.handler.codec.http.HttpObjectDecoder");
     }
 
     @Override

@@ -13,9 +13,11 @@ import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import io.grpc.CallOptions;
 import io.grpc.Status;
+import io.netty.util.concurrent.GlobalEventExecutor;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -50,10 +52,17 @@ final class HealthHandler implements HttpHandler {
         CompletableFuture<String> problem = backend.call(KVGrpc.getRangeMethod(), PROBE, options)
                 .handle((response, failure) -> failure == null ? "" : problem(Status.fromThrowable(failure)));
         if (request.path().equals(PROXY_PATH)) {
-            problem = problem.thenApplyAsync(Function.identity(), watchLoop)
-                    .completeOnTimeout("WATCH TIMEOUT", READ_SECONDS_MAX + WATCH_SECONDS_MAX, TimeUnit.SECONDS);
+            problem = withTimeout(problem.thenApplyAsync(Function.identity(), watchLoop));
         }
         Futures.onDone(problem, (reason, failure) -> respond(responder, failure == null ? reason : failure.toString()));
+    }
+
+    /** Not by {@code completeOnTimeout}: the JDK's timer thread never ends, and would pin this bundle's class loader. */
+    private static CompletableFuture<String> withTimeout(CompletableFuture<String> problem) {
+        Future<?> timer = GlobalEventExecutor.INSTANCE.schedule(
+                () -> problem.complete("WATCH TIMEOUT"), READ_SECONDS_MAX + WATCH_SECONDS_MAX, TimeUnit.SECONDS);
+        Futures.onDone(problem, (reason, failure) -> timer.cancel(false));
+        return problem;
     }
 
     /** A cluster that asks for credentials is up. */

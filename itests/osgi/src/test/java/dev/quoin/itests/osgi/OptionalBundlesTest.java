@@ -67,7 +67,8 @@ final class OptionalBundlesTest {
         assertThat(member.failures()).isEmpty();
         client.close();
         member.close();
-        threads.awaitNoneBut();
+        // The JDK's timer is started by Watched.
+        threads.awaitNoneBut("CompletableFutureDelayScheduler");
     }
 
     @Test
@@ -141,6 +142,7 @@ final class OptionalBundlesTest {
                 proxied.putWhenServed("key", "proxied");
                 Watched watched = proxied.watch("key");
                 awaitAnswer(port, "PUT /v2/keys/b?value=1", "", "\"action\":\"set\"");
+                awaitAnswer(port, "GET /proxy/health", "", "\"health\":\"true\"");
                 awaitAnswer(gatewayPort, "GET /version", "", "etcdserver");
                 AutoCloseable forwarded = held(gatewayPort, "GET /v2/keys/never?wait=true", "");
                 AutoCloseable relayed = held(port, "GET /v2/keys/never?wait=true", "");
