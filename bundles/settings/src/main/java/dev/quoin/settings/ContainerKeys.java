@@ -29,7 +29,8 @@ final class ContainerKeys {
     static Map<String, Object> without(Dictionary<String, ?> properties) {
         Map<String, Object> own = new TreeMap<>();
         for (String key : Collections.list(properties.keys())) {
-            boolean foreign = FOREIGN.matcher(key).matches() || MARKED_COMMENT.matcher(key).matches();
+            boolean foreign = FOREIGN.matcher(key).matches()
+                    || MARKED_COMMENT.matcher(key).matches();
             if (isForComponents(key) || !foreign) {
                 own.put(key, properties.get(key));
             }

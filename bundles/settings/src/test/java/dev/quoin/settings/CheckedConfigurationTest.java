@@ -134,13 +134,20 @@ final class CheckedConfigurationTest {
         CheckedConfiguration checked = check(
                 "member",
                 Map.of(
-                        "service.pid", "dev.quoin.member",
-                        "felix.fileinstall.filename", "file:/etc/dev.quoin.member.cfg",
-                        "org.apache.karaf.features.configKey", "x",
-                        ":org.apache.felix.configadmin.revision:", 3L,
-                        "com.example.journal.size", "1",
-                        Character.toString(0xFEFF) + "#", "a comment after a byte order mark",
-                        "Meters.target", "(a=b)"));
+                        "service.pid",
+                        "dev.quoin.member",
+                        "felix.fileinstall.filename",
+                        "file:/etc/dev.quoin.member.cfg",
+                        "org.apache.karaf.features.configKey",
+                        "x",
+                        ":org.apache.felix.configadmin.revision:",
+                        3L,
+                        "com.example.journal.size",
+                        "1",
+                        Character.toString(0xFEFF) + "#",
+                        "a comment after a byte order mark",
+                        "Meters.target",
+                        "(a=b)"));
 
         assertThat(checked.errors()).isEmpty();
         assertThat(checked.values()).containsOnlyKeys("Meters.target");

@@ -44,7 +44,8 @@ public final class AdminSocketLink {
 
     /** Device and inode stay the same under every path and mount of a directory. */
     private static String suffix(Path dataDirectory) throws IOException {
-        Object key = Files.readAttributes(dataDirectory, BasicFileAttributes.class).fileKey();
+        Object key =
+                Files.readAttributes(dataDirectory, BasicFileAttributes.class).fileKey();
         String identity = Objects.toString(key, dataDirectory.toRealPath().toString());
         return "-" + Integer.toHexString(identity.hashCode()) + ".sock";
     }

@@ -18,7 +18,7 @@ public final class EarlyTraces implements BundleActivator {
     @Override
     public void start(BundleContext context) throws ClassNotFoundException {
         // The property is restored for others in this JVM; the lock is one that all frameworks in it share.
-        synchronized (System.class) {
+        synchronized (System.getProperties()) {
             boolean unset = System.getProperties().putIfAbsent(TRACKING, "false") == null;
             try {
                 Class.forName(KEEPS_ONE);
