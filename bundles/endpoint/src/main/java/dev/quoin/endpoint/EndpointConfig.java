@@ -4,7 +4,10 @@ import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
 /** etcd's flags for its listeners. Durations in milliseconds, lists also as one string with commas. */
-@ObjectClassDefinition(name = "Quoin endpoint", description = "The listeners; property names are etcd's flag names", pid = EndpointConfig.PID)
+@ObjectClassDefinition(
+        name = "Quoin endpoint",
+        description = "The listeners; property names are etcd's flag names",
+        pid = EndpointConfig.PID)
 @interface EndpointConfig {
     String PID = "dev.quoin.endpoint";
 

@@ -21,7 +21,10 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /** Puts the v2 API on the client listeners. It stays there, and answers 503, while the member is away. */
 @Component(
-        configurationPid = {V2Config.ENDPOINT_PID + SettingsCheck.EFFECTIVE, V2Config.MEMBER_PID + SettingsCheck.EFFECTIVE},
+        configurationPid = {
+            V2Config.ENDPOINT_PID + SettingsCheck.EFFECTIVE,
+            V2Config.MEMBER_PID + SettingsCheck.EFFECTIVE
+        },
         property = {
             HttpHandler.PATHS + "=/v2",
             HttpHandler.PATHS + "=/v2/",

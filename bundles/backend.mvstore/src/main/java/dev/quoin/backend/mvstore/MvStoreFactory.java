@@ -10,7 +10,9 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Modified;
 
 /** Opens stores on MVStore. */
-@Component(configurationPid = SyncConfig.PID + SettingsCheck.EFFECTIVE, property = BackendFactory.NAME + "=" + MvStoreFactory.ENGINE)
+@Component(
+        configurationPid = SyncConfig.PID + SettingsCheck.EFFECTIVE,
+        property = BackendFactory.NAME + "=" + MvStoreFactory.ENGINE)
 public final class MvStoreFactory implements BackendFactory {
 
     static final String ENGINE = "mvstore";

@@ -10,7 +10,9 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Modified;
 
 /** Opens stores on Xodus. */
-@Component(configurationPid = SyncConfig.PID + SettingsCheck.EFFECTIVE, property = BackendFactory.NAME + "=" + XodusFactory.ENGINE)
+@Component(
+        configurationPid = SyncConfig.PID + SettingsCheck.EFFECTIVE,
+        property = BackendFactory.NAME + "=" + XodusFactory.ENGINE)
 public final class XodusFactory implements BackendFactory {
 
     static final String ENGINE = "xodus";

@@ -85,7 +85,11 @@ final class InstallTest {
             load.awaitMore(20);
             assertThat(load.unavailable()).isEmpty();
 
-            member.done("bundle", "update", CODEC, ThirdParty.codec(directory, "1.1.0").toString());
+            member.done(
+                    "bundle",
+                    "update",
+                    CODEC,
+                    ThirdParty.codec(directory, "1.1.0").toString());
             load.awaitMore(20);
             Map<String, String> acknowledged = load.finish();
             assertThat(load.errors()).isEmpty();
@@ -104,7 +108,8 @@ final class InstallTest {
     private static void assertOnlyFilesAndLinks(Path data) throws IOException {
         try (Stream<Path> files = Files.walk(data)) {
             assertThat(files)
-                    .allMatch(file -> Files.isSymbolicLink(file) || Files.isRegularFile(file) || Files.isDirectory(file));
+                    .allMatch(
+                            file -> Files.isSymbolicLink(file) || Files.isRegularFile(file) || Files.isDirectory(file));
         }
     }
 
@@ -116,7 +121,8 @@ final class InstallTest {
         Path text = Files.writeString(directory.resolve("text.jar"), "text");
 
         assertRefused(
-                member.quoin("bundle", "install", ThirdParty.engine(directory, "1").toString()),
+                member.quoin(
+                        "bundle", "install", ThirdParty.engine(directory, "1").toString()),
                 ENGINE + " cannot be resolved: missing package com.example.codec [1.0.0,2.0.0)");
         assertRefused(
                 member.quoin("bundle", "install", codec, unresolvable().toString()),

@@ -63,7 +63,8 @@ final class LiveMember implements AutoCloseable {
     }
 
     private boolean takesCommands() {
-        try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(AdminSocketLink.resolve(data).orElse(data)))) {
+        try (SocketChannel channel = SocketChannel.open(
+                UnixDomainSocketAddress.of(AdminSocketLink.resolve(data).orElse(data)))) {
             return channel.isConnected();
         } catch (IOException e) {
             return false;

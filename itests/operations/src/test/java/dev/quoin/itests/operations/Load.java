@@ -38,6 +38,7 @@ final class Load implements AutoCloseable {
     private static final int WRITERS = 4;
     /** Between two requests of a writer. The default run leaves the processors to the member. */
     private static final long PAUSE_NANOS = Extent.of(20_000_000, 2_000_000);
+
     private static final int DEADLINE_SECONDS = 20;
 
     private final List<ManagedChannel> channels = new ArrayList<>();

@@ -39,7 +39,11 @@ final class OptionalBundlesTest {
                 member.awaitAnswer(path, "temporarily unavailable: dev.quoin." + name + " is not running");
             }
             member.done("bundle", "start", name);
-            member.done("bundle", "update", name, Repacked.version(name, VERSION, directory).toString());
+            member.done(
+                    "bundle",
+                    "update",
+                    name,
+                    Repacked.version(name, VERSION, directory).toString());
             assertThat(member.done("bundles")).containsPattern("dev.quoin." + name + " +" + VERSION + " +running +yes");
             if (path != null) {
                 member.awaitAnswer(path, answer);

@@ -47,9 +47,7 @@ final class StopTest {
             assertThat(member.log()).contains("the member is not serving: dev.quoin." + name);
             Output status = member.quoin("status");
             assertThat(status.status()).isEqualTo(1);
-            assertThat(status.text())
-                    .contains("not serving: dev.quoin." + name)
-                    .doesNotContainPattern("revision +0");
+            assertThat(status.text()).contains("not serving: dev.quoin." + name).doesNotContainPattern("revision +0");
             assertThat(member.done("bundles")).containsPattern("dev\\.quoin\\." + name + " .*stopped");
 
             assertThat(member.done("bundle", "start", name)).contains("started; the member is serving again");

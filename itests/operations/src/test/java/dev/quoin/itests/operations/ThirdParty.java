@@ -35,7 +35,11 @@ final class ThirdParty {
                         "Import-Package", "dev.quoin.api.backend,com.example.codec;version=\"[1,2)\"",
                         "Provide-Capability", "osgi.service;objectClass:List<String>=\"" + FACTORY + "\"",
                         "Service-Component", "OSGI-INF/text.xml"),
-                Map.of("OSGI-INF/text.xml", component, "META-INF/services/" + FACTORY, "com.example.engine.TextFactory"));
+                Map.of(
+                        "OSGI-INF/text.xml",
+                        component,
+                        "META-INF/services/" + FACTORY,
+                        "com.example.engine.TextFactory"));
     }
 
     static Path codec(Path directory, String version) throws IOException {
@@ -48,15 +52,20 @@ final class ThirdParty {
     }
 
     /** A bundle with the classes of the package of its name, if there is one. */
-    static Path pack(Path directory, String name, String version, Map<String, String> headers, Map<String, String> texts)
+    static Path pack(
+            Path directory, String name, String version, Map<String, String> headers, Map<String, String> texts)
             throws IOException {
         Manifest manifest = new Manifest();
         Map<String, String> all = new HashMap<>(headers);
         all.putAll(Map.of(
-                "Manifest-Version", "1.0",
-                "Bundle-ManifestVersion", "2",
-                "Bundle-SymbolicName", name,
-                "Bundle-Version", version));
+                "Manifest-Version",
+                "1.0",
+                "Bundle-ManifestVersion",
+                "2",
+                "Bundle-SymbolicName",
+                name,
+                "Bundle-Version",
+                version));
         all.forEach(manifest.getMainAttributes()::putValue);
         Path jar = Files.createTempFile(directory, "a bundle ", ".jar");
         String folder = name.replace('.', '/');

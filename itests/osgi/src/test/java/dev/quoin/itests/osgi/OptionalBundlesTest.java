@@ -134,8 +134,10 @@ final class OptionalBundlesTest {
             proxies.configure(
                     "dev.quoin.proxy.v2",
                     Map.of(
-                            "initial-cluster", "osgi=" + settings.peerUrl(),
-                            "data-dir", data.resolve("proxies").toString()));
+                            "initial-cluster",
+                            "osgi=" + settings.peerUrl(),
+                            "data-dir",
+                            data.resolve("proxies").toString()));
 
             swap(proxies, "proxy", List.of("gateway", "grpc-proxy", "v2-proxy", "proxy-", "etcd-client"), () -> {
                 Client proxied = new Client(port);
@@ -227,8 +229,9 @@ final class OptionalBundlesTest {
 
     private static Object service(String type) {
         BundleContext context = member.context();
-        ServiceReference<?>[] found =
-                await().atMost(Client.PATIENCE).pollInSameThread().until(() -> context.getAllServiceReferences(type, null), references -> references != null);
+        ServiceReference<?>[] found = await().atMost(Client.PATIENCE)
+                .pollInSameThread()
+                .until(() -> context.getAllServiceReferences(type, null), references -> references != null);
         return context.getService(found[0]);
     }
 
