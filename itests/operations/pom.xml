@@ -51,6 +51,12 @@
     <!-- The commands of bin/quoin, run in the tests' own process. -->
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>shell</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>ctl</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
