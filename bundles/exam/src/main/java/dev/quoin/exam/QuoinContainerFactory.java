@@ -11,8 +11,8 @@ import org.ops4j.pax.exam.karaf.options.KarafDistributionBaseConfigurationOption
 import org.ops4j.pax.exam.nat.internal.NativeTestContainerFactory;
 
 /**
- * The factory that Pax Exam finds on the class path. Each {@link QuoinOption} of a configuration gives one container, in which
- * all tests run. A configuration without one gets Pax Exam's own Karaf or native container.
+ * The factory that Pax Exam finds on the class path. A configuration without a {@link QuoinOption} gets Pax Exam's own Karaf
+ * or native container.
  */
 public final class QuoinContainerFactory implements TestContainerFactory {
 
@@ -27,11 +27,12 @@ public final class QuoinContainerFactory implements TestContainerFactory {
                     ? new KarafTestContainerFactory().create(system)
                     : new NativeTestContainerFactory().create(system);
         }
+        if (quoins.length > 1) {
+            throw new IllegalArgumentException("use one quoin() in each @Configuration method");
+        }
         List<Option> others = Arrays.stream(system.getOptions(Option.class))
                 .filter(option -> !(option instanceof QuoinOption))
                 .toList();
-        return Arrays.stream(quoins)
-                .map(quoin -> new QuoinContainer(quoin, others, true))
-                .toArray(TestContainer[]::new);
+        return new TestContainer[] {new QuoinContainer(quoins[0], others, true)};
     }
 }
