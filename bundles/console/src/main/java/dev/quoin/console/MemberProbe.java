@@ -15,7 +15,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -42,23 +44,32 @@ final class MemberProbe {
     }
 
     /** Blocks until every member has answered or timed out. */
-    Response members(MemberListResponse list) {
-        List<CompletableFuture<Map<String, Object>>> answers = new ArrayList<>();
-        for (var member : list.getMembersList()) {
+    Response members(MemberListResponse list) throws InterruptedException {
+        List<CompletableFuture<String>> answers = list.getMembersList().stream()
+                .map(member -> member.getClientURLsList().stream()
+                        .filter(url -> url.startsWith("http"))
+                        .findFirst()
+                        .orElse(""))
+                .map(this::metrics)
+                .toList();
+        // Not orTimeout: the JDK's timer thread would keep this bundle's class loader.
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
+        List<Map<String, Object>> members = new ArrayList<>();
+        for (int i = 0; i < answers.size(); i++) {
+            var member = list.getMembers(i);
             String id = Long.toHexString(member.getID());
-            String url = member.getClientURLsList().stream()
-                    .filter(candidate -> candidate.startsWith("http"))
-                    .findFirst()
-                    .orElse("");
-            answers.add(metrics(url).handle((text, failure) -> {
-                Map<String, Object> fields = new HashMap<>(
-                        Map.<String, Object>of("id", id, "name", member.getName(), "learner", member.getIsLearner()));
-                fields.put("urls", List.copyOf(member.getClientURLsList()));
-                fields.putAll(failure == null ? figures(id, text) : Map.of("error", reason(failure)));
-                return fields;
-            }));
+            Map<String, Object> fields = new HashMap<>(
+                    Map.<String, Object>of("id", id, "name", member.getName(), "learner", member.getIsLearner()));
+            fields.put("urls", List.copyOf(member.getClientURLsList()));
+            try {
+                fields.putAll(figures(id, answers.get(i).get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)));
+            } catch (ExecutionException | TimeoutException e) {
+                answers.get(i).cancel(true);
+                fields.put("error", reason(e));
+            }
+            members.add(fields);
         }
-        return Response.json(200, answers.stream().map(CompletableFuture::join).toList());
+        return Response.json(200, members);
     }
 
     private CompletableFuture<String> metrics(String url) {
@@ -77,9 +88,7 @@ final class MemberProbe {
                 request,
                 HttpResponse.BodyHandlers.ofByteArrayConsumer(part ->
                         part.filter(bytes -> body.size() < METRICS_BYTES_MAX).ifPresent(body::writeBytes)));
-        return exchange.thenApply(response -> body.toString(UTF_8))
-                .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                .whenComplete((text, failure) -> exchange.cancel(true));
+        return exchange.thenApply(response -> body.toString(UTF_8));
     }
 
     private static Map<String, Object> figures(String id, String metrics) {
