@@ -54,7 +54,8 @@ final class ApiServer implements AutoCloseable {
                 "--service-account-key-file=" + files.key(),
                 "--service-account-signing-key-file=" + files.key());
         Subject subject = new Subject("kube-apiserver", List.of(program), List.of(), port);
-        ServerProcess process = ServerProcess.other(subject, Options.BOTH_CPUS, port, directory -> flags, "Serving securely");
+        ServerProcess process =
+                ServerProcess.other(subject, Options.BOTH_CPUS, port, directory -> flags, "Serving securely");
         ApiServer server = new ApiServer(process, store, client());
         server.write();
         return server;

@@ -24,7 +24,8 @@ record Certificates(Path authority, Path certificate, Path key) {
                 directory.resolve(name).toFile().deleteOnExit();
             }
             Commands.output(List.of("sh", "-c", SCRIPT, directory.toString()));
-            made = new Certificates(directory.resolve("ca.crt"), directory.resolve("member.crt"), directory.resolve("member.key"));
+            made = new Certificates(
+                    directory.resolve("ca.crt"), directory.resolve("member.crt"), directory.resolve("member.key"));
         }
         return made;
     }

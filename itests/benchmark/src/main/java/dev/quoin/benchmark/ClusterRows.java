@@ -25,7 +25,8 @@ final class ClusterRows {
     }
 
     void run() throws IOException, InterruptedException {
-        List<Row> chosen = all().stream().filter(row -> options.wants(row.name())).toList();
+        List<Row> chosen =
+                all().stream().filter(row -> options.wants(row.name())).toList();
         try (ClusterProcesses a = ClusterProcesses.start(pair.etcd(), options.serverCpus, false);
                 ClusterProcesses b = ClusterProcesses.start(pair.quoin(), options.serverCpus, false)) {
             // First, with little data, so that a member that was killed is soon back.
@@ -84,7 +85,8 @@ final class ClusterRows {
                 row.toAll() ? cluster.members() : List.of(cluster.members().get(cluster.leader()));
         try (Connections to = new Connections(members, options.width(row.connections()))) {
             cluster.run(
-                    new Load(to.channels(), options.width(row.clients()), row.source()), Math.min(row.count(), row.clients()));
+                    new Load(to.channels(), options.width(row.clients()), row.source()),
+                    Math.min(row.count(), row.clients()));
             Load load = new Load(to.channels(), options.width(row.clients()), row.source());
             double cpuBefore = cluster.cpuSeconds();
             double seconds = cluster.run(load, row.count());
@@ -103,6 +105,7 @@ final class ClusterRows {
                 cluster.run(new Load(to.channels(), options.width(999), keys.sequentialPuts()), keys.keys());
             }
         }
-        pair.inTurn(options.rounds, List.of(name), subject -> new double[] {pair.choose(subject, a, b).addAndCatchUp()});
+        pair.inTurn(options.rounds, List.of(name), subject ->
+                new double[] {pair.choose(subject, a, b).addAndCatchUp()});
     }
 }

@@ -49,7 +49,8 @@ final class LargeRows {
         Requests many = new Requests(options.unscaled(MANY_KEYS, 500));
         try (ServerProcess a = ServerProcess.start(pair.etcd(), options.serverCpus, false);
                 ServerProcess b = ServerProcess.start(pair.quoin(), options.serverCpus, false)) {
-            Report.total("seconds to put all keys", new double[] {fill(a, many, 1000)}, new double[] {fill(b, many, 1000)});
+            Report.total(
+                    "seconds to put all keys", new double[] {fill(a, many, 1000)}, new double[] {fill(b, many, 1000)});
             pair.inTurn(1, List.of("peak RSS in MiB", "MiB on disk"), subject -> {
                 ServerProcess server = pair.choose(subject, a, b);
                 server.settledCpuSeconds();

@@ -29,7 +29,8 @@ final class LoadToolRows {
                 new Metered(pair.unary("this driver: put", 100, 1000, REQUESTS, requests.puts())),
                 // The tool reads one key again and again, so this driver does the same.
                 new Metered(new ByTool("etcd's tool: linearizable range 100/1000", "range key")),
-                new Metered(pair.unary("this driver: linearizable range", 100, 1000, REQUESTS, new Requests(1).existing())));
+                new Metered(pair.unary(
+                        "this driver: linearizable range", 100, 1000, REQUESTS, new Requests(1).existing())));
         try (ServerProcess a = ServerProcess.start(pair.etcd(), pair.options().serverCpus, false);
                 ServerProcess b = ServerProcess.start(pair.quoin(), pair.options().serverCpus, false)) {
             for (ServerProcess server : List.of(a, b)) {
@@ -46,7 +47,10 @@ final class LoadToolRows {
     }
 
     private double[] lastRounds(List<Double> all) {
-        return all.stream().skip((long) all.size() - pair.options().rounds).mapToDouble(Double::doubleValue).toArray();
+        return all.stream()
+                .skip((long) all.size() - pair.options().rounds)
+                .mapToDouble(Double::doubleValue)
+                .toArray();
     }
 
     /** Notes the CPU time that this process and its children spend on a request. */

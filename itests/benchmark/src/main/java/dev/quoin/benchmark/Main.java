@@ -12,15 +12,17 @@ public final class Main {
     public static void main(String[] args) throws IOException, InterruptedException {
         Options options = Options.parse(args);
         if (!Files.isExecutable(options.etcd)) {
-            System.err.println("benchmark: no " + options.etcd + ": run itests/compat/peers/build, or give --etcd=FILE");
+            System.err.println(
+                    "benchmark: no " + options.etcd + ": run itests/compat/peers/build, or give --etcd=FILE");
             System.exit(1);
         }
         Runtime.getRuntime()
-                .addShutdownHook(new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
+                .addShutdownHook(
+                        new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
         Pair pair = Pair.of(options, options.etcd);
         for (String group : options.groups) {
-            Report.heading(group + ": servers on processors " + options.serverCpus + ", " + options.rounds + " rounds, scale "
-                    + options.scale + ", beside etcd " + pair.version());
+            Report.heading(group + ": servers on processors " + options.serverCpus + ", " + options.rounds
+                    + " rounds, scale " + options.scale + ", beside etcd " + pair.version());
             switch (group) {
                 case "--member" -> new MemberRows(pair).run();
                 case "--large" -> new LargeRows(pair).largeValues();

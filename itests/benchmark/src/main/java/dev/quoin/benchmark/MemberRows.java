@@ -74,6 +74,7 @@ final class MemberRows {
                 new FanOut("watch 1 → 1,000", options.width(10), options.width(1_000), (int) options.scaled(1_000)),
                 new FanOut("watch 1 → 10,000", hundred, options.width(10_000), (int) options.scaled(150)),
                 new GatewayOperation("JSON gateway put 100/100", true, hundred, options.scaled(40_000), Requests.KEYS),
-                new GatewayOperation("JSON gateway range 100/100", false, hundred, options.scaled(40_000), Requests.KEYS));
+                new GatewayOperation(
+                        "JSON gateway range 100/100", false, hundred, options.scaled(40_000), Requests.KEYS));
     }
 }

@@ -17,8 +17,12 @@ final class Options {
     int rounds = 5;
     double scale = 1;
     String serverCpus = "0";
-    Path etcd = Path.of(System.getProperty("benchmark.peers", "."), "3.7", "etcd").normalize();
-    @Nullable Path loadTool;
+    Path etcd =
+            Path.of(System.getProperty("benchmark.peers", "."), "3.7", "etcd").normalize();
+
+    @Nullable
+    Path loadTool;
+
     boolean smoke;
     int leaderKills = 40;
     private Pattern only = Pattern.compile("");
@@ -28,7 +32,8 @@ final class Options {
         for (String arg : args) {
             String value = arg.substring(arg.indexOf('=') + 1);
             switch (arg.contains("=") ? arg.substring(0, arg.indexOf('=')) : arg) {
-                case "--member", "--cluster", "--proxies", "--starts", "--large", "--million" -> options.groups.add(arg);
+                case "--member", "--cluster", "--proxies", "--starts", "--large", "--million" ->
+                    options.groups.add(arg);
                 case "--load-tool" -> {
                     options.groups.add("--load-tool");
                     options.loadTool = Path.of(value);

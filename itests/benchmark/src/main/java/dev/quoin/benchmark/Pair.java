@@ -11,7 +11,8 @@ import java.util.List;
  */
 record Pair(Options options, String version, Subject etcd, Subject quoin) {
     static final int PORT = Integer.parseInt(System.getenv().getOrDefault("BENCHMARK_PORT", "22379"));
-    static final Path QUOIN_BIN = Path.of(System.getenv().getOrDefault("QUOIN_HOME", "distribution/target/quoin"), "bin");
+    static final Path QUOIN_BIN =
+            Path.of(System.getenv().getOrDefault("QUOIN_HOME", "distribution/target/quoin"), "bin");
 
     private static final int QUOIN_PORT = PORT + 100;
     private static final long WARM_UP = 300_000;
@@ -84,7 +85,9 @@ record Pair(Options options, String version, Subject etcd, Subject quoin) {
     }
 
     List<Operation> wanted(List<Operation> operations) {
-        return operations.stream().filter(operation -> options.wants(operation.name())).toList();
+        return operations.stream()
+                .filter(operation -> options.wants(operation.name()))
+                .toList();
     }
 
     /** Takes several figures of etcd and of Quoin in turn, and prints a row for each. */

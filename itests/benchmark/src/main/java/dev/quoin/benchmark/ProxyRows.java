@@ -29,12 +29,18 @@ final class ProxyRows {
                     unary("TCP gateway: serializable range", requests.ranges(true)));
             compare(
                     pair,
-                    port -> List.of("grpc-proxy", "start", "--listen-addr=127.0.0.1:" + port, endpoints, "--advertise-client-url="),
+                    port -> List.of(
+                            "grpc-proxy",
+                            "start",
+                            "--listen-addr=127.0.0.1:" + port,
+                            endpoints,
+                            "--advertise-client-url="),
                     "started gRPC proxy",
                     unary("grpc-proxy: put", requests.puts()),
                     unary("grpc-proxy: linearizable range", requests.ranges(false)),
                     unary("grpc-proxy: cached range", requests.ranges(true)),
-                    new FanOut("grpc-proxy: watch 1 → 10,000", options.width(100), options.width(10_000), (int) options.scaled(150)));
+                    new FanOut("grpc-proxy: watch 1 → 10,000", options.width(100), options.width(10_000), (int)
+                            options.scaled(150)));
             compare(
                     old,
                     port -> List.of(
@@ -61,7 +67,8 @@ final class ProxyRows {
         }
     }
 
-    private ServerProcess start(Subject subject, IntFunction<List<String>> arguments, String readyLine) throws IOException {
+    private ServerProcess start(Subject subject, IntFunction<List<String>> arguments, String readyLine)
+            throws IOException {
         int port = subject.port() + 10;
         return ServerProcess.other(subject, options.serverCpus, port, directory -> arguments.apply(port), readyLine);
     }

@@ -6,8 +6,9 @@ import java.util.Locale;
 
 /** Prints the Markdown tables, row by row. */
 final class Report {
-    private static final String REQUESTS = "| operation | etcd /s | Quoin | ÷ | etcd CPU µs | Quoin | ÷ | etcd p50 ms | Quoin "
-            + "| etcd p99 ms | Quoin |\n|---|---|---|---|---|---|---|---|---|---|---|";
+    private static final String REQUESTS =
+            "| operation | etcd /s | Quoin | ÷ | etcd CPU µs | Quoin | ÷ | etcd p50 ms | Quoin "
+                    + "| etcd p99 ms | Quoin |\n|---|---|---|---|---|---|---|---|---|---|---|";
     private static final String TOTALS = "| figure | etcd | Quoin | ÷ |\n|---|---|---|---|";
 
     private static String table = "";
@@ -37,7 +38,12 @@ final class Report {
 
     /** The medians and ranges of both, and the ratio of the medians. */
     static void total(String what, double[] ofEtcd, double[] ofQuoin) {
-        print(TOTALS, what, spread(ofEtcd), spread(ofQuoin), ratio(Comparison.median(ofQuoin) / Comparison.median(ofEtcd)));
+        print(
+                TOTALS,
+                what,
+                spread(ofEtcd),
+                spread(ofQuoin),
+                ratio(Comparison.median(ofQuoin) / Comparison.median(ofEtcd)));
     }
 
     private static void print(String header, String... cells) {
@@ -55,7 +61,8 @@ final class Report {
     }
 
     private static String number(double value) {
-        return String.format(Locale.ROOT, value >= 100 ? "%,.0f" : value >= 10 ? "%.1f" : value >= 0.1 ? "%.2f" : "%.3f", value);
+        return String.format(
+                Locale.ROOT, value >= 100 ? "%,.0f" : value >= 10 ? "%.1f" : value >= 0.1 ? "%.2f" : "%.3f", value);
     }
 
     private static String ratio(double value) {

@@ -57,7 +57,8 @@ final class Requests {
 
     /** Reads of one key each. */
     RequestSource ranges(boolean serializable) {
-        return number -> range(RangeRequest.newBuilder().setKey(key(spread(number))).setSerializable(serializable), 0);
+        return number ->
+                range(RangeRequest.newBuilder().setKey(key(spread(number))).setSerializable(serializable), 0);
     }
 
     /** Linearizable reads of one key each, which must exist. Every run reads other keys, so that no cache has them. */
@@ -74,7 +75,11 @@ final class Requests {
     /** Pages from all over the key space, each asked for as Kubernetes does: from a key to the end, with a limit. */
     RequestSource pages(int limit) {
         return number -> range(
-                RangeRequest.newBuilder().setKey(key(spread(number) / limit * limit)).setRangeEnd(key(keySpace)).setLimit(limit), 0);
+                RangeRequest.newBuilder()
+                        .setKey(key(spread(number) / limit * limit))
+                        .setRangeEnd(key(keySpace))
+                        .setLimit(limit),
+                0);
     }
 
     private static Request range(RangeRequest.Builder request, long responseBytesMin) {
@@ -104,7 +109,8 @@ final class Requests {
                                     .setRequestPut(
                                             PutRequest.newBuilder().setKey(key).setValue(value)))
                             .build()
-                            .toByteArray(), 0);
+                            .toByteArray(),
+                    0);
         };
     }
 

@@ -55,7 +55,8 @@ final class ServerProcess implements AutoCloseable {
     /** Starts a server that is a cluster of its own, and waits until it serves. */
     static ServerProcess start(Subject subject, String cpus, boolean tls) throws IOException {
         int port = subject.port();
-        ServerProcess server = launch(subject, cpus, port, tls, "m", List.of("--initial-cluster=m=" + peerUrl(port, tls)));
+        ServerProcess server =
+                launch(subject, cpus, port, tls, "m", List.of("--initial-cluster=m=" + peerUrl(port, tls)));
         server.awaitReady();
         return server;
     }
@@ -65,7 +66,8 @@ final class ServerProcess implements AutoCloseable {
      *
      * @param membership the flags that say which cluster it founds or joins
      */
-    static ServerProcess launch(Subject subject, String cpus, int port, boolean tls, String name, List<String> membership)
+    static ServerProcess launch(
+            Subject subject, String cpus, int port, boolean tls, String name, List<String> membership)
             throws IOException {
         String client = url(port, tls);
         String peer = peerUrl(port, tls);
@@ -82,7 +84,8 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /** Starts another program, such as a proxy, with the arguments for its directory, and waits until it has printed a line. */
-    static ServerProcess other(Subject subject, String cpus, int port, Function<Path, List<String>> arguments, String line)
+    static ServerProcess other(
+            Subject subject, String cpus, int port, Function<Path, List<String>> arguments, String line)
             throws IOException {
         ServerProcess server = new ServerProcess(subject, cpus, port, false, arguments);
         server.awaitLine(line);
@@ -214,7 +217,8 @@ final class ServerProcess implements AutoCloseable {
 
     /** Bytes that the directory takes on disk, blocks as allocated. */
     double diskMebibytes() throws IOException {
-        String output = Commands.output(List.of("du", "-sk", directory.resolve("data").toString()));
+        String output =
+                Commands.output(List.of("du", "-sk", directory.resolve("data").toString()));
         return Double.parseDouble(output.split("\\s", -1)[0]) / 1024;
     }
 

@@ -113,12 +113,19 @@ final class StartRows {
         }
         Path java = Path.of(System.getProperty("java.home"), "bin", "java");
         List<String> empty = List.of(
-                java.toString(), "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "--dry-run",
-                "-cp", System.getProperty("java.class.path").split(":", 2)[0], Main.class.getName());
+                java.toString(),
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:-UsePerfData",
+                "--dry-run",
+                "-cp",
+                System.getProperty("java.class.path").split(":", 2)[0],
+                Main.class.getName());
         try (ServerProcess server = ServerProcess.start(pair.etcd(), BOTH, false)) {
             pair.inTurn(3 * options.rounds, names, subject -> {
                 Path program = pair.choose(subject, ofGo, Pair.QUOIN_BIN.resolve("etcdctl"));
-                List<String> put = List.of(program.toString(), "--endpoints=127.0.0.1:" + server.port(), "put", "k", "v");
+                List<String> put =
+                        List.of(program.toString(), "--endpoints=127.0.0.1:" + server.port(), "put", "k", "v");
                 return new double[] {millis(put), millis(pair.choose(subject, put, empty))};
             });
         }

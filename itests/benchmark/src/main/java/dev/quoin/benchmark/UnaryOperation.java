@@ -8,7 +8,8 @@ import java.io.IOException;
  * @param clients clients in all, spread over the connections
  * @param settles whether the CPU time includes what the server does after its last answer, such as writing its store
  */
-record UnaryOperation(String name, int connections, int clients, long requests, Load.RequestSource source, boolean settles)
+record UnaryOperation(
+        String name, int connections, int clients, long requests, Load.RequestSource source, boolean settles)
         implements Operation {
 
     @Override
