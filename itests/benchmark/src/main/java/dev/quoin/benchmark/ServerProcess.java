@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 final class ServerProcess implements AutoCloseable {
 
     private static final double TICKS_PER_SECOND = 100;
-    private static final Duration READY_MAX = Duration.ofSeconds(120);
+    private static final Duration READY_MAX = Duration.ofMinutes(2);
     private static final int LINES = 20;
     private static final Duration PAGE_MAX = Duration.ofSeconds(5);
     private static final HttpClient HTTP =
