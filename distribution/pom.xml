@@ -314,6 +314,7 @@
             <configuration>
               <finalName>quoin-${project.version}</finalName>
               <appendAssemblyId>false</appendAssemblyId>
+              <tarLongFileMode>posix</tarLongFileMode>
               <descriptors>
                 <descriptor>src/main/assembly/archive.xml</descriptor>
               </descriptors>

@@ -21,7 +21,7 @@ find_version() {
 # imports must be listed here.
 shared_bundles() {
   cd "$home" && find system/dev/quoin system/com/google system/com/h2database system/io/netty system/org \
-    system/at/favre system/dnsjava system/com/nimbusds -name '*.jar' \
+    system/at/favre system/dnsjava system/com/nimbusds system/info/picocli -name '*.jar' \
     ! -name 'org.apache.felix.scr-*' 2>/dev/null | LC_ALL=C sort
 }
 
