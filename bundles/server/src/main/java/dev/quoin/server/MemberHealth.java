@@ -35,7 +35,13 @@ record MemberHealth(EtcdServer member) implements Health {
 
     @Override
     public void read(Consumer<@Nullable MemberException> outcome) {
-        member.requests.reads.whenLinearizable(outcome);
+        member.requests.reads.whenLinearizable(failure -> {
+            if (failure == null) {
+                // A joining member can get here before it is published, and a healthy member must serve v2.
+                member.requests.v2.open();
+            }
+            outcome.accept(failure);
+        });
     }
 
     @Override

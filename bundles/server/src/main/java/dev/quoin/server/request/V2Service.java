@@ -58,7 +58,7 @@ public final class V2Service implements V2Requests {
         this.traffic = traffic;
     }
 
-    /** The member has applied its own publication, and so all that it had applied before its restart. */
+    /** The member has applied all that it had applied before its restart: its publication or a read index shows it. */
     public void open() {
         open = true;
     }
