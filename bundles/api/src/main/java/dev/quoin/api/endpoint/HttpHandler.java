@@ -20,4 +20,12 @@ public interface HttpHandler {
      * status 500.
      */
     void handle(HttpRequest request, HttpResponder responder);
+
+    /**
+     * Whether a request on a client listener waits while the member starts. Only pages that tell nothing of the member's data,
+     * such as health and metrics, return false. Called on an event loop, repeatedly while the request waits.
+     */
+    default boolean waitsForMember(HttpRequest head) {
+        return true;
+    }
 }

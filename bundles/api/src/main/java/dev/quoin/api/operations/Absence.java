@@ -15,4 +15,9 @@ public interface Absence {
 
     /** Whether a bundle is being replaced just now: what is gone will be back in a moment. */
     boolean replacing();
+
+    /** The components of running bundles that failed to activate, a line each with the bundle, the component and the cause. */
+    default List<String> failedComponents() {
+        return List.of();
+    }
 }

@@ -10,6 +10,9 @@ import org.osgi.annotation.versioning.ProviderType;
  * gRPC edge before (the {@code check…Request} functions there): an applier relies on them.
  *
  * <p>{@link Ready} is registered while the member serves; this service is there earlier and later.
+ *
+ * <p>Each bundle gets an object of its own. When the bundle releases the service, its watches end and it cannot open new ones.
+ * A reply or a watcher that throws ends that call alone.
  */
 @ProviderType
 public interface Member {
@@ -34,6 +37,22 @@ public interface Member {
      * gives up for meanwhile is that operation's to mend.
      */
     String IN_OPERATION_FILTER = "(quoin.role=fatal-in-operation)";
+
+    /**
+     * Whether requests are served: the log is replayed, and an entry that this member proposed after its start is applied.
+     * Before that its state may be older than what it has acknowledged, so it refuses every request.
+     */
+    default boolean serving() {
+        return true;
+    }
+
+    /**
+     * What a starting member waits for, such as {@code waiting for a leader}. The empty string if it serves, has failed or is
+     * stopping: requests do not wait for it then.
+     */
+    default String waitingFor() {
+        return "";
+    }
 
     /** A header with this member's ids, its term, and the store's revision. */
     ResponseHeader header();
