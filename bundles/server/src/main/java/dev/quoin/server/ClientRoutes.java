@@ -12,6 +12,7 @@ import dev.quoin.server.http.HealthHandler;
 import dev.quoin.server.http.ReadyHandler;
 import dev.quoin.server.http.Responses;
 import dev.quoin.server.http.VersionHandler;
+import dev.quoin.server.http.Versions;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -41,10 +42,11 @@ public final class ClientRoutes implements HttpHandler {
     private final RelayedMeters meters = new RelayedMeters();
     private final HealthHandler health;
     private final ReadyHandler ready;
-    private final VersionHandler version;
 
-    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable MemberComponent member;
+
+    /** Those of the member that went last. */
+    private volatile Optional<Versions> lastVersions = Optional.empty();
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable Absence absence;
@@ -55,9 +57,23 @@ public final class ClientRoutes implements HttpHandler {
     @Activate
     public ClientRoutes() {
         Supplier<Optional<Health>> source = this::health;
-        health = new HealthHandler(source, meters);
-        ready = new ReadyHandler(source, this::absence, this::settingsProblems, meters);
-        version = new VersionHandler(source);
+        health = new HealthHandler(source, this::waitingFor, meters);
+        ready = new ReadyHandler(source, this::waitingFor, this::absence, this::settingsProblems, meters);
+    }
+
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    void bindMember(MemberComponent bound) {
+        member = bound;
+    }
+
+    void unbindMember(MemberComponent unbound) {
+        if (member == unbound) {
+            lastVersions = versions("client");
+            member = null;
+        }
     }
 
     /** Metrics come and go without disturbing the pages. */
@@ -78,7 +94,7 @@ public final class ClientRoutes implements HttpHandler {
         String listener = request.listener();
         String path = request.path();
         if (path.equals("/version") && !listener.equals("metrics")) {
-            version.version(request, responder);
+            VersionHandler.handle(request, responder, versions(listener));
         } else if (listener.equals("peer")) {
             Responses.notFound(responder);
         } else if (path.equals("/health")) {
@@ -90,13 +106,31 @@ public final class ClientRoutes implements HttpHandler {
         }
     }
 
+    /** Only {@code /version} waits, and only until the store is open. */
+    @Override
+    public boolean waitsForMember(HttpRequest head) {
+        return head.path().equals("/version") && versions(head.listener()).isEmpty();
+    }
+
+    /** Other members decide the cluster's version by this answer, so they are not told what the member expects to be. */
+    private Optional<Versions> versions(String listener) {
+        return listener.equals("peer")
+                ? status().map(MemberStatus::running).map(EtcdServer::versions)
+                : status().flatMap(MemberStatus::versions).or(() -> lastVersions);
+    }
+
+    private String waitingFor() {
+        return status().map(MemberStatus::waitingFor).orElse("");
+    }
+
     /** Replacing a bundle that the member can do without makes it no less ready. */
     private String absence() {
         Absence known = absence;
-        if (known == null || (health().isPresent() && known.missing().isEmpty())) {
+        if (known == null) {
             return "";
         }
-        return known.reason();
+        String missing = health().isPresent() && known.missing().isEmpty() ? "" : known.reason();
+        return missing.isEmpty() ? String.join("; ", known.failedComponents()) : missing;
     }
 
     private List<String> settingsProblems() {
@@ -105,6 +139,10 @@ public final class ClientRoutes implements HttpHandler {
     }
 
     private Optional<Health> health() {
-        return Optional.ofNullable(member).map(MemberComponent::running).map(MemberHealth::new);
+        return status().map(MemberStatus::running).map(MemberHealth::new);
+    }
+
+    private Optional<MemberStatus> status() {
+        return Optional.ofNullable(member).map(MemberComponent::status);
     }
 }

@@ -26,12 +26,14 @@ import dev.quoin.server.bootstrap.RemoteCluster;
 import dev.quoin.server.config.LevelSettings;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.config.MemberParts;
+import dev.quoin.server.http.Versions;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.loop.TickAdvance;
 import dev.quoin.server.membership.ClusterMeters;
 import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.MemberVersions;
+import dev.quoin.server.membership.VersionState;
 import dev.quoin.server.snapshot.Checkpoints;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -191,9 +193,30 @@ final class EtcdServer implements AutoCloseable {
         return 2 * options.raft().electionMillis();
     }
 
-    /** The version that this member announces, such as {@code 3.5.33}. */
-    String announcedVersion() {
-        return state.membership().versions().own().version().toString();
+    /** Whether clients may be served. */
+    boolean ready() {
+        return events.ready();
+    }
+
+    /** What keeps it from being ready; the empty string once it is. */
+    String waitingFor() {
+        if (ready()) {
+            return "";
+        }
+        long applied = state.applied().get();
+        long committed = loop().committed();
+        if (applied < committed) {
+            return "applying the log, at entry " + applied + " of " + committed;
+        }
+        return loop().leader() == 0 ? "waiting for a leader" : "catching up with the leader";
+    }
+
+    Versions versions() {
+        VersionState versions = state.membership().versions();
+        return new Versions(
+                versions.own().version().toString(),
+                versions.clusterVersion(),
+                level.atLeast(CompatibilityLevel.V3_6) ? versions.storageVersion() : "");
     }
 
     /** A response header at the current revision. */

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.function.Consumer;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceFactory;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
 import org.slf4j.Logger;
@@ -29,8 +30,8 @@ final class FrameworkNotifier {
     }
 
     /** The member serves, until what is returned is run. */
-    Runnable serves(Member member) {
-        ServiceRegistration<Ready> registration = context.registerService(Ready.class, (Ready) () -> member, null);
+    Runnable serves(ServiceFactory<Ready> ready) {
+        ServiceRegistration<Ready> registration = context.registerService(Ready.class, ready, null);
         return () -> unregister(registration);
     }
 

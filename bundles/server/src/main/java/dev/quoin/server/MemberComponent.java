@@ -1,12 +1,10 @@
 package dev.quoin.server;
 
-import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.server.config.MemberConfig;
 import dev.quoin.server.config.MemberOptions;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -17,16 +15,19 @@ import org.osgi.service.component.annotations.Reference;
 
 /** The member of this framework: there as long as its parts are, and serving once {@link MemberSupervisor} has opened it. */
 @Component(
-        service = {Member.class, MemberComponent.class},
+        service = MemberComponent.class,
         immediate = true,
         configurationPid = MemberConfig.PID + SettingsCheck.EFFECTIVE,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-public final class MemberComponent implements ServingMember {
+@Capability(namespace = "osgi.service", uses = Member.class, attribute = MemberComponent.OFFERED)
+public final class MemberComponent {
+    static final String OFFERED = "objectClass:List<String>=\"dev.quoin.api.server.Member\"";
 
     /** A deactivation waits no longer than this for a start that is under way. */
     private static final long START_MILLIS_MAX = 5_000;
 
     private final MemberSupervisor supervisor;
+    private final MemberService service;
     private final BundleContext context;
     private volatile long warningUnaryMillis;
 
@@ -35,12 +36,9 @@ public final class MemberComponent implements ServingMember {
         warningUnaryMillis = config.warning$_$unary$_$request$_$duration();
         this.context = context;
         supervisor = new MemberSupervisor(
-                this,
-                MemberOptions.of(config),
-                parts.all(),
-                new FrameworkNotifier(context),
-                StartConditions.of(context));
-        supervisor.start();
+                MemberOptions.of(config), parts.all(), new FrameworkNotifier(context), StartConditions.of(context));
+        service = new MemberService(context, bundle -> new BundleMember(supervisor, () -> warningUnaryMillis, bundle));
+        supervisor.start(service.ready());
     }
 
     /** Restarts the member if a setting changed that is read only at its start. */
@@ -52,38 +50,12 @@ public final class MemberComponent implements ServingMember {
 
     @Deactivate
     void stop() {
+        service.close();
         supervisor.close(NextMember.of(context), START_MILLIS_MAX);
     }
 
-    @Override
-    public <T> T serving(Function<EtcdServer, T> question, T otherwise) {
-        EtcdServer server = supervisor.running();
-        return server == null ? otherwise : question.apply(server);
-    }
-
-    @Override
-    public CompatibilityLevel level() {
-        return serving(member -> member.level, supervisor.expectedLevel());
-    }
-
-    @Override
-    public String announcedVersion() {
-        return serving(EtcdServer::announcedVersion, level().announced());
-    }
-
-    @Override
-    public long warningUnaryMillis() {
-        return warningUnaryMillis;
-    }
-
-    @Override
-    public void handOver() {
-        supervisor.transferLeadership();
-    }
-
-    /** The member while it serves, or null; for the pages of this bundle. */
-    @Nullable
-    EtcdServer running() {
-        return supervisor.running();
+    /** For the pages of this bundle. */
+    MemberStatus status() {
+        return supervisor.status;
     }
 }

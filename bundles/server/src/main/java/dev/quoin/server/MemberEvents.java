@@ -10,6 +10,7 @@ import dev.quoin.server.apply.Headers;
 import dev.quoin.server.background.ClusterVersions;
 import dev.quoin.server.background.MemberPublisher;
 import dev.quoin.server.loop.RaftListener;
+import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.InvalidDowngradeException;
 import dev.quoin.server.membership.MemberIds;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -37,6 +38,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
     private final Counter leaderChanges;
     private final AtomicBoolean removed = new AtomicBoolean();
     private final AtomicBoolean dead = new AtomicBoolean();
+    private volatile boolean ready;
     private long leader;
 
     /** The apply lane's. */
@@ -53,6 +55,9 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
 
     /** Whoever runs the member. */
     interface Observer {
+
+        /** The data directory is open. The cluster version is the empty string if there is none yet. */
+        default void identified(EtcdRelease release, String clusterVersion) {}
 
         /** The member serves. */
         void ready();
@@ -170,6 +175,14 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
         requests.noSpace.raiseThen(answer);
     }
 
+    /**
+     * Whether clients may be served. The backend and the commit index are written late, so the state on disk may be older than
+     * what was acknowledged. Only an entry proposed since this start, once applied, proves that the member has caught up.
+     */
+    boolean ready() {
+        return ready;
+    }
+
     /** Looks after the cluster's version; called from time to time. */
     void monitorVersion() {
         publication.publishRefused();
@@ -199,7 +212,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
             fatal("the cluster version is above this member's", e);
             return;
         }
-        requests.v2.open();
+        ready = true;
         versions.monitor();
         observer.ready();
     }

@@ -35,13 +35,7 @@ record MemberHealth(EtcdServer member) implements Health {
 
     @Override
     public void read(Consumer<@Nullable MemberException> outcome) {
-        member.requests.reads.whenLinearizable(failure -> {
-            if (failure == null) {
-                // A joining member can get here before it is published, and a healthy member must serve v2.
-                member.requests.v2.open();
-            }
-            outcome.accept(failure);
-        });
+        member.requests.reads.whenLinearizable(outcome::accept);
     }
 
     @Override
@@ -67,23 +61,6 @@ record MemberHealth(EtcdServer member) implements Health {
     @Override
     public String damage() {
         return member.requests.integrity.scrub.damage();
-    }
-
-    @Override
-    public String serverVersion() {
-        return member.announcedVersion();
-    }
-
-    @Override
-    public String storageVersion() {
-        return member.level.atLeast(CompatibilityLevel.V3_6)
-                ? member.state.membership().versions().storageVersion()
-                : "";
-    }
-
-    @Override
-    public String clusterVersion() {
-        return member.state.membership().clusterVersion();
     }
 
     @Override

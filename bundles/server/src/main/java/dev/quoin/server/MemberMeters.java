@@ -53,7 +53,7 @@ final class MemberMeters {
                 "Which version is running. 1 for 'server_version' label with current version.",
                 () -> 1,
                 "server_version",
-                member.announcedVersion());
+                member.versions().server());
         meters.gauge(
                 "etcd_server_id",
                 "Server or member ID in hexadecimal format. 1 for 'server_id' label with current ID.",

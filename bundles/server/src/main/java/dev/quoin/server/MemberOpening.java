@@ -75,6 +75,11 @@ record MemberOpening(MemberOptions options, MemberParts parts, MemberEvents.Obse
             throw new BootException(String.valueOf(e.getMessage()), e);
         }
         V2Deprecation.check(options.v2Deprecation(), release.level(), stored, booted, parts.v2stores());
+        observer.identified(
+                release,
+                stored.or(() -> joined)
+                        .map(version -> version.cluster().toString())
+                        .orElse(""));
         return release;
     }
 }

@@ -1,11 +1,11 @@
 package dev.quoin.server;
 
-import dev.quoin.api.server.CompatibilityLevel;
-import dev.quoin.api.server.Member;
+import dev.quoin.api.server.Ready;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.KeptIndex;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.config.MemberParts;
+import dev.quoin.server.membership.EtcdRelease;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
@@ -14,6 +14,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.ServiceFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +45,8 @@ final class MemberSupervisor {
         CLOSED
     }
 
-    private final Member member;
+    final MemberStatus status;
+
     private final MemberParts parts;
     private final FrameworkNotifier notifier;
     private final StartConditions conditions;
@@ -61,14 +63,10 @@ final class MemberSupervisor {
     private @Nullable Run current;
     private volatile MemberOptions options;
     private volatile @Nullable EtcdServer server;
+    private volatile @Nullable ServiceFactory<Ready> ready;
 
-    MemberSupervisor(
-            Member member,
-            MemberOptions options,
-            MemberParts parts,
-            FrameworkNotifier notifier,
-            StartConditions conditions) {
-        this.member = member;
+    MemberSupervisor(MemberOptions options, MemberParts parts, FrameworkNotifier notifier, StartConditions conditions) {
+        this.status = new MemberStatus(options);
         this.options = options;
         this.parts = parts;
         this.notifier = notifier;
@@ -76,19 +74,10 @@ final class MemberSupervisor {
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    void start() {
+    /** @param service registered while the member serves */
+    void start(ServiceFactory<Ready> service) {
+        ready = service;
         submit(this::open, 0);
-    }
-
-    /** The server while it runs, else null. */
-    @Nullable
-    EtcdServer running() {
-        return server;
-    }
-
-    /** The level that a member without a data directory would have. */
-    CompatibilityLevel expectedLevel() {
-        return options.requestedLevel().orElse(CompatibilityLevel.V3_5);
     }
 
     /** Applies new options to the running server where that is possible, and restarts it otherwise. */
@@ -122,6 +111,7 @@ final class MemberSupervisor {
     void close(NextMember next, long startMillisMax) {
         synchronized (this) {
             state = State.CLOSED;
+            status.step("");
             executor.shutdown();
         }
         try {
@@ -137,6 +127,7 @@ final class MemberSupervisor {
     private synchronized void restart() {
         if (state != State.CLOSED && state != State.QUEUED) {
             state = State.QUEUED;
+            status.step("restarting");
             submit(this::stopAndOpen, 0);
         }
     }
@@ -176,6 +167,7 @@ final class MemberSupervisor {
             run = new Run(options);
             current = run;
         }
+        run.step("waiting for all bundles to start");
         if (!conditions.await(StartConditions.BUNDLES_STARTED, () -> run.is(State.STARTING)) || !awaitDirectory(run)) {
             return;
         }
@@ -190,6 +182,7 @@ final class MemberSupervisor {
             return;
         }
         notifier.opened();
+        run.step("waiting for the ports to open");
         if (!conditions.await(StartConditions.PORTS_OPEN, () -> run.is(State.STARTING)) || !run.serve(opened)) {
             stop(opened, null, false);
         }
@@ -216,10 +209,12 @@ final class MemberSupervisor {
                 stopped = server;
                 run = current;
                 server = null;
+                status.stopping();
             }
             if (stopped != null && run != null) {
                 run.withdraw.run();
                 stop(stopped, next == NextMember.NONE ? null : run.index, next == NextMember.AT_ONCE);
+                status.closed();
             }
         }
     }
@@ -251,7 +246,6 @@ final class MemberSupervisor {
         private final MemberOptions startOptions;
         private volatile @Nullable KeptIndex index;
         private volatile Runnable withdraw = () -> {};
-        private boolean announced;
 
         Run(MemberOptions startOptions) {
             this.startOptions = startOptions;
@@ -263,11 +257,26 @@ final class MemberSupervisor {
             }
         }
 
+        void step(String waitingFor) {
+            synchronized (MemberSupervisor.this) {
+                if (is(State.STARTING)) {
+                    status.step(waitingFor);
+                }
+            }
+        }
+
         EtcdServer open() throws IOException, BootException {
+            if (parts.logs().exists(startOptions.directory().wal())) {
+                step("reading the data directory");
+            } else {
+                step("bootstrapping the cluster, or joining it");
+                status.identified(status.release(), "");
+            }
             KeptIndex kept = new KeptIndex(parts.keyValues(), startOptions.directory(), parts.disk());
             index = kept;
             EtcdServer opened = new MemberOpening(startOptions, parts.with(kept), this).open(() -> !is(State.STARTING));
             try {
+                step("comparing its data with the other members");
                 opened.checkData();
                 return opened;
             } catch (IOException | BootException | RuntimeException e) {
@@ -284,6 +293,7 @@ final class MemberSupervisor {
                 }
                 state = State.RUNNING;
                 server = opened;
+                status.started(opened);
                 opened.start();
                 if (!Objects.equals(startOptions, options)) {
                     opened.adjust(options);
@@ -299,12 +309,24 @@ final class MemberSupervisor {
         }
 
         @Override
+        public void identified(EtcdRelease release, String clusterVersion) {
+            status.identified(release, clusterVersion);
+        }
+
+        @Override
         public void ready() {
-            synchronized (MemberSupervisor.this) {
-                if (is(State.RUNNING) && !announced) {
-                    announced = true;
-                    withdraw = notifier.serves(member);
-                }
+            // Registering runs other bundles' listeners, which must not hold up the apply thread.
+            submit(this::announce, 0);
+        }
+
+        private void announce() {
+            if (!is(State.RUNNING)) {
+                return;
+            }
+            withdraw = notifier.serves(Objects.requireNonNull(ready));
+            if (is(State.CLOSED)) {
+                // A close that has not waited for the listeners may have missed the registration.
+                withdraw.run();
             }
         }
 
@@ -351,6 +373,8 @@ final class MemberSupervisor {
                 boolean active = is(State.STARTING) || is(State.RUNNING);
                 if (active) {
                     state = State.FAILED;
+                    status.step("");
+                    status.stopping();
                 }
                 return active;
             }

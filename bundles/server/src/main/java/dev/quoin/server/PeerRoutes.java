@@ -48,7 +48,7 @@ public final class PeerRoutes implements HttpHandler {
     @Override
     public void handle(HttpRequest request, HttpResponder responder) {
         MemberComponent bound = member;
-        EtcdServer running = bound == null ? null : bound.running();
+        EtcdServer running = bound == null ? null : bound.status().running();
         if (running != null) {
             running.requests.answerPeer(request, responder);
         } else {

@@ -61,6 +61,7 @@ import dev.quoin.server.request.Transfers;
 import dev.quoin.server.request.V2Service;
 import dev.quoin.server.request.Watches;
 import dev.quoin.server.request.Workers;
+import dev.quoin.server.scope.MemberRequests;
 import java.util.function.Supplier;
 
 /** From a request to the log or to a read, and from its outcome to the answer. */
@@ -84,6 +85,7 @@ final class RequestPath {
     final MaintenanceRequests maintenances;
     final AuthCalls auth;
     final Gate gate;
+    final MemberRequests offered;
     private final Watches streams;
     final PeerHandlers pages;
     final Integrity integrity;
@@ -170,6 +172,7 @@ final class RequestPath {
         traffic = peers.traffic();
         v2 = new V2Service(state::tree, membership, proposals, reads, workers, loop, headers.clusterId(), traffic);
         maintenances = new AuthorizedMaintenance(gate, maintenances(parts, level, state, loop, headers, quota), level);
+        offered = new MemberRequests(keyValues, leases, watches, clusters, maintenances, auth, v2, ticker::now);
     }
 
     private AuthCalls authCalls(MemberParts parts, CompatibilityLevel level, ReplicatedState state, Headers headers) {

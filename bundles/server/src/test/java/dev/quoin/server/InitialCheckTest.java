@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.peer.PeerResponse;
-import dev.quoin.api.server.Member;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.CrashableDisk;
 import dev.quoin.server.fixture.KeptBackend;
@@ -73,10 +72,10 @@ final class InitialCheckTest {
     void aMemberWithOtherDataThanTheOthersIsClosedBeforeItServes() throws Exception {
         othersAnswer(hash + 1);
         MemberSupervisor run = run();
-        run.start();
+        run.start(new NoService());
         assertThat(told.poll(PATIENCE_SECONDS, TimeUnit.SECONDS))
                 .isEqualTo("checkInitialHashKV failed: " + MemberIds.hex(id) + " found data inconsistency with peers");
-        assertThat(run.running()).isNull();
+        assertThat(run.status.running()).isNull();
         run.close(NextMember.NONE, TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));
 
         othersAnswer(hash);
@@ -97,9 +96,9 @@ final class InitialCheckTest {
     /** Also that the run before has let go of the directory. */
     private void assertRuns() throws Exception {
         MemberSupervisor run = run();
-        run.start();
+        run.start(new NoService());
         try {
-            while (run.running() == null && told.isEmpty()) {
+            while (run.status.running() == null && told.isEmpty()) {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
             }
             assertThat(told).isEmpty();
@@ -125,7 +124,6 @@ final class InitialCheckTest {
             default -> null;
         });
         return new MemberSupervisor(
-                proxy(Member.class, (proxy, method, arguments) -> null),
                 Flags.options(settings),
                 WiredMember.parts(disk, network, backend, Meters.NONE),
                 new FrameworkNotifier(context),

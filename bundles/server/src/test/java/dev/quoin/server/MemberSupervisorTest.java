@@ -3,7 +3,6 @@ package dev.quoin.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.env.Disk;
-import dev.quoin.api.server.Member;
 import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.config.MemberParts;
@@ -56,12 +55,12 @@ final class MemberSupervisorTest {
     @Test
     void aCloseDoesNotWaitForAnOpeningLongerThanItMayAndTheNextRunWaitsForItsEnd() throws Exception {
         MemberSupervisor first = run();
-        first.start();
+        first.start(new NoService());
         assertThat(arrived.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
         first.close(NextMember.NONE, 200);
 
         MemberSupervisor second = run();
-        second.start();
+        second.start(new NoService());
         assertThat(arrived.tryAcquire(300, TimeUnit.MILLISECONDS))
                 .as("two runs at one directory")
                 .isFalse();
@@ -76,9 +75,9 @@ final class MemberSupervisorTest {
     void aRunThatIsClosedBeforeItsTurnOpensNothing() throws Exception {
         MemberSupervisor first = run();
         MemberSupervisor second = run();
-        first.start();
+        first.start(new NoService());
         assertThat(arrived.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
-        second.start();
+        second.start(new NoService());
         second.close(NextMember.NONE, 200);
         letGo.countDown();
         first.close(NextMember.NONE, 200);
@@ -94,7 +93,7 @@ final class MemberSupervisorTest {
             return started.get();
         });
         letGo.countDown();
-        supervisor.start();
+        supervisor.start(new NoService());
         assertThat(asked.tryAcquire(3, 30, TimeUnit.SECONDS)).isTrue();
         assertThat(arrived.availablePermits()).isZero();
         started.set(true);
@@ -107,9 +106,8 @@ final class MemberSupervisorTest {
     }
 
     private MemberSupervisor run(Predicate<String> met) {
-        Member member = proxy(Member.class, method -> null);
         BundleContext context = proxy(BundleContext.class, method -> List.of());
-        return new MemberSupervisor(member, OPTIONS, parts, new FrameworkNotifier(context), new StartConditions(met));
+        return new MemberSupervisor(OPTIONS, parts, new FrameworkNotifier(context), new StartConditions(met));
     }
 
     /** What a proxy answers to every call. */

@@ -171,7 +171,7 @@ public final class OpenedMember {
     }
 
     public Optional<V2Requests> v2() {
-        return member.requests.v2.ifOpen();
+        return member.ready() ? Optional.of(member.requests.v2) : Optional.empty();
     }
 
     public V2Store tree() {
@@ -189,7 +189,7 @@ public final class OpenedMember {
     /** Answers a request of another member to the peer port. */
     public void answer(HttpRequest request, HttpResponder responder) {
         if (request.path().equals("/version")) {
-            new VersionHandler(() -> Optional.of(new MemberHealth(member))).version(request, responder);
+            VersionHandler.handle(request, responder, Optional.of(member.versions()));
         } else {
             member.requests.answerPeer(request, responder);
         }

@@ -80,7 +80,7 @@ public interface Member {
         return AuthRequests.STOPPED;
     }
 
-    /** The v2 tree. Empty until the member has replayed its log: before that, v2's access rules are out of date. */
+    /** The v2 tree. Empty while the member is not {@link #serving}. */
     default Optional<V2Requests> v2() {
         return Optional.empty();
     }

@@ -3,7 +3,10 @@ package dev.quoin.api.server;
 import com.google.protobuf.ByteString;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Takes the outcome of one request: exactly one call, on any thread of the member's; must not block. */
+/**
+ * Takes the outcome of one request: exactly one call, on any thread of the member's; must not block.
+ * If it throws instead of taking the response, {@link #failed} follows.
+ */
 @ConsumerType
 public interface Reply<T> {
 

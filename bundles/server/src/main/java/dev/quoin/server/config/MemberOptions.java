@@ -2,7 +2,6 @@ package dev.quoin.server.config;
 
 import dev.quoin.api.auth.AuthOptions;
 import dev.quoin.api.peer.LocalPeer;
-import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.server.membership.EtcdRelease;
 import java.nio.file.Path;
 import java.util.List;
@@ -122,11 +121,6 @@ public record MemberOptions(
                 integrity,
                 auth,
                 streams);
-    }
-
-    /** The level whose formats and defaults were asked for. */
-    public Optional<CompatibilityLevel> requestedLevel() {
-        return requestedRelease.map(EtcdRelease::level);
     }
 
     /** How long a request may take: etcd's 5 s for the log and two elections. */

@@ -36,15 +36,6 @@ public interface Health {
     /** What was found to be damaged in what this member has stored, or the empty string. */
     String damage();
 
-    /** The version announced. */
-    String serverVersion();
-
-    /** The cluster's version, or the empty string. */
-    String clusterVersion();
-
-    /** The storage version, or the empty string below level 3.6. */
-    String storageVersion();
-
     /** Whether the level is at least 3.5: then health carries a reason. */
     boolean givesReason();
 }

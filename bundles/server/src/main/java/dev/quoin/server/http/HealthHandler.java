@@ -15,12 +15,16 @@ import org.slf4j.LoggerFactory;
 public final class HealthHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(HealthHandler.class);
+    private static final String STARTING = "STARTING: ";
 
     private final Supplier<Optional<Health>> health;
+    private final Supplier<String> waitingFor;
     private final Counter successes;
     private final Counter failures;
 
-    public HealthHandler(Supplier<Optional<Health>> health, Meters meters) {
+    /** @param waitingFor what a starting member waits for, or the empty string */
+    public HealthHandler(Supplier<Optional<Health>> health, Supplier<String> waitingFor, Meters meters) {
+        this.waitingFor = waitingFor;
         this.health = health;
         this.successes = meters.counter("etcd_server_health_success", "The total number of successful health checks");
         this.failures = meters.counter("etcd_server_health_failures", "The total number of failed health checks");
@@ -32,19 +36,24 @@ public final class HealthHandler {
             return;
         }
         Optional<Health> present = health.get();
+        String step = waitingFor.get();
         if (present.isEmpty()) {
-            answer(responder, true, "RAFT NO LEADER");
+            answer(responder, true, step.isEmpty() ? "RAFT NO LEADER" : STARTING + step);
             return;
         }
         Health member = present.get();
         boolean withReason = member.givesReason();
+        boolean serializable = withReason && request.parameter("serializable").equals("true");
         String alarm = member.alarm(request.query().getOrDefault("exclude", List.of()));
         if (alarm != null) {
             answer(responder, withReason, "ALARM " + alarm);
+        } else if (serializable && (step.isEmpty() || request.listener().equals("metrics"))) {
+            // The liveness probe of kubeadm: etcd passes it without a quorum, and on this port before it is ready.
+            answer(responder, true, "");
         } else if (!member.hasLeader()) {
             answer(responder, withReason, "RAFT NO LEADER");
-        } else if (request.parameter("serializable").equals("true") && withReason) {
-            answer(responder, withReason, "");
+        } else if (!step.isEmpty()) {
+            answer(responder, withReason, STARTING + step);
         } else {
             member.read(
                     failure -> answer(responder, withReason, failure == null ? "" : "RANGE ERROR:" + failure.text()));

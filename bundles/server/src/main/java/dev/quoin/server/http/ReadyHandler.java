@@ -30,23 +30,27 @@ public final class ReadyHandler {
     private static final String STOPPED = "etcdserver: server stopped";
 
     private final Supplier<Optional<Health>> health;
+    private final Supplier<String> waitingFor;
     private final Supplier<String> absence;
     private final Supplier<List<String>> settings;
     private final Meters meters;
     private final Map<String, Boolean> results = new ConcurrentHashMap<>();
 
     /**
+     * @param waitingFor tells what a starting member waits for, or the empty string
      * @param absence tells which bundles the member or its clients lack, or the empty string
      * @param settings tells the bad or unknown keys of the configurations
      */
     public ReadyHandler(
             Supplier<Optional<Health>> health,
+            Supplier<String> waitingFor,
             Supplier<String> absence,
             Supplier<List<String>> settings,
             Meters meters) {
         this.settings = settings;
         this.meters = meters;
         this.health = health;
+        this.waitingFor = waitingFor;
         this.absence = absence;
     }
 
@@ -71,7 +75,7 @@ public final class ReadyHandler {
         checks.removeAll(request.query().getOrDefault("exclude", List.of()));
         String warning = warnings(present, checks, request.path().equals("/readyz"));
         boolean verbose = request.query().containsKey("verbose") || !warning.isEmpty();
-        run(present, checks, errors -> {
+        run(present, checks, path[1].equals("livez"), errors -> {
             checks.forEach(check -> count(path[1], check, !errors.containsKey(check)));
             respond(checks, errors, warning, verbose, responder);
         });
@@ -123,16 +127,22 @@ public final class ReadyHandler {
     }
 
     /** Tells what is wrong, by check. */
-    private void run(Optional<Health> present, List<String> checks, Consumer<Map<String, String>> told) {
+    private void run(
+            Optional<Health> present, List<String> checks, boolean liveness, Consumer<Map<String, String>> told) {
         Map<String, String> errors = new HashMap<>();
         String lacking = absence.get();
         if (!lacking.isEmpty()) {
             errors.put(BUNDLES, lacking);
         }
-        if (present.isEmpty()) {
+        String step = waitingFor.get();
+        // As in etcd, a member that runs is live without a quorum: restarting it would not help.
+        if (present.isEmpty() || (!step.isEmpty() && !liveness)) {
             String stopped = lacking.isEmpty() ? STOPPED : STOPPED + ": " + lacking;
-            errors.put(SERIALIZABLE, stopped);
-            errors.put(LINEARIZABLE, stopped);
+            String reason = step.isEmpty() ? stopped : "the member is starting: " + step;
+            errors.put(SERIALIZABLE, reason);
+            errors.put(LINEARIZABLE, reason);
+        }
+        if (present.isEmpty()) {
             told.accept(errors);
             return;
         }
@@ -155,7 +165,7 @@ public final class ReadyHandler {
         if (member.learner()) {
             errors.put(NON_LEARNER, "not supported for learner");
         }
-        if (!checks.contains(LINEARIZABLE)) {
+        if (!checks.contains(LINEARIZABLE) || errors.containsKey(LINEARIZABLE)) {
             told.accept(errors);
             return;
         }

@@ -3,34 +3,30 @@ package dev.quoin.server.http;
 import com.google.gson.JsonObject;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.server.EtcdError;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /** {@code /version}. */
 public final class VersionHandler {
+    private VersionHandler() {}
 
-    private final Supplier<Optional<Health>> health;
-
-    public VersionHandler(Supplier<Optional<Health>> health) {
-        this.health = health;
-    }
-
-    /** Answers the versions of the server and the cluster. */
-    public void version(HttpRequest request, HttpResponder responder) {
+    /** Answers the versions of the server and the cluster, or status 503 if they are not known. */
+    public static void handle(HttpRequest request, HttpResponder responder, Optional<Versions> known) {
         if (Responses.refusedMethod(request, responder)) {
             return;
         }
-        Optional<Health> member = health.get();
-        String server = member.map(Health::serverVersion).orElse("not_decided");
-        String cluster = member.map(Health::clusterVersion)
-                .filter(version -> !version.isEmpty())
-                .orElse("not_decided");
-        JsonObject versions = new JsonObject();
-        versions.addProperty("etcdserver", server);
-        versions.addProperty("etcdcluster", cluster);
-        member.map(Health::storageVersion)
-                .filter(version -> !version.isEmpty())
-                .ifPresent(version -> versions.addProperty("storage", version));
-        responder.respond(200, Responses.JSON, versions.toString());
+        if (known.isEmpty()) {
+            Responses.refuse(responder, 503, Map.of(), EtcdError.STOPPED.text());
+            return;
+        }
+        Versions versions = known.get();
+        JsonObject body = new JsonObject();
+        body.addProperty("etcdserver", versions.server());
+        body.addProperty("etcdcluster", versions.cluster().isEmpty() ? "not_decided" : versions.cluster());
+        if (!versions.storage().isEmpty()) {
+            body.addProperty("storage", versions.storage());
+        }
+        responder.respond(200, Responses.JSON, body.toString());
     }
 }

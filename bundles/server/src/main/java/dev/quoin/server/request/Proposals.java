@@ -112,7 +112,8 @@ public final class Proposals implements Proposed {
         }
         Pending waiting = register(id, request, completion);
         long due = loop.committed() - APPLY_LAG_MAX;
-        if (applied.get() < due) {
+        // Clients wait for the publication, which therefore waits for nothing.
+        if (applied.get() < due && !request.hasClusterMemberAttrSet()) {
             delay(id, waiting, due, request.toByteArray());
         } else {
             propose(id, request.toByteArray());

@@ -21,7 +21,6 @@ import dev.quoin.server.membership.Membership;
 import dev.quoin.server.peers.AppendTraffic;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +36,6 @@ public final class V2Service implements V2Requests {
     private final long clusterId;
     private final AppendTraffic traffic;
     private volatile @Nullable EtcdError refusal;
-    private volatile boolean open;
 
     public V2Service(
             Supplier<V2Store> tree,
@@ -56,16 +54,6 @@ public final class V2Service implements V2Requests {
         this.loop = loop;
         this.clusterId = clusterId;
         this.traffic = traffic;
-    }
-
-    /** The member has applied all that it had applied before its restart: its publication or a read index shows it. */
-    public void open() {
-        open = true;
-    }
-
-    /** This service, once it is open. */
-    public Optional<V2Requests> ifOpen() {
-        return open ? Optional.of(this) : Optional.empty();
     }
 
     /** Refuses all requests from now on, and ends the watches. */

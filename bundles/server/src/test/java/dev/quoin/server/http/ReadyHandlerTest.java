@@ -24,9 +24,11 @@ class ReadyHandlerTest {
 
     private final Told member = new Told();
     private Optional<Health> present = Optional.of(member);
+    private String step = "";
     private String absence = "";
     private List<String> settings = List.of();
-    private final ReadyHandler page = new ReadyHandler(() -> present, () -> absence, () -> settings, Meters.NONE);
+    private final ReadyHandler page =
+            new ReadyHandler(() -> present, () -> step, () -> absence, () -> settings, Meters.NONE);
 
     @Test
     void namesABadSettingWithoutFailing() {
@@ -162,6 +164,18 @@ class ReadyHandlerTest {
                         """);
     }
 
+    @Test
+    void aStartingMemberIsLiveAndSaysWhatItWaitsFor() {
+        step = "waiting for a leader";
+        assertThat(ask("/livez")).isEqualTo("200 ok\n");
+        assertThat(ask("/readyz?exclude=linearizable_read"))
+                .startsWith("503 ")
+                .endsWith("[-]serializable_read failed: the member is starting: waiting for a leader\n");
+        assertThat(ask("/readyz"))
+                .contains("[-]linearizable_read failed: the member is starting: waiting for a leader");
+        assertThat(member.reads).isZero();
+    }
+
     /** Status and body. */
     private String ask(String target) {
         String[] parts = target.split("\\?", 2);
@@ -245,21 +259,6 @@ class ReadyHandlerTest {
         @Override
         public String damage() {
             return damage;
-        }
-
-        @Override
-        public String storageVersion() {
-            return "";
-        }
-
-        @Override
-        public String serverVersion() {
-            return "3.4.23";
-        }
-
-        @Override
-        public String clusterVersion() {
-            return "3.4.0";
         }
 
         @Override

@@ -1,26 +1,27 @@
-package dev.quoin.server;
+package dev.quoin.server.scope;
 
-import dev.quoin.api.mvcc.WatchListener;
-import dev.quoin.api.mvcc.WatchStream;
+import com.google.protobuf.Message;
+import dev.quoin.api.server.AuthRequests;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.ClusterRequests;
-import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.KeyValueRequests;
 import dev.quoin.api.server.LeaseRequests;
 import dev.quoin.api.server.MaintenanceRequests;
-import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.PinnedImage;
 import dev.quoin.api.server.Reply;
-import dev.quoin.api.server.WatchRequests;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest;
 import dev.quoin.rpc.etcdserverpb.AlarmResponse;
+import dev.quoin.rpc.etcdserverpb.AuthenticateRequest;
+import dev.quoin.rpc.etcdserverpb.AuthenticateResponse;
 import dev.quoin.rpc.etcdserverpb.CompactionRequest;
 import dev.quoin.rpc.etcdserverpb.CompactionResponse;
 import dev.quoin.rpc.etcdserverpb.DefragmentRequest;
 import dev.quoin.rpc.etcdserverpb.DefragmentResponse;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeResponse;
+import dev.quoin.rpc.etcdserverpb.DowngradeRequest;
+import dev.quoin.rpc.etcdserverpb.DowngradeResponse;
 import dev.quoin.rpc.etcdserverpb.HashKVRequest;
 import dev.quoin.rpc.etcdserverpb.HashKVResponse;
 import dev.quoin.rpc.etcdserverpb.HashRequest;
@@ -56,138 +57,178 @@ import dev.quoin.rpc.etcdserverpb.StatusRequest;
 import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.etcdserverpb.TxnResponse;
-import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
-/** Answers every request while the member is being opened or closed: the server is stopped. */
-final class AbsentMember
-        implements KeyValueRequests, LeaseRequests, WatchRequests, ClusterRequests, MaintenanceRequests {
-
-    private static void refuse(Reply<?> reply) {
-        reply.failed(new MemberException(EtcdError.STOPPED));
-    }
-
-    @Override
-    public WatchStream open(WatchListener listener, Runnable stopped) throws MemberException {
-        throw new MemberException(EtcdError.STOPPED);
-    }
-
-    @Override
-    public boolean mayWatch(Caller caller, WatchCreateRequest request) {
-        return false;
-    }
-
-    @Override
-    public void snapshot(Caller caller, Reply<PinnedImage> reply) {
-        refuse(reply);
-    }
-
+/** One bundle's requests with one response: passed to the member that serves, and refused while none does. */
+public record ScopedRequests(Scope scope)
+        implements KeyValueRequests, LeaseRequests, ClusterRequests, MaintenanceRequests, AuthRequests {
     @Override
     public void range(Caller caller, RangeRequest request, Reply<RangeResponse> reply) {
-        refuse(reply);
+        call(reply, (member, isolated) -> member.keyValues().range(caller, request, isolated));
     }
 
     @Override
     public void rangeStream(Caller caller, RangeRequest request, Reply<Pieces<RangeStreamResponse>> reply) {
-        refuse(reply);
+        call(
+                scope.source().serving(),
+                IsolatedReply.ofPieces(scope, reply),
+                (member, isolated) -> member.keyValues().rangeStream(caller, request, isolated));
     }
 
     @Override
     public void put(Caller caller, PutRequest request, Reply<PutResponse> reply) {
-        refuse(reply);
+        call(reply, (member, isolated) -> member.keyValues().put(caller, request, isolated));
     }
 
     @Override
     public void deleteRange(Caller caller, DeleteRangeRequest request, Reply<DeleteRangeResponse> reply) {
-        refuse(reply);
+        call(reply, (member, isolated) -> member.keyValues().deleteRange(caller, request, isolated));
     }
 
     @Override
     public void txn(Caller caller, TxnRequest request, Reply<TxnResponse> reply) {
-        refuse(reply);
+        call(reply, (member, isolated) -> member.keyValues().txn(caller, request, isolated));
     }
 
     @Override
     public void compact(Caller caller, CompactionRequest request, Reply<CompactionResponse> reply) {
-        refuse(reply);
+        call(reply, (member, isolated) -> member.keyValues().compact(caller, request, isolated));
     }
 
     @Override
     public void grant(Caller caller, LeaseGrantRequest request, Reply<LeaseGrantResponse> reply) {
-        refuse(reply);
+        call(reply, (member, isolated) -> member.leases().grant(caller, request, isolated));
     }
 
     @Override
     public void revoke(Caller caller, LeaseRevokeRequest request, Reply<LeaseRevokeResponse> reply) {
-        refuse(reply);
+        call(reply, (member, isolated) -> member.leases().revoke(caller, request, isolated));
     }
 
     @Override
     public void keepAlive(Caller caller, LeaseKeepAliveRequest request, Reply<LeaseKeepAliveResponse> reply) {
-        refuse(reply);
+        call(reply, (member, isolated) -> member.leases().keepAlive(caller, request, isolated));
     }
 
     @Override
     public void timeToLive(Caller caller, LeaseTimeToLiveRequest request, Reply<LeaseTimeToLiveResponse> reply) {
-        refuse(reply);
+        call(reply, (member, isolated) -> member.leases().timeToLive(caller, request, isolated));
     }
 
     @Override
     public void leases(Caller caller, LeaseLeasesRequest request, Reply<LeaseLeasesResponse> reply) {
-        refuse(reply);
+        call(reply, (member, isolated) -> member.leases().leases(caller, request, isolated));
     }
 
     @Override
     public void list(Caller caller, MemberListRequest request, Reply<MemberListResponse> reply) {
-        refuse(reply);
+        diagnose(caller, reply, (member, isolated) -> member.cluster().list(caller, request, isolated));
     }
 
     @Override
     public void add(Caller caller, MemberAddRequest request, Reply<MemberAddResponse> reply) {
-        refuse(reply);
+        call(reply, (member, isolated) -> member.cluster().add(caller, request, isolated));
     }
 
     @Override
     public void remove(Caller caller, MemberRemoveRequest request, Reply<MemberRemoveResponse> reply) {
-        refuse(reply);
+        call(reply, (member, isolated) -> member.cluster().remove(caller, request, isolated));
     }
 
     @Override
     public void update(Caller caller, MemberUpdateRequest request, Reply<MemberUpdateResponse> reply) {
-        refuse(reply);
+        call(reply, (member, isolated) -> member.cluster().update(caller, request, isolated));
     }
 
     @Override
     public void promote(Caller caller, MemberPromoteRequest request, Reply<MemberPromoteResponse> reply) {
-        refuse(reply);
+        call(reply, (member, isolated) -> member.cluster().promote(caller, request, isolated));
     }
 
     @Override
     public void alarm(Caller caller, AlarmRequest request, Reply<AlarmResponse> reply) {
-        refuse(reply);
+        call(reply, (member, isolated) -> member.maintenance().alarm(caller, request, isolated));
     }
 
     @Override
     public void status(Caller caller, StatusRequest request, Reply<StatusResponse> reply) {
-        refuse(reply);
+        diagnose(caller, reply, (member, isolated) -> member.maintenance().status(caller, request, isolated));
     }
 
     @Override
     public void defragment(Caller caller, DefragmentRequest request, Reply<DefragmentResponse> reply) {
-        refuse(reply);
+        call(reply, (member, isolated) -> member.maintenance().defragment(caller, request, isolated));
     }
 
     @Override
     public void hash(Caller caller, HashRequest request, Reply<HashResponse> reply) {
-        refuse(reply);
+        call(reply, (member, isolated) -> member.maintenance().hash(caller, request, isolated));
     }
 
     @Override
     public void hashKv(Caller caller, HashKVRequest request, Reply<HashKVResponse> reply) {
-        refuse(reply);
+        call(reply, (member, isolated) -> member.maintenance().hashKv(caller, request, isolated));
     }
 
     @Override
     public void moveLeader(Caller caller, MoveLeaderRequest request, Reply<MoveLeaderResponse> reply) {
-        refuse(reply);
+        call(reply, (member, isolated) -> member.maintenance().moveLeader(caller, request, isolated));
+    }
+
+    @Override
+    public void downgrade(Caller caller, DowngradeRequest request, Reply<DowngradeResponse> reply) {
+        call(reply, (member, isolated) -> member.maintenance().downgrade(caller, request, isolated));
+    }
+
+    @Override
+    public void snapshot(Caller caller, Reply<PinnedImage> reply) {
+        diagnose(caller, reply, (member, isolated) -> member.maintenance().snapshot(caller, isolated));
+    }
+
+    @Override
+    public String snapshotVersion() {
+        MemberRequests member = scope.source().started();
+        return member == null ? "" : member.maintenance().snapshotVersion();
+    }
+
+    @Override
+    public boolean enabled() {
+        MemberRequests member = scope.source().serving();
+        return member == null || member.auth().enabled();
+    }
+
+    @Override
+    public void requireRoot(Caller caller, String action, Reply<String> reply) {
+        call(reply, (member, isolated) -> member.auth().requireRoot(caller, action, isolated));
+    }
+
+    @Override
+    public void authenticate(AuthenticateRequest request, Reply<AuthenticateResponse> reply) {
+        call(reply, (member, isolated) -> member.auth().authenticate(request, isolated));
+    }
+
+    @Override
+    public <T extends Message> void manage(Caller caller, Message request, T response, Reply<T> reply) {
+        call(reply, (member, isolated) -> member.auth().manage(caller, request, response, isolated));
+    }
+
+    private <T> void call(Reply<T> reply, BiConsumer<MemberRequests, Reply<T>> request) {
+        call(scope.source().serving(), new IsolatedReply<>(scope, reply), request);
+    }
+
+    /** The admin socket and the shell can inspect and back up a member that finds no quorum. */
+    private <T> void diagnose(Caller caller, Reply<T> reply, BiConsumer<MemberRequests, Reply<T>> request) {
+        RequestSource source = scope.source();
+        call(caller.isLocal() ? source.started() : source.serving(), new IsolatedReply<>(scope, reply), request);
+    }
+
+    private <T> void call(
+            @Nullable MemberRequests member, Reply<T> isolated, BiConsumer<MemberRequests, Reply<T>> request) {
+        if (member == null) {
+            isolated.failed(scope.notServing());
+        } else {
+            request.accept(member, isolated);
+        }
     }
 }

@@ -1,0 +1,117 @@
+package dev.quoin.server;
+
+import dev.quoin.api.server.AuthRequests;
+import dev.quoin.api.server.ClusterRequests;
+import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.api.server.KeyValueRequests;
+import dev.quoin.api.server.LeaseRequests;
+import dev.quoin.api.server.MaintenanceRequests;
+import dev.quoin.api.server.Member;
+import dev.quoin.api.server.V2Requests;
+import dev.quoin.api.server.WatchRequests;
+import dev.quoin.rpc.etcdserverpb.ResponseHeader;
+import dev.quoin.server.scope.Scope;
+import dev.quoin.server.scope.ScopedRequests;
+import dev.quoin.server.scope.ScopedV2;
+import dev.quoin.server.scope.ScopedWatches;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/** The member as one bundle sees it; see the package {@code scope}. */
+final class BundleMember implements Member, AutoCloseable {
+    private final MemberSupervisor supervisor;
+    private final LongSupplier warningUnaryMillis;
+    private final Scope scope;
+    private final ScopedRequests requests;
+    private final ScopedWatches watches;
+
+    BundleMember(MemberSupervisor supervisor, LongSupplier warningUnaryMillis, String bundle) {
+        this.supervisor = supervisor;
+        this.warningUnaryMillis = warningUnaryMillis;
+        this.scope = new Scope(supervisor.status, bundle);
+        this.requests = new ScopedRequests(scope);
+        this.watches = new ScopedWatches(scope);
+    }
+
+    @Override
+    public boolean serving() {
+        return supervisor.status.serving() != null;
+    }
+
+    @Override
+    public String waitingFor() {
+        return supervisor.status.waitingFor();
+    }
+
+    @Override
+    public ResponseHeader header() {
+        return supervisor.status.header();
+    }
+
+    @Override
+    public boolean hasLeader() {
+        EtcdServer server = supervisor.status.running();
+        return server != null && server.loop().leader() != 0;
+    }
+
+    @Override
+    public KeyValueRequests keyValues() {
+        return requests;
+    }
+
+    @Override
+    public LeaseRequests leases() {
+        return requests;
+    }
+
+    @Override
+    public WatchRequests watches() {
+        return watches;
+    }
+
+    @Override
+    public ClusterRequests cluster() {
+        return requests;
+    }
+
+    @Override
+    public MaintenanceRequests maintenance() {
+        return requests;
+    }
+
+    @Override
+    public AuthRequests auth() {
+        return requests;
+    }
+
+    @Override
+    public Optional<V2Requests> v2() {
+        return ScopedV2.of(scope);
+    }
+
+    @Override
+    public CompatibilityLevel level() {
+        return supervisor.status.release().level();
+    }
+
+    @Override
+    public String announcedVersion() {
+        return supervisor.status.release().version().toString();
+    }
+
+    @Override
+    public long warningUnaryMillis() {
+        return warningUnaryMillis.getAsLong();
+    }
+
+    @Override
+    public void handOver() {
+        supervisor.transferLeadership();
+    }
+
+    /** The bundle has released the member. */
+    @Override
+    public void close() {
+        scope.close();
+    }
+}

@@ -1,0 +1,113 @@
+package dev.quoin.server;
+
+import dev.quoin.rpc.etcdserverpb.ResponseHeader;
+import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.http.Versions;
+import dev.quoin.server.membership.EtcdRelease;
+import dev.quoin.server.scope.MemberRequests;
+import dev.quoin.server.scope.RequestSource;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** How far the member has come, across its restarts. Written by {@link MemberSupervisor}, read from any thread without a lock. */
+final class MemberStatus implements RequestSource {
+    private volatile @Nullable EtcdServer running;
+
+    /** The server that last served, until it is closed: its watch streams still need headers while it stops. */
+    private volatile @Nullable EtcdServer served;
+
+    private volatile ResponseHeader lastHeader = ResponseHeader.getDefaultInstance();
+    private volatile String step = "starting";
+    private volatile EtcdRelease release;
+
+    /** Null until the data directory has told it. */
+    private volatile @Nullable String clusterVersion;
+
+    MemberStatus(MemberOptions options) {
+        release = options.requestedRelease().orElse(EtcdRelease.V3_5);
+    }
+
+    /** The server from its start to the beginning of its stop, else null. */
+    @Nullable
+    EtcdServer running() {
+        return running;
+    }
+
+    @Override
+    public @Nullable MemberRequests serving() {
+        EtcdServer server = running;
+        return server != null && server.ready() ? server.requests.offered : null;
+    }
+
+    @Override
+    public @Nullable MemberRequests started() {
+        EtcdServer server = running;
+        return server == null ? null : server.requests.offered;
+    }
+
+    @Override
+    public String waitingFor() {
+        EtcdServer server = running;
+        return server == null ? step : server.waitingFor();
+    }
+
+    /** A header that is never older than one that was served. */
+    ResponseHeader header() {
+        EtcdServer server = running;
+        if (server == null || !server.ready()) {
+            server = served;
+        }
+        return server == null ? lastHeader : server.header();
+    }
+
+    /** The release that the member announces; the configured or default one until the data directory is read. */
+    EtcdRelease release() {
+        return release;
+    }
+
+    /** Empty while the versions are still to be read from the data directory. */
+    Optional<Versions> versions() {
+        EtcdServer server = running;
+        if (server != null) {
+            return Optional.of(server.versions());
+        }
+        String cluster = clusterVersion;
+        if (cluster == null && !step.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Versions(release.version().toString(), cluster == null ? "" : cluster, ""));
+    }
+
+    /** @param next what the next run waits for; the empty string if none follows */
+    void step(String next) {
+        step = next;
+    }
+
+    /** @param cluster the cluster's version, or the empty string if there is none yet */
+    void identified(EtcdRelease announced, String cluster) {
+        release = announced;
+        clusterVersion = cluster;
+    }
+
+    void started(EtcdServer server) {
+        running = server;
+    }
+
+    /** No request is admitted from now on. */
+    void stopping() {
+        EtcdServer server = running;
+        if (server != null) {
+            clusterVersion = server.versions().cluster();
+            served = server.ready() ? server : null;
+            running = null;
+        }
+    }
+
+    void closed() {
+        EtcdServer server = served;
+        if (server != null) {
+            lastHeader = server.header();
+            served = null;
+        }
+    }
+}

@@ -1,0 +1,10 @@
+package dev.quoin.server.http;
+
+/**
+ * What {@code /version} tells.
+ *
+ * @param server the version announced
+ * @param cluster the cluster's version, or the empty string
+ * @param storage the storage version, or the empty string below level 3.6
+ */
+public record Versions(String server, String cluster, String storage) {}

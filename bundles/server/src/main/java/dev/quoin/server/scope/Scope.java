@@ -1,0 +1,89 @@
+package dev.quoin.server.scope;
+
+import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.MemberException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One bundle's use of the member. Any thread. */
+public final class Scope implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Scope.class);
+
+    /** Something that the member calls until it is ended, such as a watch. */
+    interface Registration {
+        /** Removes it from the member, and tells its owner. */
+        void end();
+    }
+
+    private final RequestSource source;
+    private final String bundle;
+    private final Set<Registration> registrations = new LinkedHashSet<>();
+    private boolean closed;
+
+    /** @param bundle the bundle's name, for the log */
+    public Scope(RequestSource source, String bundle) {
+        this.source = source;
+        this.bundle = bundle;
+    }
+
+    RequestSource source() {
+        return source;
+    }
+
+    /** The requests of the serving member. */
+    MemberRequests require() throws MemberException {
+        MemberRequests member = source.serving();
+        if (member == null) {
+            throw notServing();
+        }
+        return member;
+    }
+
+    MemberException notServing() {
+        String step = source.waitingFor();
+        return step.isEmpty()
+                ? new MemberException(EtcdError.STOPPED)
+                : new MemberException(EtcdError.STOPPED, "the member is starting: " + step);
+    }
+
+    synchronized void add(Registration registration) throws MemberException {
+        if (closed) {
+            throw new MemberException(EtcdError.STOPPED);
+        }
+        registrations.add(registration);
+    }
+
+    synchronized void remove(Registration registration) {
+        registrations.remove(registration);
+    }
+
+    /** Runs code of the bundle, and returns whether it completed. */
+    boolean run(Runnable callback) {
+        try {
+            callback.run();
+            return true;
+        } catch (Throwable failure) {
+            failed(failure);
+            return false;
+        }
+    }
+
+    void failed(Throwable failure) {
+        LOG.atError().addKeyValue("bundle", bundle).setCause(failure).log("a bundle's callback failed; ended its call");
+    }
+
+    /** Ends all registrations, and refuses new ones. Requests in progress are still answered. */
+    @Override
+    public void close() {
+        List<Registration> open;
+        synchronized (this) {
+            closed = true;
+            open = List.copyOf(registrations);
+            registrations.clear();
+        }
+        open.forEach(Registration::end);
+    }
+}
