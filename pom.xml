@@ -37,6 +37,7 @@
     <module>bundles/mvcc</module>
     <module>bundles/auth</module>
     <module>bundles/server</module>
+    <module>bundles/calls</module>
     <module>bundles/endpoint</module>
     <module>bundles/peer</module>
     <module>bundles/v3</module>

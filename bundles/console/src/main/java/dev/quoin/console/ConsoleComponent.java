@@ -59,6 +59,12 @@ public final class ConsoleComponent implements HttpHandler {
         console.close();
     }
 
+    /** The page loads, and shows what the member waits for: its own calls are refused with that reason. */
+    @Override
+    public boolean waitsForMember(HttpRequest head) {
+        return false;
+    }
+
     @Override
     public void handle(HttpRequest request, HttpResponder responder) {
         if (enabled) {

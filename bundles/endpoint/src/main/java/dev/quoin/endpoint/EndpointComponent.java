@@ -3,9 +3,10 @@ package dev.quoin.endpoint;
 import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.settings.SettingsCheck;
-import dev.quoin.endpoint.absence.MissingBundles;
+import dev.quoin.calls.CallScopes;
 import io.grpc.BindableService;
 import java.util.function.BooleanSupplier;
+import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -26,18 +27,21 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class EndpointComponent implements BooleanSupplier {
     private final LiveEndpoint endpoint;
+    private final CallScopes scopes;
 
     @Activate
     public EndpointComponent(
+            BundleContext context,
             @Reference Isolation isolation,
             @Reference CallMetering calls,
-            @Reference MissingBundles missing,
+            @Reference ClientGate clients,
             @Reference HandOver handOver,
             @Reference KeptSockets sockets,
             @Reference Readiness readiness,
             @Reference FailureReport failure) {
+        scopes = new CallScopes(context);
         endpoint = new LiveEndpoint(
-                isolation.gate(), calls.metering(), handOver::begin, missing::reason, sockets, readiness, failure);
+                isolation.gate(), calls.metering(), handOver::begin, clients.gate, sockets, readiness, failure);
     }
 
     @Activate
@@ -54,18 +58,19 @@ public final class EndpointComponent implements BooleanSupplier {
     @Deactivate
     void deactivate() {
         endpoint.close();
+        scopes.close();
     }
 
     @Reference(
             cardinality = ReferenceCardinality.MULTIPLE,
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
-    void bindService(BindableService service) {
-        endpoint.services().add(service);
+    void bindService(BindableService service, ServiceReference<BindableService> reference) {
+        endpoint.services().add(service, scopes.of(reference));
     }
 
     void unbindService(BindableService service, ServiceReference<BindableService> reference) {
-        endpoint.services().remove(service, MissingBundles.without(reference));
+        endpoint.services().remove(service, scopes.absence(reference));
     }
 
     @Reference(
@@ -73,11 +78,12 @@ public final class EndpointComponent implements BooleanSupplier {
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
     void bindHandler(HttpHandler handler, ServiceReference<HttpHandler> page) {
-        endpoint.addHandler(handler, page.getProperty(HttpHandler.PATHS), page.getProperty(HttpHandler.LISTENERS));
+        endpoint.addHandler(
+                handler, scopes.of(page), page.getProperty(HttpHandler.PATHS), page.getProperty(HttpHandler.LISTENERS));
     }
 
     void unbindHandler(HttpHandler handler, ServiceReference<HttpHandler> page) {
-        endpoint.removeHandler(handler, MissingBundles.without(page));
+        endpoint.removeHandler(handler, scopes.absence(page));
     }
 
     @Reference(

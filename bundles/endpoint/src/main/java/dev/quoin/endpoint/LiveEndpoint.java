@@ -2,10 +2,12 @@ package dev.quoin.endpoint;
 
 import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.metrics.Meters;
+import dev.quoin.calls.CallScope;
+import dev.quoin.calls.ReadinessGate;
+import dev.quoin.calls.ServiceTable;
 import dev.quoin.endpoint.connection.Gate;
 import dev.quoin.endpoint.grpc.CallMeters;
 import dev.quoin.endpoint.grpc.Metering;
-import dev.quoin.endpoint.grpc.ServiceTable;
 import dev.quoin.endpoint.http.PathTable;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
@@ -27,7 +29,7 @@ final class LiveEndpoint implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LiveEndpoint.class);
     private static final int CLOSE_SECONDS_MAX = 5;
 
-    private final PathTable paths = new PathTable();
+    private final PathTable paths;
     private final Metering metering;
     private final Runnable handOver;
     private final Readiness readiness;
@@ -47,7 +49,7 @@ final class LiveEndpoint implements AutoCloseable {
      * @param metering what counts calls
      * @param handOver run before ports that are open close: the followers of a member that they cannot reach would elect
      *     another, and what they had handed to this one would be lost
-     * @param absence while it is not empty, who is gone may be back
+     * @param clients what the requests of clients pass
      * @param sockets what may keep listening when this is closed
      * @param readiness hears when all ports are open, and before they close
      * @param failure hears why they cannot be opened
@@ -56,7 +58,7 @@ final class LiveEndpoint implements AutoCloseable {
             Gate peers,
             Metering metering,
             Runnable handOver,
-            Supplier<String> absence,
+            ReadinessGate clients,
             KeptSockets sockets,
             Readiness readiness,
             FailureReport failure) {
@@ -64,9 +66,8 @@ final class LiveEndpoint implements AutoCloseable {
         this.failure = failure;
         this.handOver = handOver;
         this.metering = metering;
-        this.services = new ServiceTable(metering::register);
-        services.absentWhile(absence);
-        paths.absentWhile(absence);
+        this.services = new ServiceTable(clients, metering::register);
+        this.paths = new PathTable(clients);
         this.around = new Surroundings(paths, services, metering, peers, sockets);
     }
 
@@ -100,8 +101,8 @@ final class LiveEndpoint implements AutoCloseable {
         worker.execute(() -> reopen(next));
     }
 
-    void addHandler(HttpHandler handler, @Nullable Object handlerPaths, @Nullable Object listeners) {
-        paths.add(handler, strings(handlerPaths), Set.copyOf(strings(listeners)));
+    void addHandler(HttpHandler handler, CallScope scope, @Nullable Object handlerPaths, @Nullable Object listeners) {
+        paths.add(handler, scope, strings(handlerPaths), Set.copyOf(strings(listeners)));
     }
 
     void removeHandler(HttpHandler handler, Supplier<String> absence) {

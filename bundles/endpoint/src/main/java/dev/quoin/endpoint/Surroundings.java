@@ -1,8 +1,8 @@
 package dev.quoin.endpoint;
 
+import dev.quoin.calls.ServiceTable;
 import dev.quoin.endpoint.connection.Gate;
 import dev.quoin.endpoint.grpc.Metering;
-import dev.quoin.endpoint.grpc.ServiceTable;
 import dev.quoin.endpoint.http.PathTable;
 
 /**

@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.endpoint.MemberUrl;
+import dev.quoin.calls.ReadinessGate;
+import dev.quoin.calls.ServiceTable;
 import dev.quoin.endpoint.connection.Gate;
 import dev.quoin.endpoint.grpc.Metering;
-import dev.quoin.endpoint.grpc.ServiceTable;
 import dev.quoin.endpoint.http.PathTable;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -47,13 +48,17 @@ final class EndpointSettingsTest {
 
     @Test
     void refusesAUrlWithoutAPort() throws EndpointException {
-        PathTable paths = new PathTable();
+        PathTable paths = new PathTable(new ReadinessGate(() -> null, () -> null));
         Metering metering = new Metering();
         EndpointSettings settings = read(Map.of("listen-metrics-urls", "http://127.0.0.1"));
         assertThatThrownBy(() -> Endpoint.open(
                         settings,
                         new Surroundings(
-                                paths, new ServiceTable(metering::register), metering, new Gate(), new KeptSockets())))
+                                paths,
+                                new ServiceTable(new ReadinessGate(() -> null, () -> null), metering::register),
+                                metering,
+                                new Gate(),
+                                new KeptSockets())))
                 .isInstanceOf(EndpointException.class)
                 .hasMessageContaining("does not have the form \"host:port\": http://127.0.0.1");
     }

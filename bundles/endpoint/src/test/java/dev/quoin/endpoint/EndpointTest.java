@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.calls.CallScope;
 import dev.quoin.endpoint.grpc.CallMeters;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
@@ -58,8 +59,8 @@ final class EndpointTest {
     @Test
     void answersGrpcAndHttpOnOnePort() throws Exception {
         try (Running endpoint = new Running(Map.of())) {
-            endpoint.services.add(new HealthService());
-            endpoint.paths.add(HELLO, List.of("/hello"), Set.of("client"));
+            endpoint.services.add(new HealthService(), new CallScope());
+            endpoint.paths.add(HELLO, new CallScope(), List.of("/hello"), Set.of("client"));
             assertThat(check(endpoint.grpcPort())).isEqualTo(ServingStatus.SERVING);
             HttpResponse<String> answer = get(endpoint.grpcPort(), "/hello?name=a%20b");
             assertThat(answer.statusCode()).isEqualTo(200);
@@ -79,7 +80,7 @@ final class EndpointTest {
                 assertThatThrownBy(() -> check(channel))
                         .isInstanceOf(StatusRuntimeException.class)
                         .hasMessage("UNIMPLEMENTED: unknown service grpc.health.v1.Health");
-                endpoint.services.add(service);
+                endpoint.services.add(service, new CallScope());
                 assertThat(check(channel)).isEqualTo(ServingStatus.SERVING);
                 assertThatThrownBy(() -> ClientCalls.blockingUnaryCall(
                                 channel,
@@ -103,7 +104,7 @@ final class EndpointTest {
         try (Running endpoint = new Running(Map.of())) {
             AtomicReference<String> absence = new AtomicReference<>("dev.quoin.v3 is not running");
             HealthService service = new HealthService();
-            endpoint.services.add(service);
+            endpoint.services.add(service, new CallScope());
             endpoint.services.remove(service, absence::get);
             assertThatThrownBy(() -> check(endpoint.grpcPort()))
                     .hasMessage(
@@ -111,7 +112,7 @@ final class EndpointTest {
             absence.set("");
             assertThatThrownBy(() -> check(endpoint.grpcPort()))
                     .hasMessage("UNIMPLEMENTED: unknown service grpc.health.v1.Health");
-            endpoint.services.add(service);
+            endpoint.services.add(service, new CallScope());
             assertThat(check(endpoint.grpcPort())).isEqualTo(ServingStatus.SERVING);
         }
     }
@@ -119,16 +120,14 @@ final class EndpointTest {
     @Test
     void whoIsAwayIsUnavailableForAsLongAsThereIsAReason() throws Exception {
         try (Running endpoint = new Running(Map.of())) {
-            AtomicReference<String> reason = new AtomicReference<>("dev.quoin.v3 is not running");
-            endpoint.services.absentWhile(reason::get);
-            endpoint.paths.absentWhile(reason::get);
+            endpoint.absence = Away.stopped("dev.quoin.v3");
             assertThatThrownBy(() -> check(endpoint.grpcPort()))
                     .hasMessage(
                             "UNAVAILABLE: grpc.health.v1.Health/Check is temporarily unavailable: dev.quoin.v3 is not running");
             HttpResponse<String> answer = get(endpoint.grpcPort(), "/hello");
             assertThat(answer.statusCode()).isEqualTo(503);
             assertThat(answer.body()).isEqualTo("this path is temporarily unavailable: dev.quoin.v3 is not running\n");
-            reason.set("");
+            endpoint.absence = null;
             assertThatThrownBy(() -> check(endpoint.grpcPort()))
                     .hasMessage("UNIMPLEMENTED: unknown service grpc.health.v1.Health");
             assertThat(get(endpoint.grpcPort(), "/hello").statusCode()).isEqualTo(404);
@@ -149,7 +148,7 @@ final class EndpointTest {
     @Test
     void onlyListedOriginsGetTheHeadersOfCors() throws Exception {
         try (Running endpoint = new Running(Map.of("cors", "http://a.example,http://b.example"))) {
-            endpoint.paths.add(HELLO, List.of("/hello"), Set.of("client"));
+            endpoint.paths.add(HELLO, new CallScope(), List.of("/hello"), Set.of("client"));
             assertThat(origin(endpoint, "http://b.example").headers().firstValue("Access-Control-Allow-Origin"))
                     .hasValue("http://b.example");
             assertThat(origin(endpoint, "http://c.example").headers().firstValue("Access-Control-Allow-Origin"))
@@ -175,7 +174,7 @@ final class EndpointTest {
     @Test
     void hostThatIsNotListedIsMisdirected() throws Exception {
         try (Running endpoint = new Running(Map.of("host-whitelist", "localhost"))) {
-            endpoint.paths.add(HELLO, List.of("/hello"), Set.of("client"));
+            endpoint.paths.add(HELLO, new CallScope(), List.of("/hello"), Set.of("client"));
             HttpResponse<String> refused = get(endpoint.grpcPort(), "/hello");
             assertThat(refused.statusCode()).isEqualTo(421);
             assertThat(refused.body()).contains("CVE-2018-5702").contains("\"127.0.0.1\"");
@@ -190,7 +189,7 @@ final class EndpointTest {
     @Test
     void largeMessageIsRefused() throws Exception {
         try (Running endpoint = new Running(Map.of("max-request-bytes", 1000L))) {
-            endpoint.services.add(new KVGrpc.KVImplBase() {});
+            endpoint.services.add(new KVGrpc.KVImplBase() {}, new CallScope());
             ManagedChannel channel = channel(endpoint.grpcPort());
             try {
                 assertThatThrownBy(() -> KVGrpc.newBlockingStub(channel)
@@ -209,8 +208,8 @@ final class EndpointTest {
     @Test
     void splitListenersSpeakOneProtocolEach() throws Exception {
         try (Running endpoint = new Running(Map.of("listen-client-http-urls", "http://127.0.0.1:0"))) {
-            endpoint.services.add(new HealthService());
-            endpoint.paths.add(HELLO, List.of("/hello"), Set.of("client"));
+            endpoint.services.add(new HealthService(), new CallScope());
+            endpoint.paths.add(HELLO, new CallScope(), List.of("/hello"), Set.of("client"));
             assertThat(check(endpoint.grpcPort())).isEqualTo(ServingStatus.SERVING);
             assertThat(get(endpoint.httpPort(0), "/hello").statusCode()).isEqualTo(200);
             assertThatThrownBy(() -> get(endpoint.grpcPort(), "/hello")).isInstanceOf(IOException.class);
@@ -222,7 +221,7 @@ final class EndpointTest {
     void handlersAreKeptToTheirListeners() throws Exception {
         try (Running endpoint = new Running(
                 Map.of("listen-peer-urls", "http://127.0.0.1:0", "listen-metrics-urls", "http://127.0.0.1:0"))) {
-            endpoint.paths.add(HELLO, List.of("/hello"), Set.of("peer", "metrics"));
+            endpoint.paths.add(HELLO, new CallScope(), List.of("/hello"), Set.of("peer", "metrics"));
             assertThat(get(endpoint.httpPort(0), "/hello").statusCode()).isEqualTo(200);
             HttpResponse<String> metrics = get(endpoint.httpPort(1), "/hello");
             assertThat(metrics.statusCode()).isEqualTo(200);
@@ -236,7 +235,7 @@ final class EndpointTest {
     void listensOnASocketFile(@TempDir Path directory) throws Exception {
         Path socket = directory.resolve("localhost:1");
         try (Running endpoint = new Running(Map.of("listen-client-urls", "unix://" + socket))) {
-            endpoint.paths.add(HELLO, List.of("/hello"), Set.of("client"));
+            endpoint.paths.add(HELLO, new CallScope(), List.of("/hello"), Set.of("client"));
             try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
                 channel.write(ByteBuffer.wrap("GET /hello HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII)));
                 ByteBuffer answer = ByteBuffer.allocate(4096);
@@ -265,7 +264,7 @@ final class EndpointTest {
         ManagedChannel channel;
         Iterator<HealthCheckResponse> stream;
         try (Running endpoint = new Running(Map.of())) {
-            endpoint.services.add(new HealthService());
+            endpoint.services.add(new HealthService(), new CallScope());
             channel = channel(endpoint.grpcPort());
             stream = HealthGrpc.newBlockingStub(channel).watch(HealthCheckRequest.getDefaultInstance());
             assertThat(stream.next().getStatus()).isEqualTo(ServingStatus.SERVING);
@@ -299,7 +298,7 @@ final class EndpointTest {
                 }
             });
         };
-        endpoint.paths.add(answersForEver, List.of("/stream"), Set.of("client"));
+        endpoint.paths.add(answersForEver, new CallScope(), List.of("/stream"), Set.of("client"));
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), endpoint.grpcPort())) {
             socket.getOutputStream()
                     .write("GET /stream HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -338,7 +337,7 @@ final class EndpointTest {
         String labels = "[grpc_method, Check, grpc_service, grpc.health.v1.Health, grpc_type, unary]";
         try (Running endpoint = new Running(Map.of())) {
             endpoint.metering.use(new CallMeters(meters, true, System::nanoTime));
-            endpoint.services.add(new HealthService());
+            endpoint.services.add(new HealthService(), new CallScope());
             assertThat(meters.values()).containsEntry("grpc_server_started_total" + labels, 0L);
             assertThat(meters.values()).hasSize(2 + 2 * (4 + 17));
             check(endpoint.grpcPort());

@@ -3,6 +3,7 @@ package dev.quoin.endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.calls.CallScope;
 import dev.quoin.endpoint.tls.TestAuthority;
 import dev.quoin.env.fixture.Ports;
 import dev.quoin.rpc.grpc.health.HealthGrpc;
@@ -127,7 +128,8 @@ final class EndpointTlsTest {
         String[] seen = new String[1];
         try (Running endpoint = open()) {
             endpoint.services.remove(service, () -> "");
-            endpoint.services.add(() -> ServerInterceptors.intercept(service, new SessionReader(seen)));
+            endpoint.services.add(
+                    () -> ServerInterceptors.intercept(service, new SessionReader(seen)), new CallScope());
             check(endpoint, "client");
         }
         assertThat(seen[0]).contains("CN=alice");
@@ -304,9 +306,10 @@ final class EndpointTlsTest {
 
     private Running open() throws EndpointException {
         Running endpoint = new Running(flags);
-        endpoint.services.add(service);
+        endpoint.services.add(service, new CallScope());
         endpoint.paths.add(
                 (request, responder) -> responder.respond(200, "text/plain", "name=" + request.commonName()),
+                new CallScope(),
                 List.of("/name"),
                 Set.of("client"));
         return endpoint;

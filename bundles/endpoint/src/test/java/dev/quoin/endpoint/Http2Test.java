@@ -9,6 +9,7 @@ import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.HttpUpload;
 import dev.quoin.api.endpoint.StreamingHttpHandler;
+import dev.quoin.calls.CallScope;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -56,7 +57,7 @@ final class Http2Test {
     @BeforeEach
     void connect() throws Exception {
         endpoint = new Running(Map.of("host-whitelist", "allowed", "cors", "http://page"));
-        endpoint.services.add(new HealthService());
+        endpoint.services.add(new HealthService(), new CallScope());
         route(
                 "/echo",
                 (request, responder) ->
@@ -167,7 +168,7 @@ final class Http2Test {
     }
 
     private void route(String path, HttpHandler handler) {
-        endpoint.paths.add(handler, List.of(path), Set.of("client"));
+        endpoint.paths.add(handler, new CallScope(), List.of(path), Set.of("client"));
     }
 
     private static Http2Headers head(String method, String path) {

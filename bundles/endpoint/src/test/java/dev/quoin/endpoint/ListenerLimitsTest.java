@@ -5,13 +5,15 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.calls.CallScope;
+import dev.quoin.calls.ReadinessGate;
+import dev.quoin.calls.ServiceTable;
 import dev.quoin.endpoint.connection.ConnectionLimit;
 import dev.quoin.endpoint.connection.Gate;
 import dev.quoin.endpoint.connection.TransferLimits;
 import dev.quoin.endpoint.grpc.CallLimits;
 import dev.quoin.endpoint.grpc.GrpcListener;
 import dev.quoin.endpoint.grpc.Metering;
-import dev.quoin.endpoint.grpc.ServiceTable;
 import dev.quoin.rpc.grpc.health.HealthGrpc;
 import dev.quoin.rpc.health.HealthCheckRequest;
 import dev.quoin.rpc.health.HealthCheckResponse.ServingStatus;
@@ -59,8 +61,8 @@ final class ListenerLimitsTest {
     void largeGrpcRequestsAreRefusedWhileOthersHoldTheBudget() throws Exception {
         TransferLimits limits = TransferLimits.clients(1 << 20, 8 << 20);
         Metering metering = new Metering();
-        ServiceTable services = new ServiceTable(metering::register);
-        services.add(new HealthService());
+        ServiceTable services = new ServiceTable(new ReadinessGate(() -> null, () -> null), metering::register);
+        services.add(new HealthService(), new CallScope());
         try (EventLoops loops = EventLoops.start()) {
             ConnectionLimit connections = new ConnectionLimit("client", 10, new Gate());
             Server server = new GrpcListener(

@@ -3,6 +3,8 @@ package dev.quoin.endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.endpoint.HttpHandler;
+import dev.quoin.calls.CallScope;
+import dev.quoin.calls.ReadinessGate;
 import dev.quoin.endpoint.connection.Gate;
 import dev.quoin.endpoint.grpc.Metering;
 import dev.quoin.env.fixture.Ports;
@@ -48,7 +50,13 @@ final class LiveEndpointTest {
 
     private LiveEndpoint open(KeptSockets sockets) {
         return new LiveEndpoint(
-                new Gate(), new Metering(), () -> handOver.get().run(), () -> "", sockets, new Readiness(), report);
+                new Gate(),
+                new Metering(),
+                () -> handOver.get().run(),
+                new ReadinessGate(() -> null, () -> null),
+                sockets,
+                new Readiness(),
+                report);
     }
 
     @Test
@@ -78,7 +86,7 @@ final class LiveEndpointTest {
     void handlerIsServedOnItsListeners() throws Exception {
         int port = Ports.free();
         HttpHandler handler = (request, responder) -> responder.respond(200, "text/plain", "x");
-        endpoint.addHandler(handler, "/one", new String[] {"client"});
+        endpoint.addHandler(handler, new CallScope(), "/one", new String[] {"client"});
         endpoint.configure(Running.config(Map.of("listen-client-urls", url(port))));
         assertThat(status(port, "/one")).isEqualTo(200);
         endpoint.removeHandler(handler, () -> "");
@@ -135,13 +143,13 @@ final class LiveEndpointTest {
     @Test
     void metersComeAndGo() {
         CountingMeters meters = new CountingMeters();
-        endpoint.services().add(new HealthService());
+        endpoint.services().add(new HealthService(), new CallScope());
         endpoint.configure(Running.config(Map.of("listen-client-urls", "http://127.0.0.1:0")));
         endpoint.measure(meters);
         assertThat(meters.values()).isNotEmpty();
         endpoint.measureNoMore(meters);
         int before = meters.values().size();
-        endpoint.services().add(new HealthService());
+        endpoint.services().add(new HealthService(), new CallScope());
         assertThat(meters.values()).hasSize(before);
     }
 

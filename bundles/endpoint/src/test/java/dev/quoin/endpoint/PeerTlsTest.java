@@ -3,6 +3,7 @@ package dev.quoin.endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.calls.CallScope;
 import dev.quoin.endpoint.tls.TestAuthority;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
@@ -161,6 +162,7 @@ final class PeerTlsTest {
         try (Running endpoint = new Running(flags)) {
             endpoint.paths.add(
                     (request, responder) -> responder.respond(200, "text/plain", "hello"),
+                    new CallScope(),
                     List.of("/hello"),
                     Set.of("peer"));
             return ask(endpoint.httpPort(0), tls);

@@ -1,8 +1,11 @@
 package dev.quoin.endpoint;
 
+import dev.quoin.api.operations.Absence;
+import dev.quoin.api.server.Member;
+import dev.quoin.calls.ReadinessGate;
+import dev.quoin.calls.ServiceTable;
 import dev.quoin.endpoint.connection.Gate;
 import dev.quoin.endpoint.grpc.Metering;
-import dev.quoin.endpoint.grpc.ServiceTable;
 import dev.quoin.endpoint.http.PathTable;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
@@ -10,9 +13,14 @@ import java.util.Map;
 
 /** An open endpoint with its tables. */
 final class Running implements AutoCloseable {
-    final PathTable paths = new PathTable();
+    static final int WAITING_BYTES_MAX = 256 << 10;
+
+    volatile Member member;
+    volatile Absence absence;
+    final ReadinessGate gate = new ReadinessGate(() -> member, () -> absence, WAITING_BYTES_MAX);
+    final PathTable paths = new PathTable(gate);
     final Metering metering = new Metering();
-    final ServiceTable services = new ServiceTable(metering::register);
+    final ServiceTable services = new ServiceTable(gate, metering::register);
     private final Endpoint endpoint;
 
     /** Settings by flag name; listens for clients alone, on a free port of the loopback, unless told otherwise. */

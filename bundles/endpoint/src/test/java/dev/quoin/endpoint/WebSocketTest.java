@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.WebSocket;
+import dev.quoin.calls.CallScope;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -34,7 +35,8 @@ final class WebSocketTest {
     @BeforeEach
     void listen() throws Exception {
         endpoint = new Running(Map.of("max-request-bytes", 0L));
-        endpoint.paths.add((request, responder) -> echo(responder), List.of("/echo"), Set.of("client"));
+        endpoint.paths.add(
+                (request, responder) -> echo(responder), new CallScope(), List.of("/echo"), Set.of("client"));
     }
 
     @AfterEach

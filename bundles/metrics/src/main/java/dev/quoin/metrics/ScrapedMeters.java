@@ -50,6 +50,12 @@ public final class ScrapedMeters implements Meters, HttpHandler {
         return registry.histogram(name, help, bounds, labels);
     }
 
+    /** Metrics are scraped while the member starts. */
+    @Override
+    public boolean waitsForMember(HttpRequest head) {
+        return false;
+    }
+
     @Override
     public void handle(HttpRequest request, HttpResponder responder) {
         page.answer(request, responder);

@@ -2,9 +2,11 @@ package dev.quoin.endpoint;
 
 import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.PeerTls;
+import dev.quoin.calls.CallScope;
+import dev.quoin.calls.ReadinessGate;
+import dev.quoin.calls.ServiceTable;
 import dev.quoin.endpoint.connection.Gate;
 import dev.quoin.endpoint.grpc.Metering;
-import dev.quoin.endpoint.grpc.ServiceTable;
 import dev.quoin.endpoint.http.PathTable;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
@@ -24,12 +26,12 @@ public final class PeerPort implements AutoCloseable {
 
     /** Listens by these flags, and serves the handler below {@code /raft}. */
     public static PeerPort open(HttpHandler handler, Map<String, Object> flags) {
-        PathTable paths = new PathTable();
-        paths.add(handler, List.of("/raft", "/raft/"), Set.of("peer"));
+        PathTable paths = new PathTable(new ReadinessGate(() -> null, () -> null));
+        paths.add(handler, new CallScope(), List.of("/raft", "/raft/"), Set.of("peer"));
         Metering metering = new Metering();
         try {
             Gate gate = new Gate();
-            ServiceTable services = new ServiceTable(metering::register);
+            ServiceTable services = new ServiceTable(new ReadinessGate(() -> null, () -> null), metering::register);
             return new PeerPort(
                     Endpoint.open(
                             EndpointSettings.read(config(flags)),

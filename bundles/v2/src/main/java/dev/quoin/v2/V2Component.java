@@ -5,6 +5,7 @@ import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.metrics.RelayedMeters;
+import dev.quoin.api.operations.Absence;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.v2.cluster.LogLevelHandler;
@@ -19,7 +20,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** Puts the v2 API on the client listeners. It stays there, and answers 503, while the member is away. */
+/** Puts the v2 API on the client listeners. It stays there while the member is away. */
 @Component(
         configurationPid = {
             V2Config.ENDPOINT_PID + SettingsCheck.EFFECTIVE,
@@ -40,10 +41,13 @@ public final class V2Component implements HttpHandler {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable Member member;
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
+    private volatile @Nullable Absence absence;
+
     @Activate
     public V2Component(@Reference ConfigurationAdmin configurations, V2Config config) {
         settings = V2Settings.of(config);
-        routes = new V2Routes(meters, new LogLevelHandler(configurations));
+        routes = new V2Routes(meters, new LogLevelHandler(configurations), () -> absence);
     }
 
     @Modified

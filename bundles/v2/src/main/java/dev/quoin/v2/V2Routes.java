@@ -3,6 +3,7 @@ package dev.quoin.v2;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.metrics.Meters;
+import dev.quoin.api.operations.Absence;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.Member;
@@ -23,6 +24,7 @@ import dev.quoin.v2.store.KeyStore;
 import dev.quoin.v2.store.TreeStore;
 import dev.quoin.v2.v2v3.V3Store;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Hands each request to the handler of its path. */
@@ -37,8 +39,13 @@ final class V2Routes implements AutoCloseable {
     private final AuthHandler auth = new AuthHandler();
     private final KeysHandler keys;
     private final LogLevelHandler logLevel;
+    private final Supplier<@Nullable Absence> absence;
 
-    V2Routes(Meters meters, LogLevelHandler logLevel) {
+    /** Whether the last member served v2 by its level. */
+    private volatile boolean served;
+
+    V2Routes(Meters meters, LogLevelHandler logLevel, Supplier<@Nullable Absence> absence) {
+        this.absence = absence;
         this.keys = new KeysHandler(meters);
         this.logLevel = logLevel;
     }
@@ -53,13 +60,17 @@ final class V2Routes implements AutoCloseable {
             }
             return;
         }
-        if (!settings.serves(member)) {
+        boolean serves = settings.serves(member) || (member == null && served);
+        if (served != serves) {
+            served = serves;
+        }
+        if (!serves) {
             exchange.notFound();
             return;
         }
         V2Requests v2 = member == null ? null : member.v2().orElse(null);
         if (member == null || v2 == null) {
-            unavailable(exchange, EtcdError.STOPPED.text());
+            notServing(exchange);
         } else if (request.body().length > 0 && !exchange.reserve(2L * request.body().length)) {
             unavailable(exchange, MemoryBudget.EXHAUSTED);
         } else {
@@ -88,11 +99,22 @@ final class V2Routes implements AutoCloseable {
         }
     }
 
+    /** A member that needs an operator says so. One that only stops closes the connection, so that the client fails over. */
+    private void notServing(Exchange exchange) {
+        Absence known = absence.get();
+        String reason = known == null || known.replacing() ? "" : known.reason();
+        if (reason.isEmpty()) {
+            exchange.abort();
+        } else {
+            unavailable(exchange, EtcdError.STOPPED.text() + ": " + reason);
+        }
+    }
+
     private static void unavailable(Exchange exchange, String reason) {
         if (within(exchange.request().path(), KeysHandler.PATH)) {
             KeyErrors.unavailable(exchange, reason);
         } else {
-            exchange.fail(new HttpError(503, reason));
+            exchange.error(new HttpError(503, reason));
         }
     }
 

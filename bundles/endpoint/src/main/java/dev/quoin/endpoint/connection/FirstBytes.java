@@ -1,11 +1,14 @@
 package dev.quoin.endpoint.connection;
 
+import dev.quoin.calls.ReadinessGate;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -19,12 +22,20 @@ import org.slf4j.LoggerFactory;
 /**
  * Waits for TLS, asks whether the client may come in, and looks at the first bytes: HTTP/2 begins with {@code PRI}, as no
  * method of HTTP/1.1 does. Then it hands the connection over and leaves the pipeline.
+ *
+ * <p>While the member starts, HTTP/2 begins only when the client sends a request. A gRPC client sends none before it has the
+ * server's settings, so it keeps using the other members, as it does while etcd starts. HTTP clients do not wait for them.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a close that fails leaves nothing to do
 public final class FirstBytes extends ByteToMessageDecoder {
     private static final Logger LOG = LoggerFactory.getLogger(FirstBytes.class);
     private static final byte[] HTTP2 = {'P', 'R', 'I'};
     private static final int SILENCE_SECONDS_MAX = 60;
+    private static final int PREFACE_BYTES =
+            Http2CodecUtil.connectionPrefaceBuf().readableBytes();
+
+    /** More than any client sends before its first request. */
+    private static final int SETUP_BYTES_MAX = 1 << 10;
 
     private final Protocols protocols;
     private final @Nullable TlsAdmission admission;
@@ -32,6 +43,7 @@ public final class FirstBytes extends ByteToMessageDecoder {
     private boolean admitted;
     private @Nullable SSLSession session;
     private @Nullable ScheduledFuture<?> silence;
+    private ReadinessGate.@Nullable Waiter waiter;
 
     /** {@code admission} is null on a listener without TLS; {@code connections} is what every connection passes. */
     public FirstBytes(Protocols protocols, @Nullable TlsAdmission admission, ConnectionLimit connections) {
@@ -58,6 +70,9 @@ public final class FirstBytes extends ByteToMessageDecoder {
     protected void handlerRemoved0(ChannelHandlerContext ctx) {
         if (silence != null) {
             silence.cancel(false);
+        }
+        if (waiter != null) {
+            waiter.cancel();
         }
     }
 
@@ -108,8 +123,11 @@ public final class FirstBytes extends ByteToMessageDecoder {
         }
         admitted = true;
         session = established;
+        decodeAgain(ctx);
+    }
+
+    private void decodeAgain(ChannelHandlerContext ctx) {
         try {
-            // Runs decode over what came in meanwhile.
             channelRead(ctx, Unpooled.EMPTY_BUFFER);
         } catch (Exception e) {
             ctx.fireExceptionCaught(e);
@@ -121,8 +139,31 @@ public final class FirstBytes extends ByteToMessageDecoder {
             refuse(ctx, in);
             return;
         }
-        protocols.startHttp2(ctx, session);
-        ctx.pipeline().remove(this);
+        ReadinessGate gate = protocols.gate();
+        if (gate == null || !gate.closedToConnections() || hasRequest(in)) {
+            protocols.startHttp2(ctx, session);
+            ctx.pipeline().remove(this);
+        } else if (waiter == null) {
+            waiter = gate.hold(ctx.executor(), in.capacity(), gate::closedToConnections, () -> {
+                waiter = null;
+                decodeAgain(ctx);
+            });
+            if (waiter == null) {
+                refuse(ctx, in);
+            }
+        }
+    }
+
+    /** Whether a HEADERS frame has begun after the connection preface. */
+    private static boolean hasRequest(ByteBuf in) {
+        int at = in.readerIndex() + PREFACE_BYTES;
+        while (at + Http2CodecUtil.FRAME_HEADER_LENGTH <= in.writerIndex()) {
+            if (in.getByte(at + 3) == Http2FrameTypes.HEADERS) {
+                return true;
+            }
+            at += Http2CodecUtil.FRAME_HEADER_LENGTH + in.getUnsignedMedium(at);
+        }
+        return in.readableBytes() > SETUP_BYTES_MAX;
     }
 
     private void http1(ChannelHandlerContext ctx, ByteBuf in) {

@@ -1,5 +1,6 @@
 package dev.quoin.endpoint.connection;
 
+import dev.quoin.calls.ReadinessGate;
 import io.netty.channel.ChannelHandlerContext;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,11 @@ public interface Protocols {
 
     /** Whether this listener speaks HTTP/1.1. */
     boolean http1();
+
+    /** What gRPC connections wait for; null on a listener without gRPC. */
+    default @Nullable ReadinessGate gate() {
+        return null;
+    }
 
     /**
      * Adds handlers for HTTP/2 behind that of the context, which is removed afterwards and replays what it has read.

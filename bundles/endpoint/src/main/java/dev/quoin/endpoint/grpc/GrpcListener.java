@@ -1,5 +1,6 @@
 package dev.quoin.endpoint.grpc;
 
+import dev.quoin.calls.ServiceTable;
 import dev.quoin.endpoint.connection.ConnectionLimit;
 import dev.quoin.endpoint.connection.TlsAdmission;
 import dev.quoin.endpoint.connection.TransferLimits;
@@ -52,7 +53,7 @@ public final class GrpcListener {
             @Nullable TlsAdmission admission,
             @Nullable HttpPipeline http) {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address)
-                .protocolNegotiator(new OnePort(admission, http, connections, transfers))
+                .protocolNegotiator(new OnePort(admission, http, connections, transfers, services.gate()))
                 .channelFactory(channels)
                 .bossEventLoopGroup(loops)
                 .workerEventLoopGroup(loops)

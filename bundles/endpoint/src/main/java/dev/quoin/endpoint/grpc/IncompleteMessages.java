@@ -1,5 +1,6 @@
 package dev.quoin.endpoint.grpc;
 
+import dev.quoin.calls.ReadinessGate;
 import dev.quoin.endpoint.connection.Reservation;
 import dev.quoin.endpoint.connection.StallTimer;
 import dev.quoin.endpoint.connection.TransferLimits;
@@ -15,9 +16,10 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the bytes of gRPC request messages that have not arrived whole. grpc-java keeps them in direct memory, which the
+ * Counts the bytes of gRPC request messages that have not arrived whole, or whose call waits at the gate. grpc-java keeps them in direct memory, which the
  * peer connections need too, and limits neither their number nor their time. Confined to the connection's event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a write that fails closes its stream or the connection
@@ -25,27 +27,32 @@ final class IncompleteMessages extends Http2FrameListenerDecorator {
     /** A flag and a length stand before each message. */
     private static final int PREFIX_BYTES = 5;
 
+    /** The objects that keep a frame: a client may send one byte at a time. */
+    private static final int FRAME_OVERHEAD_BYTES = 128;
+
     private final Http2ConnectionHandler handler;
     private final TransferLimits limits;
+    private final ReadinessGate gate;
     private final Http2Connection.PropertyKey key;
 
-    private IncompleteMessages(Http2ConnectionHandler handler, TransferLimits limits) {
+    private IncompleteMessages(Http2ConnectionHandler handler, TransferLimits limits, ReadinessGate gate) {
         super(handler.decoder().frameListener());
+        this.gate = gate;
         this.handler = handler;
         this.limits = limits;
         this.key = handler.connection().newKey();
     }
 
     /** Puts a counter before the handler's listener. */
-    static void install(Http2ConnectionHandler handler, TransferLimits limits) {
-        IncompleteMessages counter = new IncompleteMessages(handler, limits);
+    static void install(Http2ConnectionHandler handler, TransferLimits limits, ReadinessGate gate) {
+        IncompleteMessages counter = new IncompleteMessages(handler, limits, gate);
         handler.decoder().frameListener(counter);
         handler.connection().addListener(new Http2ConnectionAdapter() {
             @Override
             public void onStreamClosed(Http2Stream stream) {
                 Position position = stream.removeProperty(counter.key);
                 if (position != null) {
-                    position.release();
+                    position.close();
                 }
             }
         });
@@ -56,7 +63,7 @@ final class IncompleteMessages extends Http2FrameListenerDecorator {
             throws Http2Exception {
         Http2Stream stream = handler.connection().stream(id);
         Position position = stream.getProperty(key);
-        if (position == null && !isOneMessage(data)) {
+        if (position == null && (!isOneMessage(data) || gate.closed())) {
             position = new Position(ctx, stream);
             stream.setProperty(key, position);
         }
@@ -77,6 +84,7 @@ final class IncompleteMessages extends Http2FrameListenerDecorator {
         private final Http2Stream stream;
         private final Reservation held = new Reservation(limits.requests());
         private final StallTimer timer;
+        private ReadinessGate.@Nullable Waiter waiter;
         private int prefixSeen;
         private long missing;
         private boolean refused;
@@ -88,12 +96,16 @@ final class IncompleteMessages extends Http2FrameListenerDecorator {
             this.timer = new StallTimer(
                     ctx.executor(),
                     () -> limits.requests().scarce() ? limits.stallMillis(limits.requests()) : Long.MAX_VALUE,
-                    () -> refuse("timed out reading the request"));
+                    () -> refuse(Status.Code.RESOURCE_EXHAUSTED, "timed out reading the request"));
         }
 
         /** Returns false if the call is refused. */
         boolean advance(ByteBuf data) {
             if (refused) {
+                return false;
+            }
+            if (gate.closed() && !waitAtGate(data.readableBytes())) {
+                refuse(Status.Code.UNAVAILABLE, ReadinessGate.FULL);
                 return false;
             }
             int begun = data.readerIndex();
@@ -116,21 +128,36 @@ final class IncompleteMessages extends Http2FrameListenerDecorator {
             if (prefixSeen > 0) {
                 timer.restart();
                 if (!held.grow(data.writerIndex() - begun)) {
-                    refuse("too many large requests are being received; try again");
+                    refuse(Status.Code.RESOURCE_EXHAUSTED, "too many large requests are being received; try again");
                 }
             }
             return !refused;
         }
 
-        void release() {
+        /** Counts bytes until the gate opens; false if there is no room. */
+        private boolean waitAtGate(int bytes) {
+            if (waiter == null) {
+                waiter = gate.hold(ctx.executor(), 0, gate::closed, () -> waiter = null);
+            }
+            return waiter != null && waiter.grow(bytes + FRAME_OVERHEAD_BYTES);
+        }
+
+        void close() {
+            release();
+            if (waiter != null) {
+                waiter.cancel();
+            }
+        }
+
+        private void release() {
             timer.cancel();
             held.release();
         }
 
         /** Later, because the decoder may be in the middle of a frame of this stream. */
-        private void refuse(String reason) {
+        private void refuse(Status.Code code, String reason) {
             refused = true;
-            release();
+            close();
             ctx.executor().execute(() -> {
                 if (stream.getProperty(key) == null) {
                     return;
@@ -139,7 +166,8 @@ final class IncompleteMessages extends Http2FrameListenerDecorator {
                     // To grpc-java the client has cancelled the call.
                     listener.onRstStreamRead(ctx, stream.id(), Http2Error.CANCEL.code());
                     if (stream.state().localSideOpen()) {
-                        handler.encoder().writeHeaders(ctx, stream.id(), trailers(reason), 0, true, ctx.newPromise());
+                        handler.encoder()
+                                .writeHeaders(ctx, stream.id(), trailers(code, reason), 0, true, ctx.newPromise());
                     }
                     handler.resetStream(ctx, stream.id(), Http2Error.NO_ERROR.code(), ctx.newPromise());
                     handler.flush(ctx);
@@ -149,13 +177,12 @@ final class IncompleteMessages extends Http2FrameListenerDecorator {
             });
         }
 
-        private Http2Headers trailers(String reason) {
+        private Http2Headers trailers(Status.Code code, String reason) {
             Http2Headers trailers = new DefaultHttp2Headers();
             if (!stream.isHeadersSent()) {
                 trailers.status("200").set("content-type", "application/grpc");
             }
-            return trailers.setInt("grpc-status", Status.Code.RESOURCE_EXHAUSTED.value())
-                    .set("grpc-message", reason);
+            return trailers.setInt("grpc-status", code.value()).set("grpc-message", reason);
         }
     }
 }

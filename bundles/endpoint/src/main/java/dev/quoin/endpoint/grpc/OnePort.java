@@ -1,5 +1,6 @@
 package dev.quoin.endpoint.grpc;
 
+import dev.quoin.calls.ReadinessGate;
 import dev.quoin.endpoint.connection.ConnectionLimit;
 import dev.quoin.endpoint.connection.FirstBytes;
 import dev.quoin.endpoint.connection.Protocols;
@@ -29,13 +30,16 @@ final class OnePort implements InternalProtocolNegotiator.ProtocolNegotiator {
     private final @Nullable HttpPipeline http;
     private final ConnectionLimit connections;
     private final TransferLimits limits;
+    private final ReadinessGate gate;
 
     /** {@code http} is null on a listener that speaks gRPC alone. */
     OnePort(
             @Nullable TlsAdmission admission,
             @Nullable HttpPipeline http,
             ConnectionLimit connections,
-            TransferLimits limits) {
+            TransferLimits limits,
+            ReadinessGate gate) {
+        this.gate = gate;
         this.limits = limits;
         this.admission = admission;
         this.http = http;
@@ -73,8 +77,13 @@ final class OnePort implements InternalProtocolNegotiator.ProtocolNegotiator {
         }
 
         @Override
+        public @Nullable ReadinessGate gate() {
+            return gate;
+        }
+
+        @Override
         public void startHttp2(ChannelHandlerContext ctx, @Nullable SSLSession session) {
-            IncompleteMessages.install(connection, limits);
+            IncompleteMessages.install(connection, limits, gate);
             if (http != null) {
                 http.shareHttp2(connection, ctx.channel(), session);
             }

@@ -58,13 +58,18 @@ final class HttpExchange implements HttpResponder {
     static void runGuarded(Runnable task) {
         try {
             task.run();
-        } catch (RuntimeException | LinkageError e) {
+        } catch (RuntimeException | Error e) {
             LOG.error("a callback of an HTTP handler failed", e);
         }
     }
 
     boolean answered() {
         return answered.get();
+    }
+
+    /** Whether the handler has given the whole response. */
+    boolean ended() {
+        return ended.get();
     }
 
     /** The socket that this request was upgraded to, if it was. */

@@ -2,11 +2,14 @@ package dev.quoin.endpoint.http;
 
 import dev.quoin.api.endpoint.HttpUpload;
 import dev.quoin.api.endpoint.StreamingHttpHandler;
+import dev.quoin.calls.CallScope;
+import dev.quoin.calls.ReadinessGate;
 import dev.quoin.endpoint.connection.Reservation;
 import dev.quoin.endpoint.connection.StallTimer;
 import dev.quoin.endpoint.connection.TransferLimits;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
+import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One request from its head to the end of its body, over any transport. The body is collected within the listener's limits,
- * or handed on in parts to a {@link StreamingHttpHandler}. Confined to the connection's event loop.
+ * or handed on in parts to a {@link StreamingHttpHandler}. While the request waits for the member, its body is collected. Confined to the connection's event loop.
  */
-final class IncomingRequest {
+final class IncomingRequest implements CallScope.Call {
     private static final String BUSY = "too many large requests are being received; try again\n";
     /** What a part costs beyond its bytes: a client may send one byte at a time. */
     private static final int PART_OVERHEAD_BYTES = 32;
@@ -27,10 +30,13 @@ final class IncomingRequest {
     private final TransferLimits limits;
     private final HttpExchange exchange;
     private final Router router;
+    private final ReadinessGate gate;
     private final Reservation held;
     private final StallTimer timer;
     private final List<byte[]> parts = new ArrayList<>(1);
     private @Nullable UploadFlow upload;
+    private ReadinessGate.@Nullable Waiter waiter;
+    private @Nullable CallScope scope;
     private long size;
     private boolean complete;
     private boolean closed;
@@ -40,7 +46,8 @@ final class IncomingRequest {
         this.head = head;
         this.limits = site.limits();
         this.exchange = new HttpExchange(site, transport, head, this::responseBegun);
-        this.router = new Router(site, transport, head, exchange);
+        this.router = new Router(site, transport, head, exchange, this::enter);
+        this.gate = site.paths().gate();
         this.held = new Reservation(limits.requests());
         this.timer = new StallTimer(
                 transport.channel().eventLoop(), () -> limits.stallMillis(limits.requests()), this::stalled);
@@ -79,19 +86,53 @@ final class IncomingRequest {
     boolean begin() {
         if (!held.grow(size(head))) {
             exchange.fail(503, BUSY);
-        } else if (router.admit()) {
-            HttpUpload receiver = router.beginUpload();
-            if (receiver != null) {
-                upload = new UploadFlow(transport, receiver, new Reservation(limits.requests()), this::resumed);
-                if (closed) {
-                    upload.abort(new IOException("answered before the end"));
-                }
-            } else if (HttpUtil.getContentLength(head, 0L) > limits.bodyBytesMax()) {
-                tooLarge();
-            }
+        } else if (router.admit() && !waitsAtGate()) {
+            route();
         }
         watch();
         return !exchange.answered();
+    }
+
+    /** Returns true if the request waits from now on, or has been answered. */
+    private boolean waitsAtGate() {
+        if (router.waits()) {
+            waiter = gate.hold(loop(), held.bytes(), router::waits, this::passGate);
+            if (waiter == null) {
+                exchange.fail(503, ReadinessGate.FULL + "\n");
+            }
+        }
+        return waiter != null || exchange.answered();
+    }
+
+    private void passGate() {
+        waiter = null;
+        if (!exchange.answered()) {
+            route();
+            watch();
+        }
+    }
+
+    /** Hands on as much of the body as has been collected. */
+    private void route() {
+        // Before the handler is called: a response releases the parts.
+        List<byte[]> collected = List.copyOf(parts);
+        HttpUpload receiver = router.beginUpload();
+        if (receiver != null) {
+            parts.clear();
+            held.shrink(size);
+            UploadFlow flow = new UploadFlow(transport, receiver, new Reservation(limits.requests()), this::resumed);
+            upload = flow;
+            if (closed) {
+                flow.abort(new IOException("answered before the end"));
+            }
+            for (int i = 0; i < collected.size(); i++) {
+                flow.part(collected.get(i), complete && i == collected.size() - 1);
+            }
+        } else if (HttpUtil.getContentLength(head, 0L) > limits.bodyBytesMax()) {
+            tooLarge();
+        } else if (complete && !exchange.answered()) {
+            router.dispatch(body());
+        }
     }
 
     /** The next bytes of the body. */
@@ -125,6 +166,35 @@ final class IncomingRequest {
             upload.abort(new IOException(responded ? "answered before the end" : "unexpected EOF"));
         }
         exchange.disconnected();
+        if (scope != null) {
+            scope.leave(this);
+        }
+    }
+
+    private boolean enter(CallScope ofHandler) {
+        scope = ofHandler;
+        return ofHandler.enter(this);
+    }
+
+    @Override
+    public EventExecutor loop() {
+        return transport.channel().eventLoop();
+    }
+
+    /** A handler ends its streams itself when it is deactivated, with a last word to the client. */
+    @Override
+    public boolean drains() {
+        return true;
+    }
+
+    @Override
+    public void end() {
+        if (!exchange.ended()) {
+            transport.abort();
+            close(false);
+        } else if (scope != null) {
+            scope.leave(this);
+        }
     }
 
     private void collect(byte[] bytes) {
@@ -133,9 +203,11 @@ final class IncomingRequest {
             tooLarge();
         } else if (!held.grow(bytes.length + PART_OVERHEAD_BYTES)) {
             exchange.fail(503, BUSY);
+        } else if (waiter != null && !waiter.grow(bytes.length + PART_OVERHEAD_BYTES)) {
+            exchange.fail(503, ReadinessGate.FULL + "\n");
         } else {
             parts.add(bytes);
-            if (complete) {
+            if (complete && waiter == null && !waitsAtGate()) {
                 router.dispatch(body());
             }
         }
@@ -178,6 +250,10 @@ final class IncomingRequest {
     }
 
     private void release() {
+        if (waiter != null) {
+            waiter.cancel();
+            waiter = null;
+        }
         parts.clear();
         held.release();
     }

@@ -1,7 +1,9 @@
 package dev.quoin.endpoint.http;
 
 import dev.quoin.api.endpoint.HttpHandler;
-import dev.quoin.endpoint.absence.Departures;
+import dev.quoin.calls.CallScope;
+import dev.quoin.calls.Departures;
+import dev.quoin.calls.ReadinessGate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * handlers for one path the earlier one answers, and the later one when it has gone.
  */
 public final class PathTable {
-    private record Entry(HttpHandler handler, List<String> paths, Set<String> listeners) {
+    /** A handler, and the scope of its requests. */
+    record Entry(HttpHandler handler, CallScope scope, List<String> paths, Set<String> listeners) {
         List<String> names() {
             return listeners.stream()
                     .flatMap(listener -> paths.stream().map(path -> listener + path))
@@ -25,14 +28,25 @@ public final class PathTable {
 
     private final List<Entry> entries = new ArrayList<>();
     /** Listener to path to handler; replaced, never changed. */
-    private volatile Map<String, Map<String, HttpHandler>> table = Map.of();
+    private volatile Map<String, Map<String, Entry>> table = Map.of();
 
     /** By listener and path. */
-    private final Departures departures = new Departures();
+    private final Departures departures;
+
+    private final ReadinessGate gate;
+
+    public PathTable(ReadinessGate gate) {
+        this.gate = gate;
+        this.departures = new Departures(gate::absenceReason);
+    }
+
+    ReadinessGate gate() {
+        return gate;
+    }
 
     /** Adds a handler for paths (one that ends with {@code /} covers all below it) on some listeners. */
-    public synchronized void add(HttpHandler handler, List<String> paths, Set<String> listeners) {
-        entries.add(new Entry(handler, List.copyOf(paths), Set.copyOf(listeners)));
+    public synchronized void add(HttpHandler handler, CallScope scope, List<String> paths, Set<String> listeners) {
+        entries.add(new Entry(handler, scope, List.copyOf(paths), Set.copyOf(listeners)));
         rebuild();
     }
 
@@ -51,11 +65,6 @@ public final class PathTable {
         rebuild();
     }
 
-    /** While {@code reason} is not empty, who is gone may be back: callers are told the reason, and to try again. */
-    public void absentWhile(Supplier<String> reason) {
-        departures.anybodyWhile(reason);
-    }
-
     /** Why somebody who is gone may answer for a path again; else empty. */
     String absence(String listener, String path) {
         String reason = "";
@@ -67,12 +76,12 @@ public final class PathTable {
 
     /** The handler with the longest path that covers this one, or null. */
     @Nullable
-    HttpHandler find(String listener, String path) {
-        Map<String, HttpHandler> paths = table.getOrDefault(listener, Map.of());
+    Entry find(String listener, String path) {
+        Map<String, Entry> paths = table.getOrDefault(listener, Map.of());
         for (String covering = path; !covering.isEmpty(); covering = above(covering)) {
-            HttpHandler handler = paths.get(covering);
-            if (handler != null) {
-                return handler;
+            Entry entry = paths.get(covering);
+            if (entry != null) {
+                return entry;
             }
         }
         return null;
@@ -84,11 +93,11 @@ public final class PathTable {
     }
 
     private void rebuild() {
-        Map<String, Map<String, HttpHandler>> next = new HashMap<>();
+        Map<String, Map<String, Entry>> next = new HashMap<>();
         for (Entry entry : entries) {
             for (String listener : entry.listeners) {
-                Map<String, HttpHandler> paths = next.computeIfAbsent(listener, key -> new HashMap<>());
-                entry.paths.forEach(path -> paths.putIfAbsent(path, entry.handler));
+                Map<String, Entry> paths = next.computeIfAbsent(listener, key -> new HashMap<>());
+                entry.paths.forEach(path -> paths.putIfAbsent(path, entry));
             }
         }
         table = next;

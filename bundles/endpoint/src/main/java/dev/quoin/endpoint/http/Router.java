@@ -1,15 +1,18 @@
 package dev.quoin.endpoint.http;
 
-import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpUpload;
 import dev.quoin.api.endpoint.StreamingHttpHandler;
+import dev.quoin.calls.CallScope;
+import dev.quoin.calls.ReadinessGate;
 import dev.quoin.endpoint.tls.ClientCertificates;
 import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,13 +22,24 @@ final class Router {
     private static final Logger LOG = LoggerFactory.getLogger(Router.class);
     private static final int LOGGED_HOST_LENGTH_MAX = 255;
 
+    /** Answered at once, also while their handler is being replaced. */
+    private static final List<String> PROBES = List.of("/health", "/livez", "/readyz");
+
     private final HttpSite site;
     private final Transport transport;
     private final io.netty.handler.codec.http.HttpRequest head;
     private final HttpExchange exchange;
+    private final Predicate<CallScope> enter;
     private @Nullable HttpRequest parsed;
 
-    Router(HttpSite site, Transport transport, io.netty.handler.codec.http.HttpRequest head, HttpExchange exchange) {
+    /** {@code enter} adds the request to its handler's scope, and returns false if that is closed. */
+    Router(
+            HttpSite site,
+            Transport transport,
+            io.netty.handler.codec.http.HttpRequest head,
+            HttpExchange exchange,
+            Predicate<CallScope> enter) {
+        this.enter = enter;
         this.site = site;
         this.transport = transport;
         this.head = head;
@@ -62,19 +76,41 @@ final class Router {
         }
     }
 
+    /** Whether the request has to wait: for the member, or for a handler that is being replaced. */
+    boolean waits() {
+        HttpRequest request = parsed;
+        if (request == null || !site.listener().equals("client") || isPreflight()) {
+            return false;
+        }
+        ReadinessGate gate = site.paths().gate();
+        PathTable.Entry entry = site.paths().find(site.listener(), request.path());
+        if (entry == null) {
+            return gate.replacing() && PROBES.stream().noneMatch(request.path()::startsWith);
+        }
+        try {
+            return gate.closed() && entry.handler().waitsForMember(request);
+        } catch (RuntimeException | Error e) {
+            failed(request, e);
+            return false;
+        }
+    }
+
     /** Begins the request if its handler takes the body in parts; else null. */
     @Nullable
     HttpUpload beginUpload() {
         HttpRequest request = parsed;
-        if (request == null
-                || isPreflight()
-                || !(site.paths().find(site.listener(), request.path()) instanceof StreamingHttpHandler handler)
+        if (request == null || isPreflight()) {
+            return null;
+        }
+        PathTable.Entry entry = site.paths().find(site.listener(), request.path());
+        if (entry == null
+                || !(entry.handler() instanceof StreamingHttpHandler handler)
                 || !CleanPath.of(request.path()).equals(request.path())) {
             return null;
         }
         try {
-            return handler.streams(request) ? handler.begin(request, exchange) : null;
-        } catch (RuntimeException | LinkageError e) {
+            return handler.streams(request) && enter.test(entry.scope()) ? handler.begin(request, exchange) : null;
+        } catch (RuntimeException | Error e) {
             failed(request, e);
             return null;
         }
@@ -102,16 +138,18 @@ final class Router {
 
     private void handle(HttpRequest request) {
         PathTable paths = site.paths();
-        HttpHandler handler = paths.find(site.listener(), request.path());
-        String reason = handler == null ? paths.absence(site.listener(), request.path()) : "";
-        if (handler == null && reason.isEmpty()) {
+        PathTable.Entry entry = paths.find(site.listener(), request.path());
+        String reason = entry == null ? paths.absence(site.listener(), request.path()) : "";
+        if (entry == null && reason.isEmpty()) {
             // It may have been registered between the two look-ups.
-            handler = paths.find(site.listener(), request.path());
+            entry = paths.find(site.listener(), request.path());
         }
-        if (handler != null) {
+        if (entry != null && !enter.test(entry.scope())) {
+            exchange.abort();
+        } else if (entry != null) {
             try {
-                handler.handle(request, exchange);
-            } catch (RuntimeException | LinkageError e) {
+                entry.handler().handle(request, exchange);
+            } catch (RuntimeException | Error e) {
                 failed(request, e);
             }
         } else if (reason.isEmpty() && paths.find(site.listener(), request.path() + "/") != null) {

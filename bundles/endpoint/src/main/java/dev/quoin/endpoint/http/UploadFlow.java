@@ -73,7 +73,7 @@ final class UploadFlow {
                 over = true;
                 receiver.end();
             }
-        } catch (RuntimeException | LinkageError e) {
+        } catch (RuntimeException | Error e) {
             LOG.error("the receiver of an upload failed", e);
             fail(new IOException("the receiver of an upload failed", e));
         }

@@ -214,7 +214,7 @@ final class WebSocketSession implements WebSocket {
             while (!paused && !messages.isEmpty()) {
                 paused = !listener.message(messages.remove(), this::resume);
             }
-        } catch (RuntimeException | LinkageError e) {
+        } catch (RuntimeException | Error e) {
             LOG.error("a WebSocket listener failed", e);
             messages.clear();
             close(WebSocketCloseStatus.INTERNAL_SERVER_ERROR);

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.calls.CallScope;
+import dev.quoin.calls.ReadinessGate;
 import dev.quoin.endpoint.connection.TransferLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -27,7 +29,7 @@ import org.junit.jupiter.api.Test;
 final class HttpLimitsTest {
     private static final int MIB = 1 << 20;
 
-    private final PathTable paths = new PathTable();
+    private final PathTable paths = new PathTable(new ReadinessGate(() -> null, () -> null));
     private final Queue<HttpResponder> polls = new ArrayDeque<>();
     private final List<Client> clients = new ArrayList<>();
     /** 2 MiB for requests, 4 MiB for responses. */
@@ -42,9 +44,10 @@ final class HttpLimitsTest {
                     handled++;
                     responder.respond(200, Map.of(), new byte[Integer.parseInt(request.parameter("n"))]);
                 },
+                new CallScope(),
                 List.of("/bytes"),
                 Set.of("client"));
-        paths.add((request, responder) -> polls.add(responder), List.of("/poll"), Set.of("client"));
+        paths.add((request, responder) -> polls.add(responder), new CallScope(), List.of("/poll"), Set.of("client"));
     }
 
     @AfterEach

@@ -3,6 +3,8 @@ package dev.quoin.endpoint.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.calls.CallScope;
+import dev.quoin.calls.ReadinessGate;
 import dev.quoin.endpoint.connection.TransferLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -24,12 +26,13 @@ final class HttpPipelineTest {
 
     @BeforeEach
     void start() {
-        PathTable paths = new PathTable();
-        paths.add((request, responder) -> open.add(responder), List.of("/wait"), Set.of("client"));
+        PathTable paths = new PathTable(new ReadinessGate(() -> null, () -> null));
+        paths.add((request, responder) -> open.add(responder), new CallScope(), List.of("/wait"), Set.of("client"));
         paths.add(
                 (request, responder) -> {
                     throw new IllegalStateException("on purpose");
                 },
+                new CallScope(),
                 List.of("/fail"),
                 Set.of("client"));
         TransferLimits limits = TransferLimits.clients(100, 1 << 20);

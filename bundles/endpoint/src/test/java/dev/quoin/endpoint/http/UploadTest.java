@@ -6,6 +6,8 @@ import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.HttpUpload;
 import dev.quoin.api.endpoint.StreamingHttpHandler;
+import dev.quoin.calls.CallScope;
+import dev.quoin.calls.ReadinessGate;
 import dev.quoin.endpoint.connection.TransferLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -69,8 +71,8 @@ final class UploadTest {
 
     @BeforeEach
     void start() {
-        PathTable paths = new PathTable();
-        paths.add(handler, List.of("/put"), Set.of("peer"));
+        PathTable paths = new PathTable(new ReadinessGate(() -> null, () -> null));
+        paths.add(handler, new CallScope(), List.of("/put"), Set.of("peer"));
         new HttpPipeline(new HttpSite("peer", paths, null, TransferLimits.clients(10, 1 << 20), new HttpDate(() -> 0)))
                 .addHttp1(channel.pipeline(), null);
     }

@@ -42,24 +42,23 @@ public final class AuthHandler implements AutoCloseable {
         if (!(list ? exchange.allows("GET") : exchange.allows("GET", "PUT", "DELETE"))) {
             return;
         }
-        var unused = (enable ? access.readsOrIsRoot(request) : access.isRoot(request))
+        CompletableFuture<Response> served = (enable ? access.readsOrIsRoot(request) : access.isRoot(request))
                 .thenCompose(root -> {
                     if (!root) {
                         return CompletableFuture.<Response>failedFuture(HttpError.insufficientCredentials());
                     }
                     exchange.clusterId(clusterId).json();
                     return thread.submit(() -> serve(request, path, store));
-                })
-                .whenComplete((response, failure) -> {
-                    if (failure != null) {
-                        exchange.fail(failure);
-                    } else if (response.body == null) {
-                        exchange.respond(response.status);
-                    } else {
-                        exchange.respond(
-                                response.status, response.body.newline().take());
-                    }
                 });
+        exchange.after(served, (response, failure) -> {
+            if (failure != null) {
+                exchange.fail(failure);
+            } else if (response.body == null) {
+                exchange.respond(response.status);
+            } else {
+                exchange.respond(response.status, response.body.newline().take());
+            }
+        });
     }
 
     private static Response serve(HttpRequest request, List<String> path, AuthStore store) throws HttpError {

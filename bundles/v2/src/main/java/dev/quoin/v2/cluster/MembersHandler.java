@@ -58,7 +58,7 @@ public final class MembersHandler {
         if (!exchange.allows("GET", "POST", "DELETE", "PUT")) {
             return;
         }
-        var unused = access.readsOrIsRoot(exchange.request()).whenComplete((allowed, failure) -> {
+        exchange.after(access.readsOrIsRoot(exchange.request()), (allowed, failure) -> {
             if (failure != null || !allowed) {
                 exchange.fail(failure == null ? HttpError.insufficientCredentials() : failure);
                 return;

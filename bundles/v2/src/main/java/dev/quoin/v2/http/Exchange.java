@@ -2,9 +2,14 @@ package dev.quoin.v2.http;
 
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.MemberException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,6 +86,39 @@ public final class Exchange {
         respond(status, new byte[0]);
     }
 
+    /** Closes the connection without a response. */
+    public void abort() {
+        releaseAll();
+        responder.abort();
+    }
+
+    /**
+     * Closes the connection if the request failed because the member or this bundle stops. v2 clients try another member after
+     * a broken connection, but take a response as final.
+     */
+    public boolean abortedBy(Throwable failure) {
+        Throwable cause = HttpError.unwrap(failure);
+        boolean stopped = (cause instanceof MemberException || cause instanceof HttpError)
+                && String.valueOf(cause.getMessage()).startsWith(EtcdError.STOPPED.text());
+        if (stopped) {
+            abort();
+        }
+        return stopped;
+    }
+
+    /** Runs the next step of the request when a future completes. If the step throws, the request ends. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback catches everything
+    public <T> void after(CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> step) {
+        future.whenComplete((result, failure) -> {
+            try {
+                step.accept(result, failure);
+            } catch (RuntimeException | Error e) {
+                LOG.error("failed to answer a v2 request", e);
+                abort();
+            }
+        });
+    }
+
     /** Begins a response of unknown length; the caller calls {@link #releaseAll} at its end. */
     public HttpResponder.HttpBody stream(int status) {
         return responder.stream(status, headers);
@@ -109,6 +147,13 @@ public final class Exchange {
 
     /** Answers {@code {"message": ...}}. As in etcd, the reason of an unexpected failure is only logged. */
     public void fail(Throwable failure) {
+        if (!abortedBy(failure)) {
+            error(failure);
+        }
+    }
+
+    /** The same, also for a member that has stopped. */
+    public void error(Throwable failure) {
         Throwable cause = HttpError.unwrap(failure);
         HttpError error = cause instanceof HttpError known ? known : new HttpError(500, "Internal Server Error");
         if (!(cause instanceof HttpError)) {

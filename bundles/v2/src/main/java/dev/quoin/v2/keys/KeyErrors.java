@@ -16,7 +16,7 @@ public final class KeyErrors {
 
     private KeyErrors() {}
 
-    /** Answers 503, on which etcd's clients try another member. */
+    /** Answers 503. */
     public static void unavailable(Exchange exchange, String reason) {
         send(exchange, 503, internal(reason));
     }
@@ -26,6 +26,9 @@ public final class KeyErrors {
     }
 
     static void send(Exchange exchange, Throwable failure) {
+        if (exchange.abortedBy(failure)) {
+            return;
+        }
         Throwable cause = HttpError.unwrap(failure);
         if (cause instanceof RuntimeException) {
             LOG.atWarn().setCause(cause).log("unexpected v2 response error");

@@ -42,9 +42,10 @@ public final class KeysHandler implements AutoCloseable {
             KeyErrors.send(exchange, e);
             return;
         }
-        var unused = access.mayAccess(
-                        exchange.request(), parsed.key(), parsed.request().getRecursive())
-                .handle((allowed, failure) -> {
+        exchange.after(
+                access.mayAccess(
+                        exchange.request(), parsed.key(), parsed.request().getRecursive()),
+                (allowed, failure) -> {
                     if (failure != null) {
                         KeyErrors.send(exchange, failure);
                     } else if (!allowed) {
@@ -54,7 +55,6 @@ public final class KeysHandler implements AutoCloseable {
                     } else {
                         execute(exchange, member, store, parsed, start);
                     }
-                    return exchange;
                 });
     }
 
@@ -73,7 +73,7 @@ public final class KeysHandler implements AutoCloseable {
         String sent = exchange.request().method();
         String method = sent.equals("GET") && parsed.request().getQuorum() ? "QGET" : sent;
         meters.received(method);
-        var unused = store.execute(parsed.request()).handle((event, failure) -> {
+        exchange.after(store.execute(parsed.request()), (event, failure) -> {
             if (failure != null) {
                 fail(exchange, method, failure);
             } else {
@@ -81,12 +81,11 @@ public final class KeysHandler implements AutoCloseable {
                 indexes(exchange, member, event.index());
                 respond(exchange, event, parsed.noValueOnSuccess());
             }
-            return exchange;
         });
     }
 
     private void await(Exchange exchange, V2Requests member, KeyStore store, Request request) {
-        var unused = store.checkHistory(request).whenComplete((checked, failure) -> {
+        exchange.after(store.checkHistory(request), (checked, failure) -> {
             if (failure != null) {
                 fail(exchange, "GET", failure);
                 return;

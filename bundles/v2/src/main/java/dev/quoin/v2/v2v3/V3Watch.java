@@ -50,7 +50,7 @@ final class V3Watch implements WatchListener {
         WatchCreateRequest range =
                 WatchCreateRequest.newBuilder().setKey(key).setRangeEnd(end).build();
         if (!member.watches().mayWatch(Caller.ANONYMOUS, range)) {
-            throw new MemberException(EtcdError.PERMISSION_DENIED);
+            throw new MemberException(member.serving() ? EtcdError.PERMISSION_DENIED : EtcdError.STOPPED);
         }
         WatchStream stream = member.watches().open(this, this::end);
         long revision = member.header().getRevision();

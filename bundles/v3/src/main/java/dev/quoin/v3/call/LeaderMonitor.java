@@ -55,7 +55,8 @@ public final class LeaderMonitor {
 
     private void look() {
         var member = slot.get();
-        absences = member != null && member.hasLeader() ? 0 : absences + 1;
+        // The streams of a member that stops end with another error, after which clients resume them.
+        absences = member != null && member.serving() && !member.hasLeader() ? absences + 1 : 0;
         if (absences >= PATIENCE) {
             List.copyOf(streams).forEach(Dependent::leaderLost);
         }

@@ -4,6 +4,7 @@ import dev.quoin.api.operations.Absence;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
+import dev.quoin.calls.ReadinessGate;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -43,10 +44,16 @@ public final class MemberSlot {
         return member;
     }
 
+    /** A gate that holds calls while this member starts. */
+    public ReadinessGate newGate() {
+        return new ReadinessGate(this::get, () -> absence);
+    }
+
     /** The member for a call; {@code requireLeader} as the caller asked. */
     public Member require(boolean requireLeader) throws MemberException {
         Member present = member;
-        if (present == null) {
+        // Not "no leader", on which Go clients cancel their watches for good.
+        if (present == null || !present.serving()) {
             throw stopped();
         }
         if (requireLeader && !present.hasLeader()) {

@@ -1,6 +1,9 @@
 package dev.quoin.v3.inprocess;
 
 import dev.quoin.api.server.Ready;
+import dev.quoin.calls.CallScopes;
+import dev.quoin.calls.ServiceTable;
+import dev.quoin.v3.call.MemberSlot;
 import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.grpc.Metadata;
@@ -10,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -32,14 +36,18 @@ public final class InProcessComponent {
 
     private static final ServerStreamTracer UNCOUNTED = new ServerStreamTracer() {};
 
-    private final OfferedServices services = new OfferedServices();
-    private final InProcessApi permanent = new InProcessApi(services, new Relay());
+    private final CallScopes scopes;
+    private final ServiceTable services;
+    private final InProcessApi permanent;
     private final ServiceRegistration<Channel> permanentRegistration;
     private final ChannelOffer offer;
     private volatile ServerStreamTracer.@Nullable Factory metering;
 
     @Activate
-    public InProcessComponent(BundleContext context) {
+    public InProcessComponent(BundleContext context, @Reference MemberSlot slot) {
+        scopes = new CallScopes(context);
+        services = new ServiceTable(slot.newGate(), definition -> {});
+        permanent = new InProcessApi(services, new Relay());
         offer = new ChannelOffer(() -> new InProcessApi(services, new Relay()), channel -> {
             ServiceRegistration<Channel> registration = context.registerService(
                     Channel.class, channel, FrameworkUtil.asDictionary(Map.of("quoin.role", "member")));
@@ -54,6 +62,7 @@ public final class InProcessComponent {
         permanentRegistration.unregister();
         permanent.close();
         offer.close();
+        scopes.close();
     }
 
     @Reference(
@@ -72,12 +81,12 @@ public final class InProcessComponent {
             cardinality = ReferenceCardinality.MULTIPLE,
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
-    void bindService(BindableService service) {
-        services.add(service);
+    void bindService(BindableService service, ServiceReference<BindableService> reference) {
+        services.add(service, scopes.of(reference));
     }
 
-    void unbindService(BindableService service) {
-        services.remove(service);
+    void unbindService(BindableService service, ServiceReference<BindableService> reference) {
+        services.remove(service, scopes.absence(reference));
     }
 
     /** Calls are counted as those of the port are, by whoever counts those. */

@@ -3,8 +3,13 @@ package dev.quoin.v3.inprocess;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.api.server.Member;
+import dev.quoin.calls.CallScope;
+import dev.quoin.calls.ReadinessGate;
+import dev.quoin.calls.ServiceTable;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
 import dev.quoin.rpc.grpc.caller.CallerOptions;
@@ -26,6 +31,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.netty.util.internal.ThreadExecutorMap;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -33,6 +39,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +49,9 @@ class InProcessApiTest {
     private static final PutRequest PUT =
             PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
 
-    private final OfferedServices services = new OfferedServices();
+    private volatile Member member;
+    private final ReadinessGate gate = new ReadinessGate(() -> member, () -> null);
+    private final ServiceTable services = new ServiceTable(gate, definition -> {});
     private final List<String> counted = new CopyOnWriteArrayList<>();
     private final List<String> tokens = new CopyOnWriteArrayList<>();
     private final List<String> names = new CopyOnWriteArrayList<>();
@@ -79,7 +88,7 @@ class InProcessApiTest {
 
     @Test
     void stubsWorkAndHeadersAndCountsAreThoseOfThePort() {
-        services.add(keyValues);
+        services.add(keyValues, new CallScope());
         try (InProcessApi api = new InProcessApi(services, tracer)) {
             Metadata headers = new Metadata();
             headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), "t1");
@@ -91,11 +100,28 @@ class InProcessApiTest {
     }
 
     @Test
+    void aCallWaitsWhileTheMemberStarts() throws Exception {
+        AtomicBoolean serving = new AtomicBoolean();
+        member = (Member) Proxy.newProxyInstance(
+                Member.class.getClassLoader(),
+                new Class<?>[] {Member.class},
+                (proxy, method, none) -> method.getName().equals("serving") ? serving.get() : "waiting for a leader");
+        services.add(keyValues, new CallScope());
+        try (InProcessApi api = new InProcessApi(services, tracer)) {
+            var put = KVGrpc.newFutureStub(api).put(PUT);
+            await().until(() -> gate.waitingBytes() > 0);
+            assertThat(tokens).isEmpty();
+            serving.set(true);
+            assertThat(put.get()).isEqualTo(PutResponse.getDefaultInstance());
+        }
+    }
+
+    @Test
     void certificateNameComesFromTheCallOptionAndNeverFromAHeader() throws IOException {
         Metadata claim = new Metadata();
         claim.put(Metadata.Key.of("quoin-common-name-bin", Metadata.BINARY_BYTE_MARSHALLER), "root".getBytes(UTF_8));
         var claiming = MetadataUtils.newAttachHeadersInterceptor(claim);
-        services.add(keyValues);
+        services.add(keyValues, new CallScope());
         try (InProcessApi api = new InProcessApi(services, tracer)) {
             KVGrpc.KVBlockingStub stub = KVGrpc.newBlockingStub(api).withInterceptors(claiming);
             assertThat(stub.withOption(CallerOptions.COMMON_NAME, "zoë").put(PUT))
@@ -128,9 +154,9 @@ class InProcessApiTest {
         try (InProcessApi api = new InProcessApi(services, tracer)) {
             KVGrpc.KVBlockingStub stub = KVGrpc.newBlockingStub(api);
             assertThat(code(() -> stub.put(PUT))).isEqualTo(Status.Code.UNIMPLEMENTED);
-            services.add(keyValues);
+            services.add(keyValues, new CallScope());
             assertThat(stub.put(PUT)).isNotNull();
-            services.remove(keyValues);
+            services.remove(keyValues, () -> "");
             assertThat(code(() -> stub.put(PUT))).isEqualTo(Status.Code.UNIMPLEMENTED);
         }
     }
@@ -138,7 +164,7 @@ class InProcessApiTest {
     @Test
     void afterItsEndCallsAreUnavailableAndNoThreadIsLeft() throws InterruptedException {
         Set<Thread> before = Thread.getAllStackTraces().keySet();
-        services.add(keyValues);
+        services.add(keyValues, new CallScope());
         InProcessApi api = new InProcessApi(services, tracer);
         KVGrpc.KVBlockingStub stub = KVGrpc.newBlockingStub(api);
         assertThat(stub.put(PUT)).isNotNull();
@@ -163,7 +189,7 @@ class InProcessApiTest {
 
     @Test
     void whoIsBroughtTheChannelMayAskAtOnceAndIsDoneBeforeItGoes() throws InterruptedException {
-        services.add(keyValues);
+        services.add(keyValues, new CallScope());
         CountDownLatch asked = new CountDownLatch(1);
         AtomicReference<String> last = new AtomicReference<>("");
         ChannelOffer offer = new ChannelOffer(() -> new InProcessApi(services, tracer), channel -> {

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class ClassesTest {
     private static final Pattern EMPTY_WORDS = Pattern.compile(".*(Impl|Utils?|Helper|Manager)|Abstract.*");
 
-    /** A library of ours that its users embed. */
-    private static final String EMBEDDED = "dev.quoin.kubernetes";
+    /** Libraries of ours that their users embed. */
+    private static final Set<String> EMBEDDED = Set.of("dev.quoin.kubernetes", "dev.quoin.calls");
 
     private static final Map<String, JavaClasses> READ = new HashMap<>();
 
@@ -64,7 +64,7 @@ final class ClassesTest {
     void classesLiveBelowTheRootPackage(BuiltBundle bundle) {
         String root = bundle.rootPackage();
         assertThat(classesOf(bundle).stream().map(JavaClass::getPackageName))
-                .allMatch(name -> name.equals(root) || name.startsWith(root + ".") || name.equals(EMBEDDED));
+                .allMatch(name -> name.equals(root) || name.startsWith(root + ".") || EMBEDDED.contains(name));
     }
 
     @ParameterizedTest

@@ -31,6 +31,7 @@ final class ManifestTest {
             "profiling",
             "console",
             "kubernetes",
+            "calls",
             "peer",
             "ctl",
             "etcdctl",

@@ -1,4 +1,4 @@
-package dev.quoin.endpoint.grpc;
+package dev.quoin.calls;
 
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;

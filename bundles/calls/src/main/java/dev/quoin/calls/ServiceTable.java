@@ -1,6 +1,5 @@
-package dev.quoin.endpoint.grpc;
+package dev.quoin.calls;
 
-import dev.quoin.endpoint.absence.Departures;
 import io.grpc.BindableService;
 import io.grpc.HandlerRegistry;
 import io.grpc.ServerMethodDefinition;
@@ -18,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * services of one name the earlier one answers, and the later one when it has gone.
  */
 public final class ServiceTable extends HandlerRegistry {
-    private record Entry(BindableService service, ServerServiceDefinition definition) {
+    /** Says that the member does not serve, instead of waiting until it does. */
+    private static final String HEALTH = "grpc.health.v1.Health";
+
+    private record Entry(BindableService service, ServerServiceDefinition definition, CallScope scope) {
         String name() {
             return definition.getServiceDescriptor().getName();
         }
@@ -31,18 +33,25 @@ public final class ServiceTable extends HandlerRegistry {
 
     private volatile List<ServerServiceDefinition> services = List.of();
 
-    private final Departures departures = new Departures();
+    private final ReadinessGate gate;
+    private final Departures departures;
 
     /** {@code arrival} is told of each service that comes. */
-    public ServiceTable(Consumer<ServerServiceDefinition> arrival) {
+    public ServiceTable(ReadinessGate gate, Consumer<ServerServiceDefinition> arrival) {
+        this.gate = gate;
+        this.departures = new Departures(gate::absenceReason);
         this.arrival = arrival;
     }
 
-    /** Answers calls to a service from now on. */
-    public synchronized void add(BindableService service) {
+    public ReadinessGate gate() {
+        return gate;
+    }
+
+    /** Answers calls to a service from now on. They end when the scope closes. */
+    public synchronized void add(BindableService service, CallScope scope) {
         ServerServiceDefinition definition = service.bindService();
         arrival.accept(definition);
-        entries.add(new Entry(service, definition));
+        entries.add(new Entry(service, definition, scope));
         rebuild();
     }
 
@@ -59,11 +68,6 @@ public final class ServiceTable extends HandlerRegistry {
         }
         entries.removeIf(entry -> entry.service == service);
         rebuild();
-    }
-
-    /** While {@code reason} is not empty, who is gone may be back: callers are told the reason, and to try again. */
-    public void absentWhile(Supplier<String> reason) {
-        departures.anybodyWhile(reason);
     }
 
     @Override
@@ -86,18 +90,20 @@ public final class ServiceTable extends HandlerRegistry {
     }
 
     private void rebuild() {
-        Map<String, ServerServiceDefinition> byName = new HashMap<>();
+        Map<String, Entry> byName = new HashMap<>();
         for (Entry entry : entries) {
-            byName.putIfAbsent(entry.name(), entry.definition);
+            byName.putIfAbsent(entry.name(), entry);
         }
         Map<String, ServerMethodDefinition<?, ?>> next = new HashMap<>();
-        for (ServerServiceDefinition definition : byName.values()) {
-            for (ServerMethodDefinition<?, ?> method : definition.getMethods()) {
-                next.put(method.getMethodDescriptor().getFullMethodName(), method);
+        for (Entry entry : byName.values()) {
+            ReadinessGate passed = entry.name().equals(HEALTH) ? null : gate;
+            for (ServerMethodDefinition<?, ?> method : entry.definition.getMethods()) {
+                next.put(
+                        method.getMethodDescriptor().getFullMethodName(), ScopedCall.wrap(method, entry.scope, passed));
             }
         }
         methods = next;
-        services = List.copyOf(byName.values());
+        services = byName.values().stream().map(Entry::definition).toList();
         // Last: who has found no method, nor why there is none, looks for the method again.
         departures.present(byName.keySet());
     }

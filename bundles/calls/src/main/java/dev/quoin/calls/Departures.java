@@ -1,4 +1,4 @@
-package dev.quoin.endpoint.absence;
+package dev.quoin.calls;
 
 import java.util.Collection;
 import java.util.Map;
@@ -8,10 +8,10 @@ import java.util.function.Supplier;
 /** Names that nobody answers for any longer, and why somebody may again. No more than there ever were. Any thread. */
 public final class Departures {
     private final Map<String, Supplier<String>> reasons = new ConcurrentHashMap<>();
-    private volatile Supplier<String> ofAnybody = () -> "";
+    private final Supplier<String> ofAnybody;
 
     /** While {@code reason} is not empty, whoever is not there may come. */
-    public void anybodyWhile(Supplier<String> reason) {
+    public Departures(Supplier<String> reason) {
         ofAnybody = reason;
     }
 

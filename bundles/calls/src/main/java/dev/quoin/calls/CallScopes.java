@@ -1,0 +1,62 @@
+package dev.quoin.calls;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleEvent;
+import org.osgi.framework.Constants;
+import org.osgi.framework.ServiceReference;
+import org.osgi.framework.SynchronousBundleListener;
+
+/**
+ * A {@link CallScope} for each bundle that serves calls. It closes within the bundle's stop: its components have ended what they
+ * could, and an update has not yet taken its classes away. Bundles are known by id, which keeps no class loader alive.
+ */
+public final class CallScopes implements AutoCloseable {
+    private final BundleContext context;
+    private final Map<Long, CallScope> scopes = new ConcurrentHashMap<>();
+    private final SynchronousBundleListener listener = this::changed;
+
+    public CallScopes(BundleContext context) {
+        this.context = context;
+        context.addBundleListener(listener);
+    }
+
+    /** The scope of the bundle that registered a service. */
+    public CallScope of(ServiceReference<?> service) {
+        return scopes.computeIfAbsent(bundleId(service), id -> new CallScope());
+    }
+
+    /** Tells why a service that has gone may be back; the empty string once its bundle is uninstalled. */
+    public Supplier<String> absence(ServiceReference<?> service) {
+        long id = bundleId(service);
+        return () -> {
+            Bundle bundle = context.getBundle(id);
+            if (bundle == null) {
+                return "";
+            }
+            return bundle.getSymbolicName()
+                    + (bundle.getState() == Bundle.ACTIVE ? " is not ready" : " is not running");
+        };
+    }
+
+    private static long bundleId(ServiceReference<?> service) {
+        return (Long) service.getProperty(Constants.SERVICE_BUNDLEID);
+    }
+
+    private void changed(BundleEvent event) {
+        CallScope scope = event.getType() == BundleEvent.STOPPED
+                ? scopes.remove(event.getBundle().getBundleId())
+                : null;
+        if (scope != null) {
+            scope.close();
+        }
+    }
+
+    @Override
+    public void close() {
+        context.removeBundleListener(listener);
+    }
+}

@@ -1,0 +1,172 @@
+package dev.quoin.calls;
+
+import dev.quoin.api.operations.Absence;
+import dev.quoin.api.server.Member;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds client requests while the member starts or is restarted by an update. A member that has failed, is stopping or lacks a
+ * bundle is not waited for.
+ *
+ * <p>Waiting requests poll the member. A service event would reach them only after other bundles' listeners, which may block.
+ */
+public final class ReadinessGate {
+    /** The refusal of a request that finds no room to wait. */
+    public static final String FULL = "the member is starting, and too many requests wait for it; try another member";
+
+    /** What a waiting request holds beside its headers and its body. */
+    static final int OVERHEAD_BYTES = 2 << 10;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReadinessGate.class);
+    private static final int HEAP_SHARE = 16;
+    private static final int POLL_MILLIS = 10;
+
+    /** The interval grows by a millisecond for this many waiters, so that polling does not slow the start. */
+    private static final int WAITERS_PER_MILLI = 100;
+
+    private final Supplier<@Nullable Member> member;
+    private final Supplier<@Nullable Absence> absence;
+    private final long bytesMax;
+    private final AtomicLong bytes = new AtomicLong();
+
+    /** Each set belongs to its loop, and is here while a poll is scheduled. */
+    private final Map<EventExecutor, Set<Waiter>> waiters = new ConcurrentHashMap<>();
+
+    public ReadinessGate(Supplier<@Nullable Member> member, Supplier<@Nullable Absence> absence) {
+        this(member, absence, Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+    }
+
+    public ReadinessGate(Supplier<@Nullable Member> member, Supplier<@Nullable Absence> absence, long bytesMax) {
+        this.member = member;
+        this.absence = absence;
+        this.bytesMax = bytesMax;
+    }
+
+    /** Whether requests for the member wait. */
+    public boolean closed() {
+        Member present = member.get();
+        if (present == null) {
+            return replacing();
+        }
+        // The second look: it may have become ready between the first two.
+        return !present.serving() && (!present.waitingFor().isEmpty() || replacing()) && !present.serving();
+    }
+
+    /** Whether new gRPC connections wait too. They do not while a bundle is missing, so that their calls are told which. */
+    public boolean closedToConnections() {
+        Absence known = absence.get();
+        return closed()
+                && (known == null || known.replacing() || known.missing().isEmpty());
+    }
+
+    /** Whether a bundle is being replaced, so that a missing handler will be back in a moment. */
+    public boolean replacing() {
+        Absence known = absence.get();
+        return known != null && known.replacing();
+    }
+
+    /** What is missing, with what brings it back; the empty string if nothing is. */
+    public String absenceReason() {
+        Absence known = absence.get();
+        return known == null ? "" : known.reason();
+    }
+
+    /** The bytes that waiting requests hold. */
+    public long waitingBytes() {
+        return bytes.get();
+    }
+
+    /**
+     * Lets a request wait. Called on {@code loop}, where all else about the waiter happens too.
+     *
+     * @param size the bytes that the request holds so far
+     * @param resume run once when {@code waits} is no longer true
+     * @return null if there is no room
+     */
+    public @Nullable Waiter hold(EventExecutor loop, long size, BooleanSupplier waits, Runnable resume) {
+        Waiter waiter = new Waiter(loop, waits, resume);
+        if (!waiter.grow(OVERHEAD_BYTES + size)) {
+            return null;
+        }
+        Set<Waiter> ofLoop = waiters.get(loop);
+        if (ofLoop == null) {
+            // A loop that ended took its connections with it.
+            waiters.keySet().removeIf(EventExecutor::isTerminated);
+            ofLoop = new LinkedHashSet<>();
+            waiters.put(loop, ofLoop);
+            schedule(loop, ofLoop);
+        }
+        ofLoop.add(waiter);
+        return waiter;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // a poll catches what its waiters throw
+    private void schedule(EventExecutor loop, Set<Waiter> ofLoop) {
+        loop.schedule(() -> poll(loop, ofLoop), POLL_MILLIS + ofLoop.size() / WAITERS_PER_MILLI, TimeUnit.MILLISECONDS);
+    }
+
+    private void poll(EventExecutor loop, Set<Waiter> ofLoop) {
+        for (Waiter waiter : List.copyOf(ofLoop)) {
+            try {
+                if (ofLoop.contains(waiter) && !waiter.waits.getAsBoolean()) {
+                    waiter.cancel();
+                    waiter.resume.run();
+                }
+            } catch (RuntimeException | LinkageError e) {
+                LOG.error("failed to resume a waiting request", e);
+                waiter.cancel();
+            }
+        }
+        if (ofLoop.isEmpty()) {
+            waiters.remove(loop);
+        } else {
+            schedule(loop, ofLoop);
+        }
+    }
+
+    /** A request that waits. Confined to its event loop. */
+    public final class Waiter {
+        private final EventExecutor loop;
+        private final BooleanSupplier waits;
+        private final Runnable resume;
+        private long held;
+
+        private Waiter(EventExecutor loop, BooleanSupplier waits, Runnable resume) {
+            this.loop = loop;
+            this.waits = waits;
+            this.resume = resume;
+        }
+
+        /** Counts more bytes. If there is no room, cancels the wait and returns false. */
+        public boolean grow(long more) {
+            held += more;
+            if (bytes.addAndGet(more) <= bytesMax) {
+                return true;
+            }
+            cancel();
+            return false;
+        }
+
+        /** Ends the wait without resuming the request. */
+        public void cancel() {
+            bytes.addAndGet(-held);
+            held = 0;
+            Set<Waiter> ofLoop = waiters.get(loop);
+            if (ofLoop != null) {
+                ofLoop.remove(this);
+            }
+        }
+    }
+}

@@ -1,0 +1,220 @@
+package dev.quoin.calls;
+
+import dev.quoin.api.server.EtcdError;
+import io.grpc.Context;
+import io.grpc.InternalMetadata;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.ImmediateEventExecutor;
+import io.netty.util.internal.ThreadExecutorMap;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A gRPC call between the transport and its service. It waits at the gate before the service hears of it, and ends when the
+ * service throws or its bundle stops. No message is requested while it waits. Confined to the call's event loop.
+ */
+final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope.Call {
+    private static final Logger LOG = LoggerFactory.getLogger(ScopedCall.class);
+    private static final Status STOPPED = Status.UNAVAILABLE.withDescription(EtcdError.STOPPED.text());
+    private static final Status FAILED = Status.UNKNOWN.withDescription("the service failed; see the member's log");
+
+    private final ServerCall<Q, R> call;
+    private final CallScope scope;
+    private final EventExecutor loop =
+            Objects.requireNonNullElse(ThreadExecutorMap.currentExecutor(), ImmediateEventExecutor.INSTANCE);
+
+    private volatile ReadinessGate.@Nullable Waiter waiter;
+
+    /** The service's, from the start to the end of the call. */
+    private ServerCall.@Nullable Listener<Q> listener;
+
+    /**
+     * Events that come while the call is resumed. That happens outside grpc's executor for the call, which would otherwise
+     * keep a message from arriving within the service's own request for it.
+     */
+    private @Nullable Queue<Runnable> postponed;
+
+    private boolean halfClosed;
+
+    private ScopedCall(ServerCall<Q, R> call, CallScope scope) {
+        this.call = call;
+        this.scope = scope;
+    }
+
+    /** @param gate null for a method that answers while the member starts */
+    static <Q, R> ServerMethodDefinition<Q, R> wrap(
+            ServerMethodDefinition<Q, R> method, CallScope scope, @Nullable ReadinessGate gate) {
+        ServerCallHandler<Q, R> service = method.getServerCallHandler();
+        return method.withServerCallHandler((call, headers) -> {
+            ScopedCall<Q, R> scoped = new ScopedCall<>(call, scope);
+            if (!scope.enter(scoped)) {
+                scoped.close(STOPPED);
+            } else if (gate != null && gate.closed()) {
+                scoped.hold(gate, service, headers);
+            } else {
+                scoped.start(service, headers);
+            }
+            return scoped;
+        });
+    }
+
+    private void hold(ReadinessGate gate, ServerCallHandler<Q, R> service, Metadata headers) {
+        long bytes = 0;
+        for (byte[] nameOrValue : InternalMetadata.serialize(headers)) {
+            bytes += nameOrValue.length + Long.SIZE;
+        }
+        waiter = gate.hold(loop, bytes, gate::closed, Context.current().wrap(() -> resume(service, headers)));
+        if (waiter == null) {
+            close(Status.UNAVAILABLE.withDescription(ReadinessGate.FULL));
+        }
+    }
+
+    private void resume(ServerCallHandler<Q, R> service, Metadata headers) {
+        waiter = null;
+        Queue<Runnable> events = new ArrayDeque<>();
+        if (call.isReady()) {
+            events.add(() -> deliver(ServerCall.Listener::onReady));
+        }
+        if (halfClosed) {
+            events.add(() -> deliver(ServerCall.Listener::onHalfClose));
+        }
+        postponed = events;
+        start(service, headers);
+        while (!events.isEmpty()) {
+            events.remove().run();
+        }
+        postponed = null;
+    }
+
+    private void start(ServerCallHandler<Q, R> service, Metadata headers) {
+        try {
+            listener = service.startCall(call, headers);
+        } catch (RuntimeException | Error e) {
+            failed(e);
+        }
+    }
+
+    @Override
+    public void onMessage(Q message) {
+        forward(service -> service.onMessage(message));
+    }
+
+    @Override
+    public void onHalfClose() {
+        halfClosed = true;
+        forward(ServerCall.Listener::onHalfClose);
+    }
+
+    @Override
+    public void onReady() {
+        forward(ServerCall.Listener::onReady);
+    }
+
+    @Override
+    public void onCancel() {
+        finish(ServerCall.Listener::onCancel);
+    }
+
+    @Override
+    public void onComplete() {
+        finish(ServerCall.Listener::onComplete);
+    }
+
+    @Override
+    public EventExecutor loop() {
+        return loop;
+    }
+
+    @Override
+    public boolean drains() {
+        return waiter == null && call.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY;
+    }
+
+    @Override
+    public void end() {
+        close(STOPPED);
+    }
+
+    private void forward(Consumer<ServerCall.Listener<Q>> event) {
+        if (postponed == null) {
+            deliver(event);
+        } else {
+            postponed.add(() -> deliver(event));
+        }
+    }
+
+    private void deliver(Consumer<ServerCall.Listener<Q>> event) {
+        ServerCall.Listener<Q> service = listener;
+        try {
+            if (service != null) {
+                event.accept(service);
+            }
+        } catch (RuntimeException | Error e) {
+            failed(e);
+        }
+    }
+
+    private void failed(Throwable cause) {
+        log(cause);
+        close(FAILED);
+    }
+
+    /** To the service, the client has cancelled the call. */
+    private void close(Status status) {
+        // Closing may complete the call at once, and the service is to hear a cancellation instead.
+        ServerCall.Listener<Q> service = listener;
+        listener = null;
+        try {
+            call.close(status, new Metadata());
+        } catch (IllegalStateException e) {
+            LOG.debug("the service has closed the call already", e);
+        }
+        listener = service;
+        release(ServerCall.Listener::onCancel);
+    }
+
+    private void finish(Consumer<ServerCall.Listener<Q>> event) {
+        if (postponed == null) {
+            release(event);
+        } else {
+            postponed.add(() -> release(event));
+        }
+    }
+
+    private void release(Consumer<ServerCall.Listener<Q>> event) {
+        ServerCall.Listener<Q> service = listener;
+        listener = null;
+        ReadinessGate.Waiter waiting = waiter;
+        waiter = null;
+        try {
+            if (waiting != null) {
+                waiting.cancel();
+            }
+            if (service != null) {
+                event.accept(service);
+            }
+        } catch (RuntimeException | Error e) {
+            log(e);
+        } finally {
+            scope.leave(this);
+        }
+    }
+
+    private void log(Throwable cause) {
+        LOG.atError()
+                .addKeyValue("method", call.getMethodDescriptor().getFullMethodName())
+                .setCause(cause)
+                .log("a gRPC service failed");
+    }
+}

@@ -1,0 +1,101 @@
+package dev.quoin.endpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.calls.CallScope;
+import dev.quoin.rpc.grpc.health.HealthGrpc;
+import dev.quoin.rpc.health.HealthCheckRequest;
+import dev.quoin.rpc.health.HealthCheckResponse;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The calls of a bundle that stops or fails. */
+@Timeout(60)
+final class CallScopeTest {
+    private static final HealthCheckRequest REQUEST = HealthCheckRequest.getDefaultInstance();
+
+    private final CallScope scope = new CallScope();
+    private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+    private Running endpoint;
+    private Clients clients;
+
+    @BeforeEach
+    void open() throws Exception {
+        endpoint = new Running(Map.of());
+        endpoint.services.add(new Service(), scope);
+        endpoint.paths.add(
+                (request, responder) -> {
+                    responder.onDisconnect(() -> events.add("disconnected"));
+                    events.add("polling");
+                },
+                scope,
+                List.of("/poll"),
+                Set.of("client"));
+        clients = new Clients(endpoint.grpcPort());
+    }
+
+    @AfterEach
+    void close() {
+        clients.close();
+        endpoint.close();
+    }
+
+    @Test
+    void callsAreOverForTheBundleWhenItsScopeHasClosed() throws Exception {
+        Iterator<HealthCheckResponse> stream =
+                HealthGrpc.newBlockingStub(clients.channel).watch(REQUEST);
+        stream.next();
+        CompletableFuture<String> poll = clients.post("/poll", "");
+        assertThat(events.take()).isEqualTo("polling");
+
+        scope.close();
+
+        assertThat(events).containsExactlyInAnyOrder("cancelled", "disconnected");
+        assertThatThrownBy(stream::next).hasMessage("UNAVAILABLE: etcdserver: server stopped");
+        assertThatThrownBy(poll::get).hasCauseInstanceOf(IOException.class);
+    }
+
+    @Test
+    void aCallThatArrivesAfterTheScopeHasClosedDoesNotReachTheBundle() {
+        scope.close();
+        assertThatThrownBy(HealthGrpc.newBlockingStub(clients.channel).watch(REQUEST)::next)
+                .hasMessage("UNAVAILABLE: etcdserver: server stopped");
+        assertThatThrownBy(clients.post("/poll", "")::get).hasCauseInstanceOf(IOException.class);
+        assertThat(events).isEmpty();
+    }
+
+    @Test
+    void aLinkageErrorEndsItsCallAndNoOther() {
+        var stub = HealthGrpc.newBlockingStub(clients.channel);
+        stub.watch(REQUEST).next();
+        assertThatThrownBy(() -> stub.check(REQUEST)).hasMessage("UNKNOWN: the service failed; see the member's log");
+        assertThat(stub.watch(REQUEST).next()).isNotNull();
+        assertThat(events).isEmpty();
+    }
+
+    private final class Service extends HealthGrpc.HealthImplBase {
+        @Override
+        public void check(HealthCheckRequest request, StreamObserver<HealthCheckResponse> response) {
+            throw new NoClassDefFoundError("gone");
+        }
+
+        @Override
+        public void watch(HealthCheckRequest request, StreamObserver<HealthCheckResponse> response) {
+            ((ServerCallStreamObserver<?>) response).setOnCancelHandler(() -> events.add("cancelled"));
+            response.onNext(HealthCheckResponse.getDefaultInstance());
+        }
+    }
+}
