@@ -32,7 +32,14 @@ final class Family {
         series.put(labels, newest);
     }
 
+    void removeReadings(Object owner) {
+        series.values().removeIf(one -> one instanceof Reading reading && reading.owner() == owner);
+    }
+
     void print(TextPage page) {
+        if (series.isEmpty()) {
+            return;
+        }
         page.family(name, help, kind);
         series.forEach((labels, one) -> one.print(page, name, labels));
     }

@@ -22,18 +22,26 @@ final class Registry implements Meters {
 
     @Override
     public void counter(String name, String help, DoubleSupplier value, String... labels) {
-        family(name, help, Kind.COUNTER).replace(Labels.of(labels), new Reading(value));
+        read(name, help, Kind.COUNTER, new Reading(value, this), labels);
     }
 
     @Override
     public void gauge(String name, String help, DoubleSupplier value, String... labels) {
-        family(name, help, Kind.GAUGE).replace(Labels.of(labels), new Reading(value));
+        read(name, help, Kind.GAUGE, new Reading(value, this), labels);
     }
 
     @Override
     public Histogram histogram(String name, String help, double[] bounds, String... labels) {
         return (Histogram)
                 family(name, help, Kind.HISTOGRAM).series(Labels.of(labels), () -> new BucketHistogram(bounds));
+    }
+
+    void read(String name, String help, Kind kind, Reading reading, String... labels) {
+        family(name, help, kind).replace(Labels.of(labels), reading);
+    }
+
+    void removeReadings(Object owner) {
+        families.values().forEach(family -> family.removeReadings(owner));
     }
 
     /** The whole page. */

@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.metrics.Counter;
 import dev.quoin.api.metrics.Histogram;
+import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.metrics.RelayedMeters;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class RelayedMetersTest {
@@ -32,6 +36,39 @@ class RelayedMetersTest {
         counter.increment();
         assertThat(page(first)).contains("c_total{kind=\"x\"} 2");
         assertThat(page(second)).contains("c_total{kind=\"x\"} 1", "h_count 0", "g 7", "r_total 9");
+    }
+
+    @Test
+    void metersThatThrowDoNotReachWhoeverMeasures() {
+        AtomicInteger calls = new AtomicInteger();
+        InvocationHandler broken = (proxy, method, arguments) -> {
+            calls.incrementAndGet();
+            throw new NoClassDefFoundError("gone");
+        };
+        meters.bind(proxy(Meters.class, (proxy, method, arguments) -> proxy(method.getReturnType(), broken)));
+        for (int i = 0; i < 3; i++) {
+            counter.increment();
+            histogram.observe(1);
+        }
+        assertThat(calls).hasValue(2);
+        meters.bind(proxy(Meters.class, broken));
+        assertThat(calls).hasValue(4);
+    }
+
+    @Test
+    void theGaugesOfABundleGoWithIt() {
+        ScrapedMeters all = new ScrapedMeters();
+        BundleMeters going = new BundleMeters(all);
+        going.gauge("going", "G.", () -> 1);
+        going.counter("kept_total", "K.").increment();
+        new BundleMeters(all).gauge("staying", "S.", () -> 2);
+        going.release();
+        going.gauge("late", "L.", () -> 3);
+        assertThat(page(all.registry)).contains("staying 2", "kept_total 1").doesNotContain("going", "late");
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
     @Test

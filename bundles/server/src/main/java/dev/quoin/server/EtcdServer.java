@@ -65,6 +65,7 @@ final class EtcdServer implements AutoCloseable {
     private final ClusterMeters clusterMeters;
     private final ActiveBackend backend;
     final LogRefill refill;
+    private volatile boolean closed;
 
     EtcdServer(
             MemberOptions options,
@@ -198,6 +199,10 @@ final class EtcdServer implements AutoCloseable {
         return events.ready();
     }
 
+    boolean closed() {
+        return closed;
+    }
+
     /** What keeps it from being ready; the empty string once it is. */
     String waitingFor() {
         if (ready()) {
@@ -240,6 +245,7 @@ final class EtcdServer implements AutoCloseable {
      * @param leavesOpen whether that one finds the log and the backend open
      */
     void close(@Nullable KeptIndex next, boolean leavesOpen) {
+        closed = true;
         requests.refuse();
         background.close();
         requests.stop();

@@ -35,7 +35,7 @@ record MemberHealth(EtcdServer member) implements Health {
 
     @Override
     public void read(Consumer<@Nullable MemberException> outcome) {
-        member.requests.reads.whenLinearizable(outcome::accept);
+        member.requests.reads.whenLinearizable(outcome);
     }
 
     @Override

@@ -19,11 +19,15 @@ final class MemberMeters {
         meters.gauge(
                 "etcd_server_has_leader",
                 "Whether or not a leader exists. 1 is existence, 0 is not.",
-                () -> member.loop().leader() != 0 ? 1 : 0);
+                () -> !member.closed() && member.loop().leader() != 0 ? 1 : 0);
+        meters.gauge(
+                "quoin_server_ready",
+                "1 while the member serves clients. 0 while it starts or is stopped.",
+                () -> !member.closed() && member.ready() ? 1 : 0);
         meters.gauge(
                 "etcd_server_is_leader",
                 "Whether or not this member is a leader. 1 if is, 0 otherwise.",
-                () -> member.loop().leading() ? 1 : 0);
+                () -> !member.closed() && member.loop().leading() ? 1 : 0);
         meters.gauge("etcd_server_is_learner", "Whether or not this member is a learner. 1 if is, 0 otherwise.", () -> {
             return member.state.membership().learner(member.headers.memberId()) ? 1 : 0;
         });

@@ -5,7 +5,7 @@ import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Makes meters. Asking again for a name gives the same meter, so that a part which is stopped and started goes on
- * counting; what is read from a supplier reads from the newest one.
+ * counting; what is read from a supplier reads from the newest one, until its bundle releases this service.
  */
 @ProviderType
 public interface Meters {

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
  * Meters that pass on to others, which come and go; to {@link Meters#NONE} in between. Whoever measures makes its meters
  * here once, and binds and unbinds the service in a dynamic optional reference. Any thread.
  *
- * <p>A meter is kept for as long as this object, under its name and labels, so that meters which come later have it too.
+ * <p>A meter is kept for as long as this object, under its name and labels, so that meters which come later have it too. One
+ * that throws is logged and no longer used: meters are called on threads that must not end.
  */
 public final class RelayedMeters implements Meters {
 
@@ -21,7 +22,7 @@ public final class RelayedMeters implements Meters {
     /** Passes everything on to these from now on. */
     public synchronized void bind(Meters next) {
         target = next;
-        relays.values().forEach(relay -> relay.connect(next));
+        relays.values().forEach(relay -> connect(relay, next));
     }
 
     /** Passes on to these no more; nothing happens where others have taken over in the meantime. */
@@ -35,7 +36,7 @@ public final class RelayedMeters implements Meters {
     public synchronized Counter counter(String name, String help, String... labels) {
         return (Counter) relays.computeIfAbsent(key(name, labels), key -> {
             RelayedCounter made = new RelayedCounter(name, help, labels);
-            made.connect(target);
+            connect(made, target);
             return made;
         });
     }
@@ -52,16 +53,30 @@ public final class RelayedMeters implements Meters {
 
     private synchronized void read(List<String> key, Relay newest) {
         relays.put(key, newest);
-        newest.connect(target);
+        connect(newest, target);
     }
 
     @Override
     public synchronized Histogram histogram(String name, String help, double[] bounds, String... labels) {
         return (Histogram) relays.computeIfAbsent(key(name, labels), key -> {
             RelayedHistogram made = new RelayedHistogram(name, help, bounds, labels);
-            made.connect(target);
+            connect(made, target);
             return made;
         });
+    }
+
+    private static void connect(Relay relay, Meters meters) {
+        try {
+            relay.connect(meters);
+        } catch (RuntimeException | Error e) {
+            failed(relay, e);
+        }
+    }
+
+    private static void failed(Relay relay, Throwable cause) {
+        relay.connect(NONE);
+        System.getLogger(RelayedMeters.class.getName())
+                .log(System.Logger.Level.ERROR, "a meter failed, and is no longer updated", cause);
     }
 
     private static List<String> key(String name, String... labels) {
@@ -93,7 +108,11 @@ public final class RelayedMeters implements Meters {
 
         @Override
         public void add(long amount) {
-            counter.add(amount);
+            try {
+                counter.add(amount);
+            } catch (RuntimeException | Error e) {
+                failed(this, e);
+            }
         }
     }
 
@@ -119,7 +138,11 @@ public final class RelayedMeters implements Meters {
 
         @Override
         public void observe(double value) {
-            histogram.observe(value);
+            try {
+                histogram.observe(value);
+            } catch (RuntimeException | Error e) {
+                failed(this, e);
+            }
         }
     }
 }

@@ -10,7 +10,7 @@
  * gives {@link dev.quoin.api.metrics.Meters#NONE}.
  */
 @Export
-@Version("1.0.0")
+@Version("1.0.1")
 @NullMarked
 package dev.quoin.api.metrics;
 

@@ -4,14 +4,17 @@ import dev.quoin.api.backend.MoveProgress;
 import dev.quoin.api.backend.MoveProgress.Step;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Adds up how far a move has come, and tells whoever listens. One thread writes, any reads. */
 final class ProgressReport {
 
+    private static final Logger LOG = LoggerFactory.getLogger(ProgressReport.class);
     private static final long TELL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final double NANOS_PER_SECOND = 1e9;
 
-    private final Consumer<MoveProgress> listener;
+    private Consumer<MoveProgress> listener;
     private final long begunNanos = System.nanoTime();
     private long copyBegunNanos = begunNanos;
     private long copyEndedNanos;
@@ -94,7 +97,13 @@ final class ProgressReport {
         latest = at(nanos);
         if (due) {
             toldNanos = nanos;
-            listener.accept(latest);
+            try {
+                listener.accept(latest);
+            } catch (RuntimeException | Error e) {
+                // Its bundle may have been updated since it began the move.
+                LOG.warn("the listener of a backend migration failed; continuing without it", e);
+                listener = progress -> {};
+            }
         }
     }
 
