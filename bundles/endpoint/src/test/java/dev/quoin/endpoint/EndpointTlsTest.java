@@ -17,6 +17,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -118,6 +119,55 @@ final class EndpointTlsTest {
             assertThatThrownBy(() -> check(endpoint, "")).isInstanceOf(StatusRuntimeException.class);
             assertThatThrownBy(() -> get(endpoint, "", HttpClient.Version.HTTP_1_1))
                     .isInstanceOf(IOException.class);
+        }
+    }
+
+    @Test
+    void aCertificateNamesNobodyOnARequestThatAProxyForwarded() throws Exception {
+        flags.put("trusted-ca-file", authority.certificate().toString());
+        authority.issue("proxy", "root");
+        try (Running endpoint = open()) {
+            for (HttpClient.Version version : HttpClient.Version.values()) {
+                HttpClient proxy = client("proxy", version);
+                for (String header : List.of("X-Forwarded-For", "Forwarded")) {
+                    HttpRequest forwarded = HttpRequest.newBuilder(
+                                    request(endpoint.grpcPort()).uri())
+                            .header(header, "unknown")
+                            .build();
+                    assertThat(proxy.send(forwarded, HttpResponse.BodyHandlers.ofString())
+                                    .body())
+                            .isEqualTo("name=");
+                }
+            }
+        }
+    }
+
+    @Test
+    void acceptsAPeerByAnyOfItsReverseNames() throws Exception {
+        flags.put("listen-peer-urls", "https://127.0.0.1:0");
+        flags.put("peer-cert-file", file("server.pem"));
+        flags.put("peer-key-file", file("server-key.pem"));
+        flags.put("peer-trusted-ca-file", authority.certificate().toString());
+        authority.issue("first", "member", "*.clients.test");
+        authority.issue("second", "member", "*.peers.test");
+        authority.issue("other", "member", "*.others.test");
+        Files.writeString(directory.resolve("hosts"), "127.0.0.1 a.clients.test a.peers.test\n");
+        // The JVM has chosen its own resolver by now, and keeps it.
+        assertThat(InetAddress.getByName("localhost").isLoopbackAddress()).isTrue();
+        System.setProperty("jdk.net.hosts.file", file("hosts"));
+        try (Running endpoint = open()) {
+            HttpRequest request = request(endpoint.httpPort(0));
+            for (String peer : List.of("first", "second")) {
+                assertThat(client(peer, HttpClient.Version.HTTP_1_1)
+                                .send(request, HttpResponse.BodyHandlers.ofString())
+                                .statusCode())
+                        .isEqualTo(404);
+            }
+            assertThatThrownBy(() -> client("other", HttpClient.Version.HTTP_1_1)
+                            .send(request, HttpResponse.BodyHandlers.ofString()))
+                    .isInstanceOf(IOException.class);
+        } finally {
+            System.clearProperty("jdk.net.hosts.file");
         }
     }
 

@@ -13,7 +13,8 @@ import java.util.Map;
  * @param body the body
  * @param listener {@code client}, {@code metrics} or {@code peer}
  * @param remoteAddress {@code host:port} of the caller
- * @param commonName common name of the client's verified certificate, or the empty string
+ * @param commonName common name of the client's verified certificate; empty if there is none, or if a proxy has forwarded
+ *     the request, since the certificate is then the proxy's
  */
 @SuppressWarnings("ArrayRecordComponent") // the body is handed through, never compared
 public record HttpRequest(

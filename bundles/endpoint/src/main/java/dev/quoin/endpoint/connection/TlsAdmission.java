@@ -9,9 +9,12 @@ import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.Promise;
 import java.net.SocketAddress;
 import java.net.SocketException;
 import java.nio.channels.ClosedChannelException;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +35,7 @@ import org.slf4j.spi.LoggingEventBuilder;
 public record TlsAdmission(ReloadingTls tls, Executor lookups, String listener, boolean optional) {
     private static final Logger LOG = LoggerFactory.getLogger(TlsAdmission.class);
     private static final int HANDSHAKE_SECONDS_MAX = 10;
+    private static final int LOOKUP_SECONDS_MAX = 20;
 
     public TlsAdmission(ReloadingTls tls, Executor lookups, String listener) {
         this(tls, lookups, listener, false);
@@ -76,13 +80,22 @@ public record TlsAdmission(ReloadingTls tls, Executor lookups, String listener, 
             verdict.accept(refusal);
             return;
         }
+        Promise<Optional<String>> answer = ctx.executor().newPromise();
+        Future<?> deadline = ctx.executor()
+                .schedule(
+                        () -> answer.trySuccess(
+                                Optional.of("timed out looking up the client's address and names; check DNS")),
+                        LOOKUP_SECONDS_MAX,
+                        TimeUnit.SECONDS);
+        answer.addListener(done -> {
+            deadline.cancel(false);
+            verdict.accept(answer.getNow().orElse(null));
+        });
         try {
-            lookups.execute(() -> {
-                String reason = clients.origin(session, remote);
-                ctx.executor().execute(() -> verdict.accept(reason));
-            });
+            lookups.execute(
+                    () -> answer.trySuccess(Optional.ofNullable(clients.origin(session, remote, answer::isDone))));
         } catch (RejectedExecutionException e) {
-            verdict.accept("too many name look-ups at a time");
+            answer.trySuccess(Optional.of("too many name look-ups at a time"));
         }
     }
 

@@ -53,7 +53,12 @@ final class RequestParser {
                 NO_BODY,
                 listener,
                 RemoteAddress.text(remote),
-                commonName);
+                isForwarded(headers) ? "" : commonName);
+    }
+
+    /** On a request that a proxy has forwarded, the certificate is the proxy's, and does not identify the client. */
+    private static boolean isForwarded(Map<String, List<String>> headers) {
+        return headers.containsKey("x-forwarded-for") || headers.containsKey("forwarded");
     }
 
     /** As in Go, a pair with a malformed escape is left out. */

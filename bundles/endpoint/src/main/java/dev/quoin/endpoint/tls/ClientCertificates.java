@@ -4,7 +4,6 @@ import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
 import java.security.cert.X509CRLEntry;
@@ -12,6 +11,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -53,8 +53,12 @@ public final class ClientCertificates {
         return named && !CertificateNames.covers(client, address.getAddress().getHostAddress());
     }
 
-    /** Says why a client may not connect from its address, or nothing. Blocks on DNS. */
-    public @Nullable String origin(SSLSession session, SocketAddress remote) {
+    /**
+     * Says why a client may not connect from its address, or nothing. Blocks on DNS.
+     *
+     * @param abandoned whether the answer is no longer awaited; no further lookup begins then
+     */
+    public @Nullable String origin(SSLSession session, SocketAddress remote, BooleanSupplier abandoned) {
         if (!needsOrigin(session, remote)) {
             return null;
         }
@@ -64,11 +68,8 @@ public final class ClientCertificates {
         if (patterns.isEmpty()) {
             return CertificateNames.mismatch(client, address.getHostAddress());
         }
-        String name = address.getCanonicalHostName();
-        for (String pattern : patterns) {
-            if (pattern.startsWith("*.") ? name.endsWith(pattern.substring(1)) : resolvesTo(pattern, name, address)) {
-                return null;
-            }
+        if (HostNames.anyBelongsTo(patterns, address, ReverseNames.system(), abandoned)) {
+            return null;
         }
         return "tls: \"" + address.getHostAddress() + "\" does not match any of DNSNames "
                 + patterns.stream().collect(Collectors.joining("\" \"", "[\"", "\"]"));
@@ -86,17 +87,6 @@ public final class ClientCertificates {
         return entries == null
                 ? Set.of()
                 : entries.stream().map(X509CRLEntry::getSerialNumber).collect(Collectors.toUnmodifiableSet());
-    }
-
-    private static boolean resolvesTo(String host, String name, InetAddress address) {
-        if (host.equals(name)) {
-            return true;
-        }
-        try {
-            return List.of(InetAddress.getAllByName(host)).contains(address);
-        } catch (UnknownHostException e) {
-            return false;
-        }
     }
 
     private static List<X509Certificate> chain(SSLSession session) {
