@@ -49,6 +49,16 @@ public final class ClientTls {
     public static ClientTls fromFiles(
             @Nullable Path caFile, @Nullable Path certFile, @Nullable Path keyFile, boolean skipVerify)
             throws IOException {
+        return fromFiles(caFile, certFile, keyFile, skipVerify, certificate -> {});
+    }
+
+    static ClientTls fromFiles(
+            @Nullable Path caFile,
+            @Nullable Path certFile,
+            @Nullable Path keyFile,
+            boolean skipVerify,
+            CertificateCheck check)
+            throws IOException {
         if ((certFile == null) != (keyFile == null)) {
             throw new IOException("KeyFile and CertFile must both be present[key: " + Objects.toString(keyFile, "")
                     + ", cert: " + Objects.toString(certFile, "") + "]");
@@ -56,7 +66,9 @@ public final class ClientTls {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
-                    certFile == null || keyFile == null ? null : new KeyManager[] {new FileIdentity(certFile, keyFile)},
+                    certFile == null || keyFile == null
+                            ? null
+                            : new KeyManager[] {new FileIdentity(certFile, keyFile, check)},
                     skipVerify ? InsecureTrustManagerFactory.INSTANCE.getTrustManagers() : trust(caFile),
                     null);
             return of(context);

@@ -23,19 +23,22 @@ final class FileIdentity extends X509ExtendedKeyManager {
 
     private final Path certFile;
     private final Path keyFile;
+    private final CertificateCheck check;
     private volatile Pair pair;
 
-    FileIdentity(Path certFile, Path keyFile) throws IOException {
+    FileIdentity(Path certFile, Path keyFile, CertificateCheck check) throws IOException {
+        this.check = check;
         this.certFile = certFile;
         this.keyFile = keyFile;
-        pair = read(certFile, keyFile);
+        pair = read(certFile, keyFile, check);
     }
 
-    private static Pair read(Path certFile, Path keyFile) throws IOException {
+    private static Pair read(Path certFile, Path keyFile, CertificateCheck check) throws IOException {
         Pair pair = new Pair(Pem.certificates(certFile), Pem.privateKey(keyFile));
         if (!matches(pair.key(), pair.chain().get(0).getPublicKey())) {
             throw new IOException("tls: private key does not match public key (" + keyFile + ", " + certFile + ")");
         }
+        check.check(pair.chain().get(0));
         return pair;
     }
 
@@ -60,9 +63,9 @@ final class FileIdentity extends X509ExtendedKeyManager {
 
     private Pair reload() {
         try {
-            return read(certFile, keyFile);
+            return read(certFile, keyFile, check);
         } catch (IOException e) {
-            return pair; // The files are being replaced.
+            return pair; // The files are being replaced, or the new certificate is refused.
         }
     }
 

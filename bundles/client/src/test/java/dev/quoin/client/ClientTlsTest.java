@@ -13,6 +13,7 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
@@ -129,6 +130,27 @@ final class ClientTlsTest {
                 .isPositive();
         assertThatThrownBy(() -> put(endpoint, tls("sec1", "sec1", false), 1))
                 .hasStackTraceContaining("No subject alternative names matching IP address 127.0.0.1");
+    }
+
+    @Test
+    void keepsItsCertificateIfTheNextOneFailsTheCheck() throws Exception {
+        issue("rotated", "EC", true);
+        FileIdentity identity = new FileIdentity(files.resolve("rotated.crt"), files.resolve("rotated.key"), next -> {
+            if (next.getSubjectX500Principal().getName().equals("CN=sec1")) {
+                throw new IOException("refused");
+            }
+        });
+        List<String> presented = new ArrayList<>();
+        for (String next : List.of("sec1", "pkcs8")) {
+            for (String suffix : List.of(".crt", ".key")) {
+                Files.write(files.resolve("rotated" + suffix), Files.readAllBytes(files.resolve(next + suffix)));
+            }
+            String alias = String.valueOf(identity.chooseClientAlias(new String[] {"EC"}, null, null));
+            presented.add(identity.getCertificateChain(alias)[0]
+                    .getSubjectX500Principal()
+                    .getName());
+        }
+        assertThat(presented).containsExactly("CN=rotated", "CN=pkcs8");
     }
 
     @Test

@@ -1,11 +1,11 @@
 package dev.quoin.proxy.grpc;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import dev.quoin.api.discovery.SrvRecord;
+import dev.quoin.client.CertificateCheck;
 import dev.quoin.client.Client;
 import dev.quoin.client.ClientBuilder;
 import dev.quoin.client.ClientTls;
+import dev.quoin.proxy.host.CommonName;
 import dev.quoin.proxy.host.Network;
 import dev.quoin.proxy.host.ProxyException;
 import dev.quoin.proxy.host.ProxyRun;
@@ -13,20 +13,12 @@ import dev.quoin.proxy.host.Settings;
 import dev.quoin.proxy.host.SrvEndpoints;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +26,6 @@ import org.slf4j.LoggerFactory;
 /** Connects to the cluster and publishes the proxy's services and pages for the endpoint to serve. */
 final class GrpcProxy implements ProxyRun.Opener {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcProxy.class);
-    private static final Pattern COMMON_NAME = Pattern.compile("(?:^|(?<!\\\\)[,+])CN=((?:\\\\.|[^,+\\\\])+)");
 
     private final GrpcProxyConfig config;
 
@@ -119,7 +110,7 @@ final class GrpcProxy implements ProxyRun.Opener {
         return bytes <= 0 ? Integer.MAX_VALUE : (int) Math.min(bytes, Integer.MAX_VALUE);
     }
 
-    private @Nullable ClientTls tls() throws ProxyException, IOException {
+    private @Nullable ClientTls tls() throws IOException {
         boolean skipVerify = config.insecure$_$skip$_$tls$_$verify();
         if (!skipVerify && (config.cacert() + config.cert() + config.key()).isEmpty()) {
             return null;
@@ -127,28 +118,20 @@ final class GrpcProxy implements ProxyRun.Opener {
         if (skipVerify) {
             LOG.warn("--insecure-skip-tls-verify is set: the members' certificates are not checked");
         }
-        ClientTls tls = ClientTls.fromFiles(
+        CertificateCheck unnamed = this::refuseCommonName;
+        return unnamed.tlsFromFiles(
                 Settings.file(config.cacert()), Settings.file(config.cert()), Settings.file(config.key()), skipVerify);
-        if (!config.cert().isEmpty()) {
-            refuseCommonName(Path.of(config.cert()));
-        }
-        return tls;
     }
 
     /** A member would take the name for a user, and every client without a token would act as that user. */
-    private static void refuseCommonName(Path file) throws ProxyException, IOException {
-        String text = Files.readString(file, ISO_8859_1);
-        byte[] first = text.substring(text.indexOf("-----BEGIN CERTIFICATE")).getBytes(ISO_8859_1);
-        try {
-            X509Certificate certificate = (X509Certificate)
-                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(first));
-            Matcher name =
-                    COMMON_NAME.matcher(certificate.getSubjectX500Principal().getName(X500Principal.RFC2253));
-            if (name.find()) {
-                throw new ProxyException("cert has non empty Common Name (" + name.group(1) + "): " + file);
-            }
-        } catch (CertificateException e) {
-            throw new IOException("invalid certificate in " + file, e);
+    private void refuseCommonName(X509Certificate certificate) throws IOException {
+        String name = CommonName.of(certificate);
+        if (!name.isEmpty()) {
+            LOG.atWarn()
+                    .addKeyValue("common-name", name)
+                    .addKeyValue("cert", config.cert())
+                    .log("not using a certificate that has a common name; replace it with one that has none");
+            throw new IOException("cert has non empty Common Name (" + name + "): " + config.cert());
         }
     }
 }

@@ -110,6 +110,7 @@ final class Forwarding implements HttpBackends.Receiver {
         if (!sent.contains(HttpHeaderNames.HOST)) {
             sent.set(HttpHeaderNames.HOST, member.place());
         }
+        // By this header a member knows that the certificate of the connection is not the client's.
         List<String> route = new ArrayList<>(sent.getAll("x-forwarded-for"));
         route.add(request.remoteAddress().replaceAll("^\\[|\\]?:\\d+$", ""));
         sent.set("x-forwarded-for", String.join(", ", route));

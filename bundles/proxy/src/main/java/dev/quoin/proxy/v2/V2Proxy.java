@@ -1,7 +1,9 @@
 package dev.quoin.proxy.v2;
 
 import dev.quoin.api.discovery.DiscoverySettings;
+import dev.quoin.client.CertificateCheck;
 import dev.quoin.client.ClientTls;
+import dev.quoin.proxy.host.CommonName;
 import dev.quoin.proxy.host.Network;
 import dev.quoin.proxy.host.ProxyException;
 import dev.quoin.proxy.host.ProxyRun;
@@ -9,10 +11,12 @@ import dev.quoin.proxy.host.Settings;
 import dev.quoin.proxy.http.HttpBackends;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +26,7 @@ final class V2Proxy implements ProxyRun.Opener {
 
     private final V2ProxyConfig config;
     private final DiscoverySettings discovery;
+    private final AtomicReference<String> commonName = new AtomicReference<>("");
 
     V2Proxy(V2ProxyConfig config, DiscoverySettings discovery) {
         this.config = config;
@@ -50,7 +55,8 @@ final class V2Proxy implements ProxyRun.Opener {
                 config.proxy$_$write$_$timeout(),
                 config.proxy$_$read$_$timeout());
         Director director = new Director(config.proxy$_$failure$_$wait(), System::nanoTime);
-        HttpBackends peers = new HttpBackends(network, peerTls(config.peer$_$auto$_$tls()), timeouts);
+        HttpBackends peers =
+                new HttpBackends(network, peerTls(config.peer$_$auto$_$tls(), certificate -> {}), timeouts);
         HttpBackends members = new HttpBackends(network, clientTls(), timeouts);
         MemberRefresh refresh = run.own(new MemberRefresh(peers, file, director, peerUrls));
         refresh.refresh();
@@ -82,21 +88,35 @@ final class V2Proxy implements ProxyRun.Opener {
 
     /** As in etcd, the peer certificate stands in for a missing client certificate. */
     private ClientTls clientTls() throws IOException {
+        CertificateCheck check = this::warnOfCommonName;
         if (config.cert$_$file().isEmpty() && config.trusted$_$ca$_$file().isEmpty()) {
-            return peerTls(config.auto$_$tls());
+            return peerTls(config.auto$_$tls(), check);
         }
-        return tls(config.trusted$_$ca$_$file(), config.cert$_$file(), config.key$_$file(), config.auto$_$tls());
+        return tls(config.trusted$_$ca$_$file(), config.cert$_$file(), config.key$_$file(), config.auto$_$tls(), check);
     }
 
-    private ClientTls peerTls(boolean skipVerify) throws IOException {
+    /** Quoin's members ignore the name on a forwarded request. Nothing makes etcd's v2 API do so. */
+    private void warnOfCommonName(X509Certificate certificate) {
+        String name = CommonName.of(certificate);
+        if (!name.equals(commonName.getAndSet(name)) && !name.isEmpty()) {
+            LOG.atWarn()
+                    .addKeyValue("common-name", name)
+                    .log("members that run etcd or an older Quoin may treat this proxy's clients as the user that its"
+                            + " certificate names; use a certificate without a common name, or create no such user");
+        }
+    }
+
+    private ClientTls peerTls(boolean skipVerify, CertificateCheck check) throws IOException {
         return tls(
                 config.peer$_$trusted$_$ca$_$file(),
                 config.peer$_$cert$_$file(),
                 config.peer$_$key$_$file(),
-                skipVerify);
+                skipVerify,
+                check);
     }
 
-    private static ClientTls tls(String ca, String cert, String key, boolean skipVerify) throws IOException {
-        return ClientTls.fromFiles(Settings.file(ca), Settings.file(cert), Settings.file(key), skipVerify);
+    private static ClientTls tls(String ca, String cert, String key, boolean skipVerify, CertificateCheck check)
+            throws IOException {
+        return check.tlsFromFiles(Settings.file(ca), Settings.file(cert), Settings.file(key), skipVerify);
     }
 }

@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonParser;
 import dev.quoin.compat.Authority;
 import dev.quoin.compat.Server;
+import dev.quoin.compat.proxy.Program;
 import dev.quoin.env.fixture.Ports;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import org.bouncycastle.asn1.x509.GeneralName;
@@ -29,7 +32,9 @@ class IdentityTest {
     private Server server;
     private Web web;
     private String secureEndpoint;
+    private String peer;
     private Authority authority;
+    private Authority.Issued own;
     private Authority.Issued aliceCertificate;
     private String alice;
     private String root;
@@ -39,7 +44,7 @@ class IdentityTest {
         authority = Authority.create(directory, "authority");
         GeneralNames loopback = new GeneralNames(new GeneralName(GeneralName.iPAddress, "127.0.0.1"));
         // If the gateway lent the member's own name to its callers, they would be root.
-        Authority.Issued own = authority.issue("root", loopback);
+        own = authority.issue("root", loopback);
         aliceCertificate = authority.issue("alice", loopback);
         secureEndpoint = "https://127.0.0.1:" + Ports.free();
         String plain = "http://127.0.0.1:" + Ports.free();
@@ -48,6 +53,7 @@ class IdentityTest {
                 directory.resolve("data"),
                 Map.of(),
                 "--listen-client-urls=" + plain + "," + secureEndpoint,
+                "--advertise-client-urls=" + secureEndpoint,
                 "--cert-file=" + own.certificate(),
                 "--key-file=" + own.key(),
                 "--trusted-ca-file=" + authority.certificate(),
@@ -56,6 +62,13 @@ class IdentityTest {
                 "--bcrypt-cost=4");
         web = new Web(plain);
         web.awaitGateway();
+        peer = JsonParser.parseString(web.ok("/v3/cluster/member/list", ""))
+                .getAsJsonObject()
+                .getAsJsonArray("members")
+                .get(0)
+                .getAsJsonObject()
+                .get("peerURLs")
+                .getAsString();
         for (String user : List.of("root", "alice")) {
             web.ok("/v3/auth/user/add", json("{'name':'" + user + "','password':'secret'}"));
             web.ok("/v3/auth/role/add", json("{'name':'" + user + "'}"));
@@ -103,6 +116,46 @@ class IdentityTest {
         assertThat(withCertificate(OWN, "Origin: " + secureEndpoint)).startsWith("{\"header\":");
         assertThat(withCertificate(FOREIGN, "Accept: */*")).contains("permission denied");
         assertThat(withCertificate(OWN, "Origin: https://elsewhere.example")).contains("user name is empty");
+    }
+
+    @Test
+    void aV2ProxyDoesNotLendItsCertificate(@TempDir Path directory) throws Exception {
+        try (Program proxy = Program.start(
+                Server.Kind.QUOIN,
+                directory,
+                "--proxy=on",
+                "--data-dir=proxy",
+                "--listen-client-urls=http://127.0.0.1:PORT",
+                "--initial-cluster=m=" + peer,
+                "--cert-file=" + own.certificate(),
+                "--key-file=" + own.key(),
+                "--trusted-ca-file=" + authority.certificate())) {
+            proxy.awaitLine("endpoints found");
+            Web proxied = new Web(proxy.url());
+            assertThat(proxied.post("/v3/kv/put", OWN).body()).contains("user name is empty");
+            assertThat(proxied.get("/debug/pprof/threads?debug=1").statusCode()).isEqualTo(401);
+            proxied.ok("/v3/kv/put", OWN, "Authorization", alice);
+        }
+    }
+
+    @Test
+    void aGrpcProxyDoesNotRotateToACertificateThatNamesAUser(@TempDir Path directory) throws Exception {
+        Authority.Issued unnamed = authority.issue("", new GeneralNames(new GeneralName(GeneralName.dNSName, "proxy")));
+        try (Program proxy = Program.grpcProxy(
+                Server.Kind.QUOIN,
+                directory,
+                secureEndpoint,
+                "--cacert=" + authority.certificate(),
+                "--cert=" + unnamed.certificate(),
+                "--key=" + unnamed.key())) {
+            proxy.awaitLine("started gRPC proxy");
+            Files.copy(own.certificate(), unnamed.certificate(), StandardCopyOption.REPLACE_EXISTING);
+            Files.copy(own.key(), unnamed.key(), StandardCopyOption.REPLACE_EXISTING);
+
+            // This makes a new connection to the member.
+            assertThat(new Web(proxy.url()).get("/metrics").statusCode()).isEqualTo(200);
+            proxy.awaitLine("not using a certificate that has a common name");
+        }
     }
 
     @Test
