@@ -20,7 +20,6 @@ import dev.quoin.operations.work.Overrides;
 import dev.quoin.operations.work.Readiness;
 import dev.quoin.operations.work.RunningOperation;
 import dev.quoin.operations.work.StartStop;
-import java.io.File;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -94,9 +93,7 @@ final class Assembly implements AutoCloseable {
                         new BundleUninstall(needs, added, overrides, missing, readiness, tracker::engine),
                         thread),
                 config);
-        File cache = context.getDataFile("s");
-        socket = new AdminSocket(
-                Path.of(directory(config)), cache == null ? null : cache.toPath(), operations, questions);
+        socket = new AdminSocket(Path.of(directory(config)), operations, questions);
         hook = context.registerService(ResolverHookFactory.class, new SingleVersions(context), null);
         Consumer<String> failed = readiness::failed;
         failures = context.registerService(

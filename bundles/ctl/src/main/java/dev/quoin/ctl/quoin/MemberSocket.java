@@ -27,48 +27,50 @@ final class MemberSocket {
     private MemberSocket() {}
 
     /**
-     * The link in the data directory of a running member.
+     * The socket in the data directory of a running member.
      *
      * @param dataDirectory the member's, or the empty string: then the only one below {@code here}
      */
     static Path find(String dataDirectory, Path here) throws CommandException {
-        Path link =
+        Path file =
                 dataDirectory.isEmpty() ? onlyOne(here) : Path.of(dataDirectory).resolve(NAME);
         try {
-            if (isRunning(link)) {
-                return link;
+            if (isRunning(file)) {
+                return file;
             }
         } catch (IOException e) {
-            throw unreachable(link, e);
+            throw unreachable(file, e);
         }
-        throw new CommandException("the member on " + directory(link) + " is not running (stale " + NAME
+        throw new CommandException("the member on " + directory(file) + " is not running (stale " + NAME
                 + ")\nStart it, or pass another --data-dir.");
     }
 
-    /** Where a link leads now: the socket may move when the bundle behind it restarts. */
-    static Path address(Path link) {
+    /** The path to connect to: a short one for a long path, or the target of an older member's link. */
+    static Path address(Path file) {
         Path nowhere = Path.of("/dev/null");
         try {
-            return AdminSocketLink.resolve(directory(link)).orElse(nowhere);
+            return AdminSocketLink.resolve(directory(file))
+                    .filter(Files::exists)
+                    .orElse(nowhere);
         } catch (IOException e) {
             // Connecting fails, as it does for any member that is gone.
             return nowhere;
         }
     }
 
-    private static Path directory(Path link) {
-        return Objects.requireNonNull(link.toAbsolutePath().getParent());
+    private static Path directory(Path file) {
+        return Objects.requireNonNull(file.toAbsolutePath().getParent());
     }
 
-    private static boolean isRunning(Path link) throws IOException {
-        Optional<Path> socket = AdminSocketLink.resolve(directory(link));
+    private static boolean isRunning(Path file) throws IOException {
+        Optional<Path> socket = AdminSocketLink.resolve(directory(file));
         if (socket.isEmpty()) {
             return false;
         }
         try {
-            link.getFileSystem().provider().checkAccess(socket.get(), AccessMode.WRITE);
+            file.getFileSystem().provider().checkAccess(socket.get(), AccessMode.WRITE);
         } catch (NoSuchFileException e) {
-            if (Files.isSymbolicLink(link)) {
+            if (Files.isSymbolicLink(file)) {
                 return false;
             }
             throw e;
@@ -76,9 +78,9 @@ final class MemberSocket {
         return isListening(socket.get());
     }
 
-    private static boolean mayBeRunning(Path link) {
+    private static boolean mayBeRunning(Path file) {
         try {
-            return isRunning(link);
+            return isRunning(file);
         } catch (IOException e) {
             return e instanceof AccessDeniedException;
         }
@@ -106,18 +108,18 @@ final class MemberSocket {
         } catch (IOException e) {
             throw new CommandException("cannot list " + here.toAbsolutePath() + ": " + e.getMessage(), e);
         }
-        found.removeIf(link -> !Files.exists(link, LinkOption.NOFOLLOW_LINKS));
+        found.removeIf(file -> !Files.exists(file, LinkOption.NOFOLLOW_LINKS));
         return found;
     }
 
     /** Why a socket cannot be written to. */
-    static CommandException unreachable(Path link, IOException reason) {
+    static CommandException unreachable(Path file, IOException reason) {
         if (reason instanceof AccessDeniedException) {
             return new CommandException(
-                    "cannot open " + link + ": permission denied\nRun this command as the member's user.", reason);
+                    "cannot open " + file + ": permission denied\nRun this command as the member's user.", reason);
         }
         return new CommandException(
-                "no member is running on " + directory(link) + " (no " + NAME + ")\nCheck that"
+                "no member is running on " + directory(file) + " (no " + NAME + ")\nCheck that"
                         + " it is running and that this is its --data-dir.",
                 reason);
     }

@@ -1,6 +1,5 @@
 package dev.quoin.operations.admin;
 
-import dev.quoin.api.operations.AdminSocketLink;
 import dev.quoin.api.operations.Operations;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
@@ -11,119 +10,104 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
-import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
-import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Unix socket of {@code bin/quoin}, in a private directory, and its {@link AdminSocketLink link} in the data directory.
- * Whoever can open it has full control. A member whose socket cannot be opened still serves.
+ * The Unix socket of {@code bin/quoin}, in the data directory. Whoever can open it has full control. A member whose socket
+ * cannot be opened still serves. The socket is opened again if its file is deleted, or once another process has given it up.
  */
 public final class AdminSocket implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AdminSocket.class);
     private static final int CALLS_END_MILLIS_MAX = 200;
     private static final int CLOSE_SECONDS_MAX = 2;
-
-    /** The JDK's limit of 106 on Linux, less room for the prefix /proc/PID/root. */
-    private static final int PATH_BYTES_MAX = 88;
-
-    private static final FileAttribute<?> OWNER_ONLY =
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+    private static final int CHECK_SECONDS = 2;
+    private static final int RETRY_SECONDS = 30;
 
     private final Path directory;
-    private final Path link;
-    private final @Nullable Path preferred;
+    private final SocketFile file;
     private final Operations operations;
     private final Executor questions;
-    private @Nullable Path socket;
+    private final ScheduledExecutorService checks =
+            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("quoin-socket-check", true));
     private @Nullable EventLoopGroup loop;
     private @Nullable Server server;
+    private boolean warned;
     private boolean closed;
 
     /**
      * @param directory the data directory
-     * @param preferred a directory of this object's own for the socket; if it is null or its path is too long, a temporary one
      * @param questions runs calls, which may block
      */
-    public AdminSocket(Path directory, @Nullable Path preferred, Operations operations, Executor questions) {
+    public AdminSocket(Path directory, Operations operations, Executor questions) {
         this.directory = directory;
-        this.link = directory.resolve(AdminSocketLink.NAME);
-        this.preferred = preferred;
+        this.file = new SocketFile(directory);
         this.operations = operations;
         this.questions = questions;
     }
 
     /** Opens the socket, or says in the log why not. */
     public synchronized void open() {
-        if (closed) {
-            return;
-        }
-        try {
-            if (!Files.isDirectory(directory)) {
-                Files.createDirectories(directory, OWNER_ONLY);
-            }
-            if (AdminSocketLink.resolve(directory).filter(AdminSocket::answers).isPresent()) {
-                LOG.warn("{} is in use by another process; not opening the admin socket", link);
-                return;
-            }
-            Files.deleteIfExists(link);
-            Path path = place(AdminSocketLink.socketName(directory));
-            socket = path;
-            listen(path);
-            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
-            Files.createSymbolicLink(link, path);
-        } catch (IOException | UnsupportedOperationException e) {
-            LOG.atWarn()
-                    .addKeyValue("error", reason(e))
-                    .log("cannot open the admin socket " + link + "; bin/quoin cannot reach this member");
-            stop();
+        if (!closed) {
+            checkIn(tryToOpen());
         }
     }
 
-    /** A free path in a directory that only this user can enter. */
-    private Path place(String name) throws IOException {
-        Path own = preferred == null ? null : preferred.toAbsolutePath();
-        if (own == null || own.resolve(name).toString().getBytes(StandardCharsets.UTF_8).length > PATH_BYTES_MAX) {
-            return Files.createTempDirectory(Path.of("/tmp"), "quoin-", OWNER_ONLY)
-                    .resolve(name);
+    private synchronized void check() {
+        if (!closed) {
+            // A data directory that was removed is not created again.
+            checkIn(file.isOurs() || !Files.isDirectory(directory) ? CHECK_SECONDS : tryToOpen());
         }
-        Files.createDirectories(own, OWNER_ONLY);
-        try (DirectoryStream<Path> stale = Files.newDirectoryStream(own)) {
-            for (Path file : stale) {
-                Files.delete(file);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // tryToOpen logs its failures
+    private void checkIn(int seconds) {
+        checks.schedule(this::check, seconds, TimeUnit.SECONDS);
+    }
+
+    /** Returns the seconds until the next check. */
+    private int tryToOpen() {
+        try {
+            if (file.isInUse()) {
+                warnOnce("another process listens on it");
+                return CHECK_SECONDS;
             }
+            if (server != null) {
+                LOG.warn("the admin socket {} was deleted or replaced; opening it again", file.path());
+                stop();
+            }
+            file.create(this::listen);
+            warned = false;
+            return CHECK_SECONDS;
+        } catch (IOException | RuntimeException e) {
+            warnOnce(reason(e));
+            stop();
+            return RETRY_SECONDS;
         }
-        return own.resolve(name);
+    }
+
+    private void warnOnce(String reason) {
+        if (!warned) {
+            LOG.atWarn()
+                    .addKeyValue("error", reason)
+                    .log("cannot open the admin socket " + file.path() + "; bin/quoin cannot reach this member");
+        }
+        warned = true;
     }
 
     private static String reason(Exception failure) {
         Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
         return cause instanceof AccessDeniedException ? "permission denied" : cause.toString();
-    }
-
-    private static boolean answers(Path path) {
-        if (!Files.exists(path)) {
-            return false;
-        }
-        try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-            return channel.connect(UnixDomainSocketAddress.of(path));
-        } catch (IOException e) {
-            // Left behind by a process that has ended.
-            return false;
-        }
     }
 
     private void listen(Path path) throws IOException {
@@ -146,10 +130,12 @@ public final class AdminSocket implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
+        checks.shutdownNow();
         stop();
     }
 
     private void stop() {
+        file.delete();
         Server ending = server;
         server = null;
         if (ending != null) {
@@ -169,23 +155,6 @@ public final class AdminSocket implements AutoCloseable {
         if (threads != null) {
             threads.shutdownGracefully(0, 1, TimeUnit.SECONDS)
                     .awaitUninterruptibly(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
-        }
-        Path path = socket;
-        socket = null;
-        if (path != null) {
-            delete(path);
-        }
-    }
-
-    private void delete(Path path) {
-        try {
-            Files.deleteIfExists(path);
-            Files.deleteIfExists(Objects.requireNonNull(path.getParent()));
-            if (Files.isSymbolicLink(link) && Files.readSymbolicLink(link).equals(path)) {
-                Files.delete(link);
-            }
-        } catch (IOException e) {
-            LOG.debug("cannot delete {}", path, e);
         }
     }
 }

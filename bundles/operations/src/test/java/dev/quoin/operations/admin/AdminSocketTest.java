@@ -1,6 +1,8 @@
 package dev.quoin.operations.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quoin.api.operations.AdminSocketLink;
 import dev.quoin.api.operations.MemberState;
@@ -8,11 +10,14 @@ import dev.quoin.api.operations.MemberState.Figures;
 import dev.quoin.api.operations.Operations;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +43,7 @@ final class AdminSocketTest {
 
     @BeforeEach
     void open() {
-        socket = new AdminSocket(directory, null, operations(), questions);
+        socket = new AdminSocket(directory, operations(), questions);
         socket.open();
     }
 
@@ -54,15 +59,13 @@ final class AdminSocketTest {
         try (SocketChannel connection = SocketChannel.open(UnixDomainSocketAddress.of(file))) {
             assertThat(connection.isConnected()).isTrue();
         }
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file, LinkOption.NOFOLLOW_LINKS)))
                 .isEqualTo("rw-------");
     }
 
     @Test
     void leavesNoFileAndNoThreadBehind() throws Exception {
-        Path own = AdminSocketLink.resolve(directory).orElseThrow().getParent();
         socket.close();
-        assertThat(own).doesNotExist();
         assertThat(directory).isEmptyDirectory();
         for (Thread thread : Thread.getAllStackTraces().keySet()) {
             if (thread.getName().startsWith("quoin-socket")) {
@@ -73,34 +76,77 @@ final class AdminSocketTest {
     }
 
     @Test
-    void putsNoSocketIntoALongDataDirectory(@TempDir Path other) throws Exception {
+    void isASocketInALongDataDirectoryToo(@TempDir Path other) throws Exception {
         Path data = other.resolve("d".repeat(159));
-        try (AdminSocket deep = new AdminSocket(data, data.resolve("too-long"), operations(), questions)) {
+        try (AdminSocket deep = new AdminSocket(data, operations(), questions)) {
             deep.open();
-
-            assertThat(data.resolve(AdminSocketLink.NAME)).isSymbolicLink();
+            try (AdminSocket second = new AdminSocket(data, operations(), questions)) {
+                second.open();
+            }
+            assertThat(Files.isSymbolicLink(data.resolve(AdminSocketLink.NAME))).isFalse();
             assertThat(data.toFile().list()).containsExactly(AdminSocketLink.NAME);
             assertListens(data);
         }
+        assertThat(data).isEmptyDirectory();
     }
 
     @Test
-    void aCopyOfTheDirectoryDoesNotLeadToTheOriginal(@TempDir Path copy) throws Exception {
-        Files.copy(
-                directory.resolve(AdminSocketLink.NAME), copy.resolve(AdminSocketLink.NAME), LinkOption.NOFOLLOW_LINKS);
-        assertThat(AdminSocketLink.resolve(copy)).isEmpty();
-
-        try (AdminSocket second = new AdminSocket(copy, null, operations(), questions)) {
-            second.open();
-            assertThat(AdminSocketLink.resolve(copy)).isNotEqualTo(AdminSocketLink.resolve(directory));
-            assertListens(copy);
+    void replacesTheLinkOfAnOlderMemberOnceThatHasEnded(@TempDir Path data, @TempDir Path temporary) throws Exception {
+        Path target = temporary.resolve(AdminSocketLink.socketName(data));
+        Path link = Files.createSymbolicLink(data.resolve(AdminSocketLink.NAME), target);
+        try (AdminSocket next = new AdminSocket(data, operations(), questions)) {
+            try (ServerSocketChannel older = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+                older.bind(UnixDomainSocketAddress.of(target));
+                next.open();
+                assertThat(link).isSymbolicLink();
+            }
+            await().until(() -> !Files.isSymbolicLink(link));
+            assertListens(data);
         }
+        assertThat(target).exists();
+    }
+
+    @Test
+    void replacesALinkToTheSocketOfAnotherUser(@TempDir Path data, @TempDir Path temporary) throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can give a file away");
+        Path target = temporary.resolve(AdminSocketLink.socketName(data));
+        Files.createSymbolicLink(data.resolve(AdminSocketLink.NAME), target);
+        try (ServerSocketChannel stranger = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+                AdminSocket next = new AdminSocket(data, operations(), questions)) {
+            stranger.bind(UnixDomainSocketAddress.of(target));
+            Files.setAttribute(target, "unix:uid", 65534);
+            assertThat(AdminSocketLink.resolve(data)).isEmpty();
+
+            next.open();
+            assertThat(AdminSocketLink.resolve(data)).contains(data.resolve(AdminSocketLink.NAME));
+            assertListens(data);
+        }
+        assertThat(target).exists();
+    }
+
+    @Test
+    void replacesWhatAKilledMemberLeft(@TempDir Path data) throws Exception {
+        try (ServerSocketChannel killed = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            killed.bind(UnixDomainSocketAddress.of(data.resolve(AdminSocketLink.NAME)));
+        }
+        Files.setLastModifiedTime(Files.createDirectory(data.resolve(".quoin-sock-1")), FileTime.fromMillis(0));
+        try (AdminSocket next = new AdminSocket(data, operations(), questions)) {
+            next.open();
+            assertListens(data);
+        }
+        assertThat(data).isEmptyDirectory();
+    }
+
+    @Test
+    void comesBackAfterItWasDeleted() throws Exception {
+        Files.delete(directory.resolve(AdminSocketLink.NAME));
+        await().until(() -> Files.exists(directory.resolve(AdminSocketLink.NAME)));
         assertListens(directory);
     }
 
     @Test
     void aSecondMemberOnTheDirectoryLeavesTheSocketAlone() throws Exception {
-        try (AdminSocket second = new AdminSocket(directory, null, operations(), questions)) {
+        try (AdminSocket second = new AdminSocket(directory, operations(), questions)) {
             second.open();
         }
         assertListens(directory);

@@ -52,7 +52,7 @@ class RepairedLogTest {
     /** What etcd's own reader of logs makes of a copy of the directory, on which it starts, writes and starts again. */
     private static List<KeyValue> etcdReads(Path data, Path copy) throws IOException {
         try (Stream<Path> tree = Files.walk(data)) {
-            for (Path file : tree.toList()) {
+            for (Path file : tree.filter(path -> !path.endsWith("quoin.sock")).toList()) {
                 Files.copy(file, copy.resolve(data.relativize(file).toString()), LinkOption.NOFOLLOW_LINKS);
             }
         }

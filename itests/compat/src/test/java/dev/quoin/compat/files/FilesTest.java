@@ -162,7 +162,8 @@ class FilesTest {
     private static void copyTree(Path from, Path to) throws IOException {
         List<Path> all = new ArrayList<>();
         try (Stream<Path> tree = Files.walk(from)) {
-            tree.filter(path -> !path.toString().endsWith(".tmp")).forEach(all::add);
+            tree.filter(path -> !path.toString().endsWith(".tmp") && !path.endsWith("quoin.sock"))
+                    .forEach(all::add);
         }
         for (Path path : all) {
             Path target = to.resolve(from.relativize(path));

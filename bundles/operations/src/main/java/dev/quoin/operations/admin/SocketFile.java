@@ -1,0 +1,160 @@
+package dev.quoin.operations.admin;
+
+import dev.quoin.api.operations.AdminSocketLink;
+import dev.quoin.api.operations.SocketPath;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The file of the admin socket in the data directory: whose it is, and how it is created and removed. Not thread-safe. */
+final class SocketFile {
+    private static final Logger LOG = LoggerFactory.getLogger(SocketFile.class);
+    private static final String STAGING_PREFIX = ".quoin-sock-";
+    private static final Duration STAGING_AGE_MAX = Duration.ofMinutes(1);
+    private static final FileAttribute<?> OWNER_ONLY =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+
+    /** Starts to listen at a path. */
+    interface Binder {
+        void bind(Path path) throws IOException;
+    }
+
+    private final Path directory;
+    private final Path path;
+
+    /** Device and inode of the socket that this object created. */
+    private @Nullable Object created;
+
+    SocketFile(Path directory) {
+        this.directory = directory;
+        this.path = directory.resolve(AdminSocketLink.NAME);
+    }
+
+    Path path() {
+        return path;
+    }
+
+    /** Whether the file is still the one that {@link #create} made. */
+    boolean isOurs() {
+        try {
+            return created != null && created.equals(key(path));
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Whether a process listens there, or at the target of an older member's link. Throws if that cannot be told. */
+    boolean isInUse() throws IOException {
+        if (Files.isSymbolicLink(path)) {
+            Optional<Path> target = linkTarget();
+            return target.isPresent() && answers(target.get());
+        }
+        if (!Files.exists(path) || Files.isRegularFile(path)) {
+            return false;
+        }
+        try (SocketPath socket = SocketPath.open(directory, AdminSocketLink.NAME)) {
+            return answers(socket.path());
+        }
+    }
+
+    private Optional<Path> linkTarget() {
+        try {
+            return AdminSocketLink.resolve(directory).filter(Files::exists);
+        } catch (IOException e) {
+            // Another user has put something in the way: no member of this user listens there.
+            return Optional.empty();
+        }
+    }
+
+    private static boolean answers(Path socket) throws IOException {
+        try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+            // A blocking connect would wait for a process that is suspended.
+            channel.configureBlocking(false);
+            channel.connect(UnixDomainSocketAddress.of(socket));
+            return true;
+        } catch (ConnectException e) {
+            // Left behind by a process that has ended.
+            return false;
+        }
+    }
+
+    /**
+     * Binds in a directory that only this user can enter, sets the mode, and renames the socket into place. So it is never
+     * open to others, whatever the umask, and a link in its place is replaced without being followed.
+     */
+    void create(Binder binder) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            Files.createDirectories(directory, OWNER_ONLY);
+        }
+        removeOldStaging();
+        Path staging = Files.createTempDirectory(directory, STAGING_PREFIX, OWNER_ONLY);
+        Path staged = staged(staging);
+        try (SocketPath socket = SocketPath.open(staging, String.valueOf(staged.getFileName()))) {
+            binder.bind(socket.path());
+            Files.setPosixFilePermissions(staged, PosixFilePermissions.fromString("rw-------"));
+            Object key = key(staged);
+            Files.move(staged, path, StandardCopyOption.ATOMIC_MOVE);
+            created = key;
+        } finally {
+            removeStaging(staging);
+        }
+    }
+
+    /** The name is unique, since Netty deletes the bound path when it closes, and by then that may lead anywhere. */
+    private static Path staged(Path staging) {
+        return staging.resolve(String.valueOf(staging.getFileName()).substring(STAGING_PREFIX.length()) + ".sock");
+    }
+
+    /** Removes what a process left that was killed in {@link #create}. */
+    private void removeOldStaging() {
+        Instant limit = Instant.now().minus(STAGING_AGE_MAX);
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(directory, STAGING_PREFIX + "*")) {
+            for (Path staging : all) {
+                if (Files.isDirectory(staging, LinkOption.NOFOLLOW_LINKS)
+                        && Files.getLastModifiedTime(staging).toInstant().isBefore(limit)) {
+                    removeStaging(staging);
+                }
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot clean up in {}", directory, e);
+        }
+    }
+
+    private static void removeStaging(Path staging) throws IOException {
+        Files.deleteIfExists(staged(staging));
+        Files.deleteIfExists(staging);
+    }
+
+    /** Deletes the file if it is ours. Call it while the socket still listens: until then nobody replaces it. */
+    void delete() {
+        try {
+            if (isOurs()) {
+                Files.delete(path);
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot delete {}", path, e);
+        }
+        created = null;
+    }
+
+    private static @Nullable Object key(Path file) throws IOException {
+        return Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+                .fileKey();
+    }
+}
