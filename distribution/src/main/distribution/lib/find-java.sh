@@ -26,11 +26,14 @@ run() {
   done
   # Last, all other bundles: a third party's storage engine and its libraries.
   others=$(cd "$home/system" && find -L . -name '*.jar' ! -path './dev/quoin/*' ! -path './io/netty/*')
-  while IFS= read -r jar; do
-    [ -z "$jar" ] || class_path=$class_path:$home/system/${jar#./}
-  done <<END
-$others
-END
+  # Split at newlines. A here-document would need a temporary file in some shells.
+  separators=$IFS
+  IFS='
+'
+  for jar in $others; do
+    class_path=$class_path:$home/system/${jar#./}
+  done
+  IFS=$separators
   # shellcheck disable=SC2086 # options are words
   exec "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Dfile.encoding=UTF-8 \
     ${QUOIN_JAVA_OPTS:-} -cp "$class_path" "-Dquoin.home=$home" "$@"

@@ -6,30 +6,37 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The framework's cache: a directory of this process alone, since two frameworks on one cache destroy each other's. It is
  * removed at exit; one that a killed process left behind is removed by the next start, which knows it by its lock being
- * free.
+ * free. The parent may be shared: what belongs to another user is never opened or removed.
  */
 public final class CacheDirectory implements AutoCloseable {
     private static final String PREFIX = "quoin-cache-";
     private static final String LOCK = "lock";
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
+
+    /** The names of this process's directories. Opening and closing a lock file again would release its lock. */
+    private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
 
     private final Path directory;
     private final FileChannel lockFile;
@@ -76,13 +83,16 @@ public final class CacheDirectory implements AutoCloseable {
                 Files.createFile(libraries().resolve("probe"), PosixFilePermissions.asFileAttribute(OWNER_ONLY)));
     }
 
-    /** Makes one below {@code parent}, after having removed those without an owner. */
+    /** Makes one below {@code parent}, and removes those that this user's killed processes left there. */
     public static CacheDirectory create(Path parent) throws IOException {
-        removeLeftBehind(parent);
         Path directory = Files.createTempDirectory(parent, PREFIX);
-        FileChannel lockFile =
-                FileChannel.open(directory.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        OPEN.add(directory.getFileName());
+        // The file gets its name once it is locked, or another start could take the directory for left behind.
+        Path unlocked = directory.resolve(LOCK + ".new");
+        FileChannel lockFile = FileChannel.open(unlocked, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         lockFile.lock();
+        Files.move(unlocked, directory.resolve(LOCK));
+        removeLeftBehind(parent, Files.getOwner(directory));
         return new CacheDirectory(directory, lockFile);
     }
 
@@ -101,23 +111,40 @@ public final class CacheDirectory implements AutoCloseable {
         return Files.createDirectories(directory.resolve("native"));
     }
 
-    private static void removeLeftBehind(Path parent) throws IOException {
+    private static void removeLeftBehind(Path parent, UserPrincipal user) {
         try (DirectoryStream<Path> siblings = Files.newDirectoryStream(parent, PREFIX + "*")) {
             for (Path sibling : siblings) {
-                removeIfLeftBehind(sibling);
+                if (!OPEN.contains(sibling.getFileName()) && isCacheOf(user, sibling)) {
+                    removeIfUnlocked(sibling);
+                }
             }
+        } catch (IOException | DirectoryIteratorException e) {
+            // A temporary directory may be writable and not readable. The start does not depend on cleaning up.
+            return;
         }
     }
 
-    private static void removeIfLeftBehind(Path sibling) {
-        // Opened without CREATE: a directory that has no lock file yet is one that is being made.
-        try (FileChannel channel = FileChannel.open(sibling.resolve(LOCK), StandardOpenOption.WRITE)) {
+    /** A directory that has no lock file yet is being made. */
+    private static boolean isCacheOf(UserPrincipal user, Path sibling) {
+        try {
+            return Files.isDirectory(sibling, LinkOption.NOFOLLOW_LINKS)
+                    && Files.getOwner(sibling, LinkOption.NOFOLLOW_LINKS).equals(user)
+                    && Files.isRegularFile(sibling.resolve(LOCK), LinkOption.NOFOLLOW_LINKS);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static void removeIfUnlocked(Path sibling) {
+        // With READ too, opening does not block even if the file has just been replaced by a named pipe.
+        try (FileChannel channel = FileChannel.open(
+                sibling.resolve(LOCK), StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
             FileLock lock = channel.tryLock();
             if (lock != null) {
                 remove(sibling);
             }
         } catch (IOException | OverlappingFileLockException e) {
-            // Another user's, or one that this very process holds: not ours to remove.
+            // Another start is removing it.
             return;
         }
     }
@@ -126,6 +153,7 @@ public final class CacheDirectory implements AutoCloseable {
     public void close() throws IOException {
         remove(directory);
         lockFile.close();
+        OPEN.remove(directory.getFileName());
     }
 
     private static void remove(Path directory) throws IOException {

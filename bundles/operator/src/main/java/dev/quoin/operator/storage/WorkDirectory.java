@@ -2,35 +2,55 @@ package dev.quoin.operator.storage;
 
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
+import org.jspecify.annotations.Nullable;
 
-/** A private directory for snapshots in transit. Its first use removes what a killed operator left in it. */
+/**
+ * A private directory for snapshots in transit. Its first use removes what a killed operator left in it. If something else has
+ * its name in a shared temporary directory, that is left alone and a unique name is used.
+ */
 public final class WorkDirectory {
-    private final Path directory;
-    private boolean created;
+    private final Path preferred;
+    private Path directory;
+    private @Nullable UserPrincipal user;
 
     public WorkDirectory(Path directory) {
+        this.preferred = directory;
         this.directory = directory;
     }
 
     /** A new empty file, which the caller deletes. */
     public synchronized Path newFile() throws IOException {
-        if (!created || !Files.isDirectory(directory)) {
-            if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
-                try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-                    for (Path file : files) {
-                        Files.delete(file);
-                    }
-                }
-                Files.delete(directory);
-            }
-            Files.createDirectory(
-                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-            created = true;
+        if (!isOurs(directory)) {
+            directory = create();
         }
         return Files.createTempFile(directory, null, null);
+    }
+
+    private Path create() throws IOException {
+        Path unique = Files.createTempDirectory(preferred.resolveSibling("."), preferred.getFileName() + "-");
+        user = Files.getOwner(unique);
+        if (isOurs(preferred)) {
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(preferred)) {
+                for (Path file : files) {
+                    Files.delete(file);
+                }
+            }
+            Files.delete(preferred);
+        }
+        try {
+            return Files.move(unique, preferred);
+        } catch (FileAlreadyExistsException e) {
+            return unique;
+        }
+    }
+
+    private boolean isOurs(Path path) throws IOException {
+        return Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)
+                && Files.getOwner(path, LinkOption.NOFOLLOW_LINKS).equals(user);
     }
 }
