@@ -1,4 +1,5 @@
-# Sourced by bin/etcd and bin/share-classes (home is the distribution, java the JVM): names the class archive of both.
+# Sourced by bin/etcd, bin/etcdctl and bin/share-classes (home is the distribution, java the JVM): names the server's class
+# archive, and decides whether an archive may be loaded.
 
 # find_version: sets $jvm, $version and $build. The file "release" has them; asking the JVM would take half as long as a start.
 find_version() {
@@ -44,7 +45,70 @@ find_archive() {
   key=$(echo "$home" | cksum)
   cache=${CACHE_DIRECTORY:-${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/quoin}
   archive=${cache%%:*}/${key%% *}/$name
-  # An archive is code: another user's is not loaded.
+}
+
+# check_archive: an archive is code, so only this user, root, and whoever can change the jars may be able to change it.
+# Succeeds if that holds for the directory of $archive, which must exist. Sets $trusted to the archive's real path if it holds for
+# the file too, and else to nothing.
+check_archive() {
+  trusted=
+  case $archive in
+    "$home/shared/"*) [ -h "$home/shared" ] && top= || top=$home ;;
+    *) top= ;;
+  esac
+  above=${archive%/*}
+  [ -d "$above" ] || return 1
+  if [ -z "$top" ]; then
+    above=$(CDPATH='' cd -P -- "$above" 2>/dev/null && pwd -P) || return 1
+  fi
+  archive=$above/${archive##*/}
+
+  # The directories from the root, or from the installation, down to the archive; then the archive.
+  set --
+  [ ! -r "$archive" ] || set -- "$archive"
+  while [ "$above" != "$top" ]; do
+    set -- "$above" "$@"
+    above=${above%/*}
+  done
+  if [ -d /proc/self ]; then
+    modes=$(stat -c '%u:%g:%A' "$home/lib/." "$@" 2>/dev/null) || return 1
+  else
+    modes=$(stat -f '%u:%g:%Sp' "$home/lib/." "$@" 2>/dev/null) || return 1
+  fi
+  installer=
+  for mode in $modes; do
+    if [ -z "$installer" ]; then
+      installer=$mode
+      continue
+    fi
+    if [ "$1" = "$archive" ]; then
+      [ -h "$1" ] || ! is_protected "$1" "$mode" || trusted=$archive
+    else
+      is_protected "$1" "$mode" || return 1
+    fi
+    shift
+  done
+}
+
+# is_protected PATH UID:GID:MODE, for check_archive. $installer has the same form, for the directory of the jars.
+is_protected() {
   # shellcheck disable=SC3067 # every sh in use has -O
-  [ ! -e "${archive%/*}" ] || [ -O "${archive%/*}" ] || archive=
+  [ -O "$1" ] || [ "${2%%:*}" = 0 ] || [ "${2%%:*}" = "${installer%%:*}" ] || return 1
+  case ${2##*:} in
+    # In a sticky directory, such as /tmp, others cannot replace a subdirectory. But they could add an archive.
+    d????????[tT]) [ "$1" != "${archive%/*}" ] ;;
+    ????????w?) return 1 ;;
+    ?????w????)
+      group=${2#*:}
+      case $installer in
+        *:"${group%:*}":?????w????) ;;
+        *) return 1 ;;
+      esac
+      ;;
+  esac
+}
+
+# make_archive_directory: creates the directory of $archive, and succeeds if an archive may be written there.
+make_archive_directory() {
+  (umask 022 && mkdir -p "${archive%/*}") 2>/dev/null && check_archive
 }

@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +30,8 @@ class ClassArchiveIT {
             #!/bin/sh
             case "$*" in
               *launcher.Main*) echo "$*"; cat ;;
+              *etcdctl.Etcdctl*) echo "$*" ;;
+              *etcdctl.Training*) for word; do case $word in -XX:ArchiveClassesAtExit=*) echo classes >"${word#*=}" ;; esac; done ;;
               *ctl.training.Training*)
                 shift $(($# - 3))
                 echo "features=$2" >>"$TRAININGS"
@@ -112,6 +116,71 @@ class ClassArchiveIT {
                 Map.of("XDG_CACHE_HOME", home.resolve("cache").toString());
         assertThat(options(nowhere)).doesNotContain("SharedArchiveFile");
         assertThat(finish(start(home.resolve("bin/share-classes"), nowhere), 1)).contains("set XDG_CACHE_HOME");
+    }
+
+    @Test
+    void anArchiveThatAnotherUserCanChangeIsNotLoaded() throws Exception {
+        Files.copy(BUILT.resolve("bin/etcdctl"), home.resolve("bin/etcdctl"), StandardCopyOption.REPLACE_EXISTING);
+        Files.setLastModifiedTime(Files.createFile(home.resolve("lib/etcdctl.jar")), FileTime.fromMillis(0));
+        mode(home.resolve("lib"), "755");
+        mode(home, "555");
+        share(Map.of());
+        assertLoaded(true);
+        Path cache = directory.resolve("cache");
+        List<Path> paths;
+        try (Stream<Path> tree = Files.walk(cache)) {
+            paths = tree.toList();
+        }
+        List<Path> archives = paths.stream().filter(Files::isRegularFile).toList();
+        for (List<Path> changed : List.of(List.of(cache), List.of(cache.resolve("quoin")), archives)) {
+            for (String open : List.of("757", "775")) {
+                mode(changed, open);
+                assertLoaded(false);
+            }
+            mode(changed, "755");
+            if (System.getProperty("user.name").equals("root")) {
+                owner(changed, 65534);
+                assertLoaded(false);
+                owner(changed, 0);
+            }
+        }
+        mode(cache, "1777");
+        assertLoaded(true);
+        mode(cache, "0777");
+        assertThat(finish(start(home.resolve("bin/share-classes"), Map.of()), 1))
+                .contains("another user can change");
+    }
+
+    @Test
+    void aGroupThatCanChangeTheJarsMayChangeTheArchive() throws Exception {
+        share(Map.of());
+        mode(home.resolve("lib"), "755");
+        mode(home.resolve("shared"), "775");
+        assertThat(options(Map.of())).contains("ignoring the class archive").doesNotContain("SharedArchiveFile");
+        mode(home.resolve("lib"), "775");
+        assertThat(options(Map.of())).contains("SharedArchiveFile");
+    }
+
+    private void assertLoaded(boolean loaded) throws Exception {
+        for (String options : List.of(options(Map.of()), finish(start(home.resolve("bin/etcdctl"), Map.of()), 0))) {
+            assertThat(options.contains("SharedArchiveFile")).as(options).isEqualTo(loaded);
+        }
+    }
+
+    private static void mode(Path file, String octal) throws IOException {
+        Files.setAttribute(file, "unix:mode", Integer.parseInt(octal, 8));
+    }
+
+    private static void mode(List<Path> files, String octal) throws IOException {
+        for (Path file : files) {
+            mode(file, octal);
+        }
+    }
+
+    private static void owner(List<Path> files, int uid) throws IOException {
+        for (Path file : files) {
+            Files.setAttribute(file, "unix:uid", uid);
+        }
     }
 
     @Test
