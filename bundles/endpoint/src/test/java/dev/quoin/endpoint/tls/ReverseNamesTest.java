@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Against a name server on loopback. */
 @Timeout(30)
+@SuppressWarnings("AddressSelection") // literal addresses, whose family matters
 final class ReverseNamesTest {
     private static final int HEADER_BYTES = 12;
     private static final short PTR = 12;
