@@ -117,6 +117,7 @@
     <osgi.annotation.version>8.1.0</osgi.annotation.version>
     <osgi.framework.version>1.10.0</osgi.framework.version>
     <osgi.component.version>1.5.1</osgi.component.version>
+    <osgi.log.version>1.5.0</osgi.log.version>
     <osgi.metatype.version>1.4.1</osgi.metatype.version>
     <bnd.version>7.3.0</bnd.version>
     <karaf.version>4.4.10</karaf.version>

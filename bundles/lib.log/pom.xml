@@ -24,5 +24,11 @@
       <artifactId>org.osgi.framework</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>org.osgi</groupId>
+      <artifactId>org.osgi.service.log</artifactId>
+      <version>${osgi.log.version}</version>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -3,6 +3,7 @@
 <features name="quoin-felix-${project.version}" xmlns="http://karaf.apache.org/xmlns/features/v1.6.0">
   <feature name="scr" version="${felix.scr.version}">
     <bundle start-level="1">mvn:dev.quoin/lib.log/${project.version}</bundle>
+    <bundle start-level="1">mvn:org.osgi/org.osgi.service.log/${osgi.log.version}</bundle>
     <bundle start-level="1">mvn:org.osgi/org.osgi.util.function/1.2.0</bundle>
     <bundle start-level="1">mvn:org.osgi/org.osgi.util.promise/1.3.0</bundle>
     <bundle start-level="1">mvn:org.osgi/org.osgi.service.component/${osgi.component.version}</bundle>
