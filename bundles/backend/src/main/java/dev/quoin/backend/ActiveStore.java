@@ -374,6 +374,15 @@ final class ActiveStore implements ActiveBackend {
                         || noneAwaited.getAsBoolean());
     }
 
+    /** The engine of the store in a directory, or else the one that a new store would be made on. */
+    synchronized String requiredEngine(StoreDirectory directory) {
+        Marker marker = readable(directory);
+        if (marker != null) {
+            return marker.engine();
+        }
+        return configured.isEmpty() ? EngineRegistry.PREFERRED : configured;
+    }
+
     /** Closes the store if somebody has not done so, or left it to the next one. */
     void close() throws BackendException {
         left.close();

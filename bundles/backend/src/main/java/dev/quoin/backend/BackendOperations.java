@@ -7,6 +7,7 @@ import dev.quoin.api.backend.MoveRefusedException;
 import dev.quoin.api.backend.StoreMove;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What an operator can see and do of the engines. */
@@ -14,8 +15,10 @@ final class BackendOperations implements Backends {
 
     private final EngineRegistry offer;
     private final ActiveStore active;
+    private final Supplier<String> missingEngine;
 
-    BackendOperations(EngineRegistry offer, ActiveStore active) {
+    BackendOperations(EngineRegistry offer, ActiveStore active, Supplier<String> missingEngine) {
+        this.missingEngine = missingEngine;
         this.offer = offer;
         this.active = active;
     }
@@ -49,5 +52,10 @@ final class BackendOperations implements Backends {
     public @Nullable StoreMove current() {
         BufferedStore store = active.current();
         return store == null ? null : store.move();
+    }
+
+    @Override
+    public String missingEngine() {
+        return missingEngine.get();
     }
 }

@@ -40,7 +40,8 @@ final class ServiceRegistrar {
     /** Begins to watch bundles: the last one awaited may have no engine after all. */
     synchronized void start() {
         context.addBundleListener(listener);
-        moves = context.registerService(Backends.class, new BackendOperations(offer, active), null);
+        moves = context.registerService(
+                Backends.class, new BackendOperations(offer, active, this::missingEngine), null);
     }
 
     /** The member will open its store in another directory. */
@@ -84,6 +85,15 @@ final class ServiceRegistrar {
     /** While the engine that a store was left on may be about to come, nobody is to ask for it. */
     private boolean isServed() {
         return active.served(this::noneAwaited) && (active.current() != null || isKeptEngineThere() || noneAwaited());
+    }
+
+    /** See {@link Backends#missingEngine}. */
+    private synchronized String missingEngine() {
+        if (closed || isServed() || !noneAwaited()) {
+            return "";
+        }
+        String engine = active.requiredEngine(directory);
+        return offer.has(engine) ? "" : engine;
     }
 
     private boolean noneAwaited() {

@@ -33,7 +33,7 @@ class ConfiguredEngineTest extends ThreeEngines {
         ActiveStore active = active(new LocalDisk(), "xodus");
         try (StateStore store = active.open(root)) {
             fill(store);
-            new BackendOperations(offer, active)
+            new BackendOperations(offer, active, () -> "")
                     .defragment(progress -> {
                         if (progress.step() == Step.CHECK) {
                             active.configure(SAME, "other");

@@ -27,7 +27,7 @@ class DefragmentAfterCompactionTest extends ThreeEngines {
             txn.end();
             store.commit(Durability.SYNCED);
 
-            StoreMove defragmentation = new BackendOperations(offer, active).defragment(progress -> {});
+            StoreMove defragmentation = new BackendOperations(offer, active, () -> "").defragment(progress -> {});
             await().until(() -> defragmentation.progress().step().isEnd() || copierWaits());
             txn = store.begin();
             txn.delete(Bucket.KEY, Transactions.revision(1));

@@ -36,7 +36,7 @@ class DefragmentInTurnTest extends ThreeEngines {
         ActiveStore active = active(new LocalDisk(), "");
         store = active.open(root);
         append(store, 1);
-        underWay = new BackendOperations(offer, active).switchTo("other", progress -> {
+        underWay = new BackendOperations(offer, active, () -> "").switchTo("other", progress -> {
             if (progress.step() == Step.CHECK) {
                 mayGoOn.join();
             }

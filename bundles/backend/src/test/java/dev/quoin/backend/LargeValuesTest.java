@@ -39,7 +39,7 @@ class LargeValuesTest extends ThreeEngines {
                 assertHolds(store);
                 write(store, random);
                 assertHolds(store);
-                new BackendOperations(offer, active)
+                new BackendOperations(offer, active, () -> "")
                         .switchTo(engine, progress -> {})
                         .await();
                 write(store, random);

@@ -46,7 +46,7 @@ class MigrationTest extends ThreeEngines {
     private static void nobody(MoveProgress progress) {}
 
     private BackendOperations moves(ActiveStore active) {
-        return new BackendOperations(offer, active);
+        return new BackendOperations(offer, active, () -> "");
     }
 
     private static void fill(StateStore store, AtomicLong last, int count) throws BackendException {

@@ -37,4 +37,9 @@ public interface Backends {
     /** The move that goes on, whoever began it (the Defragment request and a change of configuration too), or null. */
     @Nullable
     StoreMove current();
+
+    /** The engine that the member waits for although no installed bundle holds it; else the empty string. */
+    default String missingEngine() {
+        return "";
+    }
 }

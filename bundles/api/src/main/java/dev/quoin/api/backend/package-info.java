@@ -8,7 +8,7 @@
  * write overlay, batching, checksums, defragmentation and switching.
  */
 @Export
-@Version("1.0.0")
+@Version("1.0.1")
 @NullMarked
 package dev.quoin.api.backend;
 
