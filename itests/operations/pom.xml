@@ -48,6 +48,12 @@
       <classifier>tests</classifier>
       <scope>test</scope>
     </dependency>
+    <!-- For the third party's components. -->
+    <dependency>
+      <groupId>org.osgi</groupId>
+      <artifactId>osgi.core</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The commands of bin/quoin, run in the tests' own process. -->
     <dependency>
       <groupId>dev.quoin</groupId>

@@ -66,7 +66,7 @@ public final class InProcessMember implements AutoCloseable {
         plan.loggingTo(logging);
         Map<String, String> properties = new HashMap<>(facts);
         logging.stringPropertyNames().forEach(name -> properties.put(name, logging.getProperty(name)));
-        framework = ServerFramework.create(home, cache, properties);
+        framework = ServerFramework.create(home, cache, properties, plan.log());
         framework.beforeBundles(activators::join);
         framework.whenServing(() -> serving.complete(null));
     }

@@ -97,6 +97,7 @@ public final class Main {
                     .filter(socket -> !socket.isEmpty())
                     .map(ServiceManager::new));
             process.fallBackOn(reason -> ProxyMode.fallsBack(plan.settings()) && reason.contains(CLUSTER_FULL));
+            process.requireMember(plan.settings());
             process.start(bundles, plan.configurations());
         } catch (Refusal refusal) {
             log.fatal(refusal.reason());

@@ -4,7 +4,9 @@ import dev.quoin.api.server.Member;
 import dev.quoin.operations.admin.AdminSocket;
 import dev.quoin.operations.parts.BundleDependencies;
 import dev.quoin.operations.parts.BundleStates;
+import dev.quoin.operations.parts.ComponentStates;
 import dev.quoin.operations.parts.Components;
+import dev.quoin.operations.parts.FailedComponents;
 import dev.quoin.operations.parts.InstalledBundles;
 import dev.quoin.operations.parts.MissingParts;
 import dev.quoin.operations.parts.SingleVersions;
@@ -20,9 +22,11 @@ import dev.quoin.operations.work.Overrides;
 import dev.quoin.operations.work.Readiness;
 import dev.quoin.operations.work.RunningOperation;
 import dev.quoin.operations.work.StartStop;
+import dev.quoin.operations.work.UpdateCheck;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -30,9 +34,13 @@ import org.osgi.framework.BundleEvent;
 import org.osgi.framework.BundleListener;
 import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceListener;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.framework.hooks.resolver.ResolverHookFactory;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** All of this bundle, put together: what is asked, what is done, the socket, and what looks at the framework. */
 final class Assembly implements AutoCloseable {
@@ -43,7 +51,10 @@ final class Assembly implements AutoCloseable {
     /** Who is told that the member failed, or that its cluster goes on without it. */
     private static final String[] ENDS = {Member.FATAL, Member.RETIRED};
 
+    private static final Logger LOG = LoggerFactory.getLogger(Assembly.class);
+
     private final BundleContext context;
+    private final UpdateCheck check;
     private final Launcher launcher;
     private final MissingParts missing;
     private final UnavailableHandler pages;
@@ -53,6 +64,9 @@ final class Assembly implements AutoCloseable {
     private final PartsOperations operations;
     private final AdminSocket socket;
     private final BundleListener bundleListener = this::changed;
+    /** SCR changes a property of its service a moment after a component changed its state. */
+    private final ServiceListener componentListener = event -> questions.later(this::look);
+
     private final ServiceRegistration<ResolverHookFactory> hook;
     private final ServiceRegistration<?> failures;
 
@@ -68,28 +82,39 @@ final class Assembly implements AutoCloseable {
         AddedBundles added = new AddedBundles(path(context, ADDED));
         InstalledBundles bundles = new InstalledBundles(context);
         Components components = new Components(runtime);
-        UnsatisfiedReferences lacks = new UnsatisfiedReferences(bundles, components);
-        missing = new MissingParts(lacks::find, readiness::failure);
+        ComponentStates componentStates = new ComponentStates(runtime, context);
+        // A container also runs other products, whose components say nothing about the member.
+        Predicate<Bundle> watched = bundle -> added.isUsed() || InstalledBundles.usesOurs(bundle);
+        FailedComponents failedComponents = new FailedComponents(
+                () -> bundles.list(true).stream()
+                        .filter(watched)
+                        .flatMap(bundle -> componentStates.read(bundle).stream())
+                        .toList(),
+                questions::later);
+        check = new UpdateCheck(bundles, watched, componentStates, readiness);
+        UnsatisfiedReferences lacks = new UnsatisfiedReferences(bundles, components, tracker::missingEngine);
+        missing = new MissingParts(lacks::find, readiness::failure, failedComponents);
         pages = new UnavailableHandler(context, missing);
         MemberHold hold = new MemberHold(bundles, components);
         BundleStates states = new BundleStates(
-                bundles, components, bundle -> overrides.of(bundle).isPresent(), added::contains);
+                bundles, components, bundle -> overrides.of(bundle).isPresent(), added::contains, failedComponents);
         BundleDependencies needs = new BundleDependencies(bundles, components);
-        startStop = new StartStop(states, missing, hold, readiness);
+        startStop = new StartStop(states, missing, hold, readiness, check);
         BundleUpdate replacement = new BundleUpdate(new BundleUpdate.Tools(
-                context, overrides, needs, components, missing, hold, readiness, launcher, thread, tracker::engine));
+                context, overrides, needs, check, missing, hold, readiness, launcher, thread, tracker::engine));
         operations = new PartsOperations(
                 new PartsOperations.Tools(
                         context,
                         bundles,
                         states,
                         missing,
+                        failedComponents,
                         readiness,
                         tracker,
                         new BackendMigrations(tracker, bundles::has),
                         startStop,
                         replacement,
-                        new BundleInstall(context, bundles, components, added, overrides),
+                        new BundleInstall(context, bundles, components, added, overrides, check),
                         new BundleUninstall(needs, added, overrides, missing, readiness, tracker::engine),
                         thread),
                 config);
@@ -114,26 +139,40 @@ final class Assembly implements AutoCloseable {
         return operations;
     }
 
+    UpdateCheck check() {
+        return check;
+    }
+
     MissingParts missing() {
         return missing;
     }
 
     /** Begins to look and to listen, on a thread of its own. */
     void start() {
+        warnOfDataDirectory();
         context.addBundleListener(bundleListener);
+        try {
+            context.addServiceListener(
+                    componentListener, "(objectClass=" + ServiceComponentRuntime.class.getName() + ")");
+        } catch (InvalidSyntaxException e) {
+            throw new IllegalStateException(e);
+        }
         launcher.latest().ifPresent(exchange -> {
             RunningOperation operation = new RunningOperation(exchange.operation(), System::nanoTime);
             operation.now("dependent bundles were refreshed; restarting them");
             // What is not there yet will be in a moment, and is not said to be missing.
             missing.replacing(!exchange.end().isDone());
-            thread.follow(operation, exchange.end());
-            var unused = exchange.end().whenComplete((text, failure) -> {
+            thread.follow(operation, exchange.end().whenComplete((text, failure) -> {
                 missing.replacing(false);
                 questions.later(this::look);
-            });
+            }));
         });
         questions.execute(socket::open);
         questions.later(this::look);
+    }
+
+    void warnOfDataDirectory() {
+        operations.dataWarning().ifPresent(LOG::warn);
     }
 
     private void look() {
@@ -167,6 +206,7 @@ final class Assembly implements AutoCloseable {
     public void close() {
         questions.ignoreEvents();
         context.removeBundleListener(bundleListener);
+        context.removeServiceListener(componentListener);
         hook.unregister();
         failures.unregister();
         thread.close();

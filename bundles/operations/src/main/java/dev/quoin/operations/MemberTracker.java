@@ -8,6 +8,8 @@ import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.api.settings.SettingsCheck;
+import dev.quoin.rpc.etcdserverpb.MemberListRequest;
+import dev.quoin.rpc.etcdserverpb.MemberListResponse;
 import dev.quoin.rpc.etcdserverpb.StatusRequest;
 import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import java.util.List;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** The member and the engines, which come and go. */
 final class MemberTracker {
     private static final int STATUS_SECONDS_MAX = 2;
+    private static final int QUORUM_SECONDS_MAX = 3;
 
     private volatile @Nullable Member member;
     private volatile @Nullable Backends backends;
@@ -93,17 +96,7 @@ final class MemberTracker {
             return Figures.NONE;
         }
         CompletableFuture<StatusResponse> answer = new CompletableFuture<>();
-        present.maintenance().status(Caller.LOCAL, StatusRequest.getDefaultInstance(), new Reply<>() {
-            @Override
-            public void done(StatusResponse response) {
-                answer.complete(response);
-            }
-
-            @Override
-            public void failed(MemberException failure) {
-                answer.completeExceptionally(failure);
-            }
-        });
+        present.maintenance().status(Caller.LOCAL, StatusRequest.getDefaultInstance(), completing(answer));
         try {
             StatusResponse status = answer.get(STATUS_SECONDS_MAX, TimeUnit.SECONDS);
             return new Figures(
@@ -120,5 +113,55 @@ final class MemberTracker {
             Thread.currentThread().interrupt();
             return Figures.NONE;
         }
+    }
+
+    /** What a starting member waits for, else the empty string. */
+    String waitingFor() {
+        Member present = member;
+        return present == null ? "" : present.waitingFor();
+    }
+
+    /** The engine that the store needs and that is not installed, else the empty string. */
+    String missingEngine() {
+        Backends present = backends;
+        return present == null ? "" : present.missingEngine();
+    }
+
+    /** Tries a linearizable read: a member still names a leader for a while after the quorum is lost. */
+    boolean hasQuorum() {
+        Member present = member;
+        if (present == null) {
+            return false;
+        }
+        CompletableFuture<MemberListResponse> answer = new CompletableFuture<>();
+        MemberListRequest request =
+                MemberListRequest.newBuilder().setLinearizable(true).build();
+        present.cluster().list(Caller.LOCAL, request, completing(answer));
+        try {
+            answer.get(QUORUM_SECONDS_MAX, TimeUnit.SECONDS);
+            return true;
+        } catch (ExecutionException e) {
+            // Refused, as by a learner.
+            return present.hasLeader();
+        } catch (TimeoutException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private static <T> Reply<T> completing(CompletableFuture<T> answer) {
+        return new Reply<>() {
+            @Override
+            public void done(T response) {
+                answer.complete(response);
+            }
+
+            @Override
+            public void failed(MemberException failure) {
+                answer.completeExceptionally(failure);
+            }
+        };
     }
 }

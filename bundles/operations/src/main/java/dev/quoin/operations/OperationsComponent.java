@@ -8,10 +8,14 @@ import dev.quoin.api.server.Ready;
 import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.operations.admin.AdminService;
 import dev.quoin.operations.work.Readiness;
+import dev.quoin.operations.work.UpdateCheck;
 import dev.quoin.rpc.grpc.admin.AdminGrpc;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -39,7 +43,7 @@ public final class OperationsComponent {
     static final String ADMIN = "objectClass:List<String>=\"dev.quoin.rpc.grpc.admin.AdminGrpc$AsyncService\"";
 
     private final MemberTracker tracker = new MemberTracker();
-    private final Readiness readiness = new Readiness();
+    private final Readiness readiness = new Readiness(tracker::waitingFor, tracker::hasQuorum);
     private final Assembly assembly;
     private final List<ServiceRegistration<?>> offered;
 
@@ -50,13 +54,18 @@ public final class OperationsComponent {
         offered = List.of(
                 context.registerService(Operations.class, assembly.operations(), null),
                 context.registerService(Absence.class, assembly.missing(), null),
-                context.registerService(AdminGrpc.AsyncService.class, new AdminService(assembly.operations()), null));
+                context.registerService(AdminGrpc.AsyncService.class, new AdminService(assembly.operations()), null),
+                context.registerService(
+                        BiFunction.class.getName(),
+                        assembly.check(),
+                        FrameworkUtil.asDictionary(Map.of("quoin.role", UpdateCheck.ROLE))));
         assembly.start();
     }
 
     @Modified
     void modified(OperationsConfig config) {
         assembly.operations().configure(config);
+        assembly.warnOfDataDirectory();
     }
 
     @Deactivate

@@ -8,6 +8,7 @@ import dev.quoin.api.operations.Operation;
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.operations.Operations;
 import dev.quoin.operations.parts.BundleStates;
+import dev.quoin.operations.parts.FailedComponents;
 import dev.quoin.operations.parts.InstalledBundles;
 import dev.quoin.operations.parts.MissingParts;
 import dev.quoin.operations.work.BundleInstall;
@@ -18,8 +19,10 @@ import dev.quoin.operations.work.Readiness;
 import dev.quoin.operations.work.StartStop;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -32,6 +35,7 @@ final class PartsOperations implements Operations {
             InstalledBundles bundles,
             BundleStates states,
             MissingParts missing,
+            FailedComponents failures,
             Readiness readiness,
             MemberTracker tracker,
             BackendMigrations moves,
@@ -56,16 +60,32 @@ final class PartsOperations implements Operations {
     @Override
     public MemberState member() {
         boolean ready = tools.readiness.isReady() && tools.missing.missing().isEmpty();
-        String reason = ready ? "" : tools.missing.reason();
         return new MemberState(
                 config.name(),
                 tools.tracker.version(),
                 Assembly.directory(config),
                 ready,
-                ready || !reason.isEmpty() ? reason : "the member is starting or has no leader",
+                ready ? "" : reason(),
                 tools.tracker.figures(),
                 tools.tracker.engine(),
                 tools.missing.missing());
+    }
+
+    private String reason() {
+        String absence = tools.missing.reason();
+        String step = tools.tracker.waitingFor();
+        if (!step.isEmpty()) {
+            return absence.isEmpty() ? "starting: " + step : absence + "; " + step;
+        }
+        if (!absence.isEmpty()) {
+            return absence;
+        }
+        return tools.failures.look().isEmpty() ? "the member is starting or stopping" : "a component failed";
+    }
+
+    @Override
+    public Map<String, List<String>> failedComponents() {
+        return tools.failures.look();
     }
 
     @Override
@@ -134,7 +154,12 @@ final class PartsOperations implements Operations {
 
     @Override
     public List<String> settingsProblems() {
-        return tools.tracker.settingsProblems();
+        return Stream.concat(tools.tracker.settingsProblems().stream(), dataWarning().stream())
+                .toList();
+    }
+
+    Optional<String> dataWarning() {
+        return KarafData.warning(tools.context.getProperty(KarafData.PROPERTY), Path.of(Assembly.directory(config)));
     }
 
     @Override

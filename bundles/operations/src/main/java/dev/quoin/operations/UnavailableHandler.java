@@ -1,5 +1,6 @@
 package dev.quoin.operations;
 
+import com.google.gson.JsonPrimitive;
 import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
@@ -48,12 +49,21 @@ final class UnavailableHandler implements HttpHandler {
     }
 
     @Override
+    public boolean waitsForMember(HttpRequest head) {
+        return false;
+    }
+
+    @Override
     public void handle(HttpRequest request, HttpResponder responder) {
         String reason = absence.reason();
         if (request.path().equals("/health")) {
-            responder.respond(503, "application/json", "{\"health\":\"false\",\"reason\":\"" + reason + "\"}");
+            responder.respond(503, "application/json", health(reason));
         } else {
             responder.respond(503, "text/plain; charset=utf-8", "[-]member failed: " + reason + "\n");
         }
+    }
+
+    static String health(String reason) {
+        return "{\"health\":\"false\",\"reason\":" + new JsonPrimitive(reason) + "}";
     }
 }

@@ -4,6 +4,7 @@ import dev.quoin.api.operations.MemberState;
 import dev.quoin.api.operations.Operations;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
 import org.osgi.framework.BundleContext;
@@ -11,7 +12,7 @@ import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
 
 /**
- * Felix Health Checks: live while no needed bundle is missing, ready while the member serves. The only class that names
+ * Felix Health Checks: live while no needed bundle is missing, ready while the member serves and no component has failed. The only class that names
  * theirs, so that it need not be loaded where they are not.
  */
 final class HealthChecks implements AutoCloseable {
@@ -20,7 +21,11 @@ final class HealthChecks implements AutoCloseable {
     HealthChecks(BundleContext context, Operations operations) {
         registrations = List.of(
                 register(context, "Quoin live", "live", () -> live(operations.member())),
-                register(context, "Quoin ready", "ready", () -> ready(operations.member())));
+                register(
+                        context,
+                        "Quoin ready",
+                        "ready",
+                        () -> ready(operations.member(), operations.failedComponents())));
     }
 
     private static ServiceRegistration<HealthCheck> register(
@@ -38,7 +43,14 @@ final class HealthChecks implements AutoCloseable {
                 : new Result(Result.Status.CRITICAL, member.reason());
     }
 
-    private static Result ready(MemberState member) {
+    private static Result ready(MemberState member, Map<String, List<String>> failed) {
+        if (!failed.isEmpty()) {
+            return new Result(
+                    Result.Status.CRITICAL,
+                    failed.entrySet().stream()
+                            .map(bundle -> bundle.getKey() + ": " + String.join("; ", bundle.getValue()))
+                            .collect(Collectors.joining("; ")));
+        }
         return member.ready()
                 ? new Result(Result.Status.OK, "serving")
                 : new Result(Result.Status.TEMPORARILY_UNAVAILABLE, member.reason());

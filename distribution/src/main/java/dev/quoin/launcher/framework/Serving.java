@@ -44,6 +44,15 @@ public final class Serving {
         return exchanging;
     }
 
+    /** Why the member gave up during this exchange, or the empty string. */
+    public synchronized String failure() {
+        return failure == null ? "" : failure;
+    }
+
+    public synchronized void forgetFailure() {
+        failure = null;
+    }
+
     /** Nobody can mend it. */
     public void giveUp(String reason) {
         end();

@@ -3,6 +3,7 @@ package dev.quoin.launcher.packaging;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.launcher.framework.CacheDirectory;
+import dev.quoin.launcher.framework.MemberBundles;
 import dev.quoin.launcher.process.ServerFramework;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -10,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.osgi.framework.Bundle;
@@ -24,7 +24,6 @@ import org.osgi.framework.wiring.FrameworkWiring;
 /** Resolves the bundles of a distribution in the framework that will run them. No bundle is started. */
 final class BundleCheck {
     private static final long STOP_MILLIS_MAX = 10_000;
-    private static final String ENGINE_PACKAGE = "dev.quoin.api.backend";
     private static final Pattern PACKAGE = Pattern.compile(
             "\\(osgi\\.wiring\\.package=([^)]+)\\)(?:\\(version>=([^)]+)\\)(?:\\(!\\(version>=([^)]+)\\))?)?");
 
@@ -114,23 +113,11 @@ final class BundleCheck {
     }
 
     private static void requireEngine(List<Bundle> bundles) throws Refusal {
-        if (bundles.stream().anyMatch(bundle -> "dev.quoin.server".equals(bundle.getSymbolicName()))
-                && bundles.stream().noneMatch(BundleCheck::mayBeEngine)) {
+        if (MemberBundles.has(bundles, "server") && bundles.stream().noneMatch(MemberBundles::mayBeEngine)) {
             throw new Refusal(
                     Form.RAW,
                     "a member needs a storage engine: add storage-xodus, storage-mvstore or storage-memory to"
                             + " --features, or an engine of your own with --bundle");
         }
-    }
-
-    /** A third party's engine need not declare its service. */
-    private static boolean mayBeEngine(Bundle bundle) {
-        return header(bundle, Constants.PROVIDE_CAPABILITY).contains(ENGINE_PACKAGE + ".BackendFactory")
-                || (!String.valueOf(bundle.getSymbolicName()).startsWith("dev.quoin.")
-                        && header(bundle, Constants.IMPORT_PACKAGE).contains(ENGINE_PACKAGE));
-    }
-
-    private static String header(Bundle bundle, String name) {
-        return Objects.requireNonNullElse(bundle.getHeaders("").get(name), "");
     }
 }

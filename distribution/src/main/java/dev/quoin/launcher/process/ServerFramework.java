@@ -1,9 +1,11 @@
 package dev.quoin.launcher.process;
 
+import dev.quoin.launcher.flags.LaunchLog;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.launcher.framework.CacheDirectory;
 import dev.quoin.launcher.framework.ClassPathBundles;
+import dev.quoin.launcher.framework.ComponentProblems;
 import dev.quoin.launcher.framework.ConfigurationWriter;
 import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FeatureList;
@@ -11,7 +13,6 @@ import dev.quoin.launcher.framework.FrameworkFacts;
 import dev.quoin.launcher.framework.NamedService;
 import dev.quoin.launcher.framework.Serving;
 import dev.quoin.launcher.framework.StartOrder;
-import dev.quoin.launcher.framework.UnsatisfiedReferences;
 import dev.quoin.launcher.update.AddedBundles;
 import dev.quoin.launcher.update.BundleRefresh;
 import dev.quoin.launcher.update.Updates;
@@ -74,6 +75,12 @@ public final class ServerFramework {
     private Consumer<String> warnings = warning -> {};
     private Runnable whenServing = () -> {};
     private Consumer<BundleContext> beforeBundles = context -> {};
+    private BundlesCheck check = bundles -> {};
+
+    /** Looks at the installed bundles before any is started. */
+    public interface BundlesCheck {
+        void check(List<Bundle> bundles) throws Refusal;
+    }
 
     private ServerFramework(
             Path home, Framework framework, Map<String, String> properties, ClassPathBundles classPath) {
@@ -85,11 +92,19 @@ public final class ServerFramework {
     }
 
     /** Prepares a framework that keeps its files in {@code cache}; {@code more} are further properties of it. */
-    public static ServerFramework create(Path home, CacheDirectory cache, Map<String, String> more) {
+    public static ServerFramework create(Path home, CacheDirectory cache, Map<String, String> more, LaunchLog log) {
         Map<String, String> properties = properties(cache.framework(), cache.configurations());
         properties.putAll(more);
         ClassPathBundles classPath = new ClassPathBundles(home);
-        return new ServerFramework(home, factory().newFramework(properties, classPath), properties, classPath);
+        return new ServerFramework(
+                home, factory().newFramework(withLog(properties, log), classPath), properties, classPath);
+    }
+
+    @SuppressWarnings("unchecked") // Felix takes its logger from a map that OSGi declares to hold strings
+    private static Map<String, String> withLog(Map<String, String> properties, LaunchLog log) {
+        Map<String, Object> all = new HashMap<>(properties);
+        all.put("felix.log.logger", new FelixLines(log));
+        return (Map<String, String>) (Map<String, ?>) all;
     }
 
     /** A framework as a member has it, with nothing installed. */
@@ -117,6 +132,8 @@ public final class ServerFramework {
         properties.put("felix.log.level", "1");
         properties.put("felix.cm.dir", configurations.getPath());
         properties.put("ds.loglevel", "warn");
+        // How soon SCR announces that a component has changed its state, in milliseconds.
+        properties.put("ds.service.changecount.timeout", "500");
         return properties;
     }
 
@@ -133,6 +150,10 @@ public final class ServerFramework {
     /** What to do before the first bundle is installed. */
     public void beforeBundles(Consumer<BundleContext> action) {
         beforeBundles = action;
+    }
+
+    void require(BundlesCheck required) {
+        check = required;
     }
 
     /** Completed with the reason when the member gives up, exceptionally never. */
@@ -167,8 +188,9 @@ public final class ServerFramework {
                 install(context, entry);
             }
             added.install(context, updates).forEach(bundle -> order.add(bundle, AddedBundles.START_LEVEL));
-            framework.start();
             List<Bundle> installed = order.bundles();
+            check.check(installed);
+            framework.start();
             // All at once costs a tenth less than one by one; who cannot be resolved says so when it is started.
             FrameworkWiring wiring = framework.adapt(FrameworkWiring.class);
             wiring.resolveBundles(installed);
@@ -265,10 +287,10 @@ public final class ServerFramework {
         return framework.getBundleContext();
     }
 
-    /** Components that wait for services, see {@link UnsatisfiedReferences}. */
+    /** Components that wait for services, see {@link ComponentProblems}. */
     public Map<String, Collection<String>> waiting() {
         BundleContext context = framework.getBundleContext();
-        return context == null ? Map.of() : new UnsatisfiedReferences(context).find();
+        return context == null ? Map.of() : new ComponentProblems(context).waiting();
     }
 
     /** Waits until the framework is stopped from within. */

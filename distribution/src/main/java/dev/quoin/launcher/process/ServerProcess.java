@@ -5,7 +5,9 @@ import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.framework.CacheDirectory;
 import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FrameworkFacts;
+import dev.quoin.launcher.framework.MemberBundles;
 import dev.quoin.lib.log.LogLevel;
+import dev.quoin.settings.flags.Settings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,7 +52,7 @@ public final class ServerProcess {
             throws IOException, Refusal {
         CacheDirectory cache =
                 CacheDirectory.createInFirst(temporaryDirectories(facts), System.getenv(ServiceManager.SOCKET) != null);
-        ServerProcess process = new ServerProcess(ServerFramework.create(home, cache, facts), cache, log);
+        ServerProcess process = new ServerProcess(ServerFramework.create(home, cache, facts, log), cache, log);
         process.framework.onWarning(warning -> log.write(LogLevel.WARN, warning));
         // Every end comes through here: a signal, System.exit, and the last thread's return.
         Runtime.getRuntime().addShutdownHook(process.hook);
@@ -84,6 +86,12 @@ public final class ServerProcess {
             log.write(
                     LogLevel.WARN, "cannot notify the service manager that the member is ready", "error", e.toString());
         }
+    }
+
+    /** Refuses to start unless the bundles make up a member. */
+    public void requireMember(Settings settings) {
+        framework.require(
+                bundles -> MemberBundles.check(bundles, settings, warning -> log.write(LogLevel.WARN, warning)));
     }
 
     public void start(List<BundleEntry> bundles, Map<String, Map<String, Object>> configurations) throws Refusal {

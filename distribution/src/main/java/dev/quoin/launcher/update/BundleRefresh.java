@@ -2,7 +2,6 @@ package dev.quoin.launcher.update;
 
 import dev.quoin.launcher.framework.Serving;
 import dev.quoin.launcher.framework.StartOrder;
-import dev.quoin.launcher.framework.UnsatisfiedReferences;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -13,7 +12,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +30,7 @@ import org.osgi.framework.wiring.FrameworkWiring;
  * <p>The member ends first, while the ports still answer; then the endpoint ends, whose sockets go on listening, and begins
  * again before the member does. Where the other version does not run, the former one is put back in the same way.
  *
- * <p>A request is a map, in types of the JDK: {@code operation}, its name; {@code bundle}, a {@code Long}; and paths where
+ * <p>A request is a map, in types of the JDK: {@code operation}, its name; {@code bundle}, a {@code Long}; {@code baseline}, see {@link Verification}; and paths where
  * they are known: {@code jar} to run (else the distribution's own), {@code former} that ran, {@code staged} to be moved to
  * {@code place} once it runs.
  */
@@ -84,12 +82,9 @@ public final class BundleRefresh
         List<Bundle> running = users(target, Bundle.ACTIVE);
         List<Bundle> stopped = users(target, Bundle.RESOLVED);
         String before = target.getVersion().toString();
-        UnsatisfiedReferences parts = new UnsatisfiedReferences(context);
-        Set<String> waited = parts.find().keySet();
-        boolean served = serving.begin();
+        Verification verification = new Verification(context, serving, request.get("baseline"), serving.begin());
         try {
-            long away = turn(target, running, (Path) request.get("jar"), served);
-            parts.requireNoneBut(waited);
+            long away = turn(target, running, (Path) request.get("jar"), verification::afterUpdate);
             requireResolved(stopped);
             keep(request);
             String replaced = before + " was replaced by " + target.getVersion();
@@ -99,7 +94,7 @@ public final class BundleRefresh
                     : replaced + " together with " + others + " others; new connections waited for " + away + " ms";
         } catch (BundleException | IOException | IllegalStateException e) {
             discard(request);
-            goBack(target, running, (Path) request.get("former"), served, e);
+            goBack(target, running, (Path) request.get("former"), verification, e);
             wiring.resolveBundles(stopped);
             throw new BundleException(e.getMessage() + "; rolled back to the previous version", e);
         } finally {
@@ -127,10 +122,15 @@ public final class BundleRefresh
         }
     }
 
+    private interface Check {
+        void run() throws BundleException;
+    }
+
     /** Returns for how many milliseconds nobody served what came in. */
-    private long turn(Bundle target, List<Bundle> running, @Nullable Path jar, boolean served)
+    private long turn(Bundle target, List<Bundle> running, @Nullable Path jar, Check check)
             throws BundleException, IOException {
         stop(order.applyPath(running));
+        serving.forgetFailure();
         long began = System.nanoTime();
         ListeningSockets sockets = new ListeningSockets(context);
         try {
@@ -141,9 +141,7 @@ public final class BundleRefresh
             start(order.others(running));
             long away = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
             start(order.applyPath(running));
-            if (served) {
-                serving.await();
-            }
+            check.run();
             return away;
         } finally {
             sockets.close();
@@ -160,9 +158,10 @@ public final class BundleRefresh
         }
     }
 
-    private void goBack(Bundle target, List<Bundle> running, @Nullable Path former, boolean served, Exception cause) {
+    private void goBack(
+            Bundle target, List<Bundle> running, @Nullable Path former, Verification verification, Exception cause) {
         try {
-            turn(target, running, former, served);
+            turn(target, running, former, verification::afterRollback);
         } catch (BundleException | IOException | RuntimeException e) {
             serving.giveUp("cannot replace " + target + ": " + cause.getMessage() + "; the rollback failed too: "
                     + e.getMessage());

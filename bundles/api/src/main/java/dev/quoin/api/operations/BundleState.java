@@ -15,7 +15,7 @@ public record BundleState(String name, String version, Condition condition, Stri
     public enum Condition {
         /** Started, and none of its parts waits for another. */
         RUNNING,
-        /** Started, but a part of it waits for what no other bundle offers just now. */
+        /** Started, but a part of it waits for what no other bundle offers just now, or has failed. */
         WAITING,
         /** Not started. */
         STOPPED,

@@ -3,6 +3,7 @@ package dev.quoin.api.operations;
 import dev.quoin.api.backend.InstalledBackend;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
@@ -68,5 +69,10 @@ public interface Operations {
     /** One line for each bad or unknown key in the configurations. */
     default List<String> settingsProblems() {
         return List.of();
+    }
+
+    /** A line for each component that failed to activate, with the cause, by the symbolic name of its bundle. */
+    default Map<String, List<String>> failedComponents() {
+        return Map.of();
     }
 }

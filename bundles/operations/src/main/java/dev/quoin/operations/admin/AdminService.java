@@ -28,6 +28,7 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Hands calls to {@link Operations}. Refusals are FAILED_PRECONDITION, with the advice in a line of its own. */
@@ -52,7 +53,15 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void listBundles(ListBundlesRequest request, StreamObserver<ListBundlesResponse> observer) {
         ListBundlesResponse.Builder response = ListBundlesResponse.newBuilder();
-        operations.bundles(request.getAll()).forEach(state -> response.addBundles(Messages.bundle(state)));
+        Set<String> failed = operations.failedComponents().keySet();
+        operations
+                .bundles(request.getAll())
+                .forEach(state -> response.addBundles(
+                        failed.contains(state.name())
+                                ? Messages.bundle(state).toBuilder()
+                                        .setState("failed")
+                                        .build()
+                                : Messages.bundle(state)));
         answer(observer, response.build());
     }
 

@@ -3,6 +3,7 @@ package dev.quoin.operations.parts;
 import dev.quoin.api.operations.BundleState;
 import dev.quoin.api.operations.BundleState.Condition;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.osgi.framework.Bundle;
@@ -13,25 +14,39 @@ public final class BundleStates {
     private final Components components;
     private final Predicate<Bundle> updated;
     private final Predicate<Bundle> added;
+    private final FailedComponents failures;
 
     public BundleStates(
-            InstalledBundles bundles, Components components, Predicate<Bundle> updated, Predicate<Bundle> added) {
+            InstalledBundles bundles,
+            Components components,
+            Predicate<Bundle> updated,
+            Predicate<Bundle> added,
+            FailedComponents failures) {
+        this.failures = failures;
         this.bundles = bundles;
         this.components = components;
         this.updated = updated;
         this.added = added;
     }
 
-    /** The bundles of the product and those installed by command, or all. */
+    /** The bundles of the product, those installed by command and those with a failed component; or all. */
     public List<BundleState> list(boolean all) {
+        Map<String, List<String>> failed = failures.look();
         return bundles.list(true).stream()
-                .filter(bundle -> all || InstalledBundles.isOurs(bundle) || added.test(bundle))
-                .map(this::of)
+                .filter(bundle -> all
+                        || InstalledBundles.isOurs(bundle)
+                        || added.test(bundle)
+                        || failed.containsKey(InstalledBundles.name(bundle)))
+                .map(bundle -> of(bundle, failed.getOrDefault(InstalledBundles.name(bundle), List.of())))
                 .toList();
     }
 
     /** One bundle. */
     public BundleState of(Bundle bundle) {
+        return of(bundle, failures.look().getOrDefault(InstalledBundles.name(bundle), List.of()));
+    }
+
+    private BundleState of(Bundle bundle, List<String> failed) {
         Condition condition = Condition.STOPPED;
         String reason = "";
         switch (bundle.getState()) {
@@ -47,6 +62,10 @@ public final class BundleStates {
                 reason = "unresolved imports";
             }
             default -> reason = "stopping or uninstalled";
+        }
+        if (!failed.isEmpty()) {
+            condition = Condition.WAITING;
+            reason = failed.get(0) + (failed.size() == 1 ? "" : " (and " + (failed.size() - 1) + " more)");
         }
         return new BundleState(
                 InstalledBundles.name(bundle),

@@ -8,6 +8,8 @@ import java.util.stream.Collectors;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
+import org.osgi.framework.wiring.BundleWire;
+import org.osgi.framework.wiring.BundleWiring;
 
 /** The bundles of this framework. */
 public final class InstalledBundles {
@@ -59,6 +61,16 @@ public final class InstalledBundles {
     /** Whether a bundle is the product's. */
     public static boolean isOurs(Bundle bundle) {
         return name(bundle).startsWith(PREFIX);
+    }
+
+    /** Whether a bundle is the product's, or imports from one that is. */
+    public static boolean usesOurs(Bundle bundle) {
+        BundleWiring wiring = bundle.adapt(BundleWiring.class);
+        List<BundleWire> wires = wiring == null ? null : wiring.getRequiredWires(null);
+        return isOurs(bundle)
+                || (wires != null
+                        && wires.stream()
+                                .anyMatch(wire -> isOurs(wire.getProvider().getBundle())));
     }
 
     /** Its symbolic name; never null. */

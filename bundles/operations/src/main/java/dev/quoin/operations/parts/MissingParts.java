@@ -13,6 +13,7 @@ import org.slf4j.LoggerFactory;
 public final class MissingParts implements Absence {
     private static final Logger LOG = LoggerFactory.getLogger(MissingParts.class);
 
+    private final FailedComponents components;
     private final Supplier<List<String>> finder;
     private final Supplier<String> failure;
     private final Set<String> withheld = new LinkedHashSet<>();
@@ -23,7 +24,8 @@ public final class MissingParts implements Absence {
      * @param finder tells what is missing, and may block
      * @param failure tells why the member failed though nothing is missing, or the empty string
      */
-    public MissingParts(Supplier<List<String>> finder, Supplier<String> failure) {
+    public MissingParts(Supplier<List<String>> finder, Supplier<String> failure, FailedComponents components) {
+        this.components = components;
         this.finder = finder;
         this.failure = failure;
     }
@@ -43,6 +45,12 @@ public final class MissingParts implements Absence {
             String gaveUp = failure.get();
             return gaveUp.isEmpty() ? "" : "the member failed: " + gaveUp;
         }
+        if (now.get(0).startsWith(UnsatisfiedReferences.ENGINE)) {
+            String engine = now.get(0).substring(UnsatisfiedReferences.ENGINE.length());
+            return now.get(0)
+                    + " is not installed (install its bundle or its feature; in Karaf: feature:install quoin-storage-"
+                    + engine + ")";
+        }
         return String.join(", ", now) + (now.size() == 1 ? " is" : " are") + " not running (" + cure(now.get(0)) + ")";
     }
 
@@ -53,6 +61,11 @@ public final class MissingParts implements Absence {
         }
         return "quoin bundle start "
                 + (name.startsWith(InstalledBundles.PREFIX) ? name.substring(InstalledBundles.PREFIX.length()) : name);
+    }
+
+    @Override
+    public List<String> failedComponents() {
+        return components.cached();
     }
 
     @Override
@@ -82,6 +95,7 @@ public final class MissingParts implements Absence {
 
     /** Looks again, and says in the log what changed. */
     public synchronized void look() {
+        components.look();
         Set<String> found = new LinkedHashSet<>();
         synchronized (withheld) {
             found.addAll(withheld);

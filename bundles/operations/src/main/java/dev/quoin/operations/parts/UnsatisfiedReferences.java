@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.osgi.framework.Bundle;
 
 /**
@@ -15,21 +16,31 @@ public final class UnsatisfiedReferences {
     /** The bundle that holds the member. */
     public static final String SERVER = InstalledBundles.PREFIX + "server";
 
+    /** Precedes the name of a storage engine that no installed bundle holds. */
+    static final String ENGINE = "storage engine ";
+
     private static final String ENDPOINT = InstalledBundles.PREFIX + "endpoint";
     private static final String GRPC_SERVICE = "io.grpc.BindableService";
 
     private final InstalledBundles bundles;
     private final Components components;
+    private final Supplier<String> missingEngine;
 
-    public UnsatisfiedReferences(InstalledBundles bundles, Components components) {
+    /** {@code missingEngine} names the engine that the store needs and that is not installed, or is empty. */
+    public UnsatisfiedReferences(InstalledBundles bundles, Components components, Supplier<String> missingEngine) {
+        this.missingEngine = missingEngine;
         this.bundles = bundles;
         this.components = components;
     }
 
-    /** Names of bundles that do not run and that the member needs; of interfaces, where no bundle offers them. */
+    /** Names of bundles that do not run and that the member needs; of an engine or of interfaces, where no bundle offers them. */
     public List<String> find() {
         List<Bundle> all = bundles.list(true);
         Set<String> missing = new LinkedHashSet<>();
+        String engine = missingEngine.get();
+        if (!engine.isEmpty()) {
+            missing.add(ENGINE + engine);
+        }
         for (Bundle bundle : bundles.list(false)) {
             if (InstalledBundles.name(bundle).equals(SERVER) || isDoor(bundle)) {
                 look(bundle, all, new LinkedHashSet<>(), missing);

@@ -86,7 +86,7 @@ public final class AddedBundles {
     }
 
     /** Whether the launcher, and not a container, starts the bundles. */
-    boolean isUsed() {
+    public boolean isUsed() {
         return directory != null;
     }
 }

@@ -32,13 +32,16 @@ public final class BundleInstall {
     private final Components components;
     private final AddedBundles added;
     private final Overrides overrides;
+    private final UpdateCheck check;
 
     public BundleInstall(
             BundleContext context,
             InstalledBundles bundles,
             Components components,
             AddedBundles added,
-            Overrides overrides) {
+            Overrides overrides,
+            UpdateCheck check) {
+        this.check = check;
         this.context = context;
         this.bundles = bundles;
         this.components = components;
@@ -59,6 +62,7 @@ public final class BundleInstall {
             for (Bundle bundle : installed) {
                 start(bundle);
             }
+            check.verifyStarted(installed);
             for (Bundle bundle : installed) {
                 requireWorking(bundle);
                 overrides.remove(bundle);

@@ -2,7 +2,6 @@ package dev.quoin.operations.work;
 
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.operations.parts.BundleDependencies;
-import dev.quoin.operations.parts.Components;
 import dev.quoin.operations.parts.InstalledBundles;
 import dev.quoin.operations.parts.MissingParts;
 import java.io.IOException;
@@ -10,9 +9,9 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +24,7 @@ import org.osgi.framework.wiring.FrameworkWiring;
 /**
  * Puts another version in a bundle's place. One whose classes nobody uses is stopped, replaced and started; where the member
  * lives on it, the member ends first, in good order, and begins again. One whose classes others use is replaced together
- * with them, by the launcher, and so is this one. Where the other version does not run, the former one runs again.
+ * with them, by the launcher, and so is this one. If the new version fails the {@link UpdateCheck}, the former one runs again.
  */
 public final class BundleUpdate {
     /** What it works with. */
@@ -33,7 +32,7 @@ public final class BundleUpdate {
             BundleContext context,
             Overrides overrides,
             BundleDependencies needs,
-            Components components,
+            UpdateCheck check,
             MissingParts missing,
             MemberHold hold,
             Readiness readiness,
@@ -87,10 +86,11 @@ public final class BundleUpdate {
         if (isThisOne(target) || BundleDependencies.exportsToOthers(target)) {
             return exchange(operation, target, jar, staged);
         }
+        State before = state(target);
         tools.missing.replacing(true);
         boolean done = false;
         try {
-            String end = inPlace(operation, target, jar);
+            String end = inPlace(operation, target, jar, before);
             done = true;
             settle(target, jar, staged);
             return end;
@@ -114,21 +114,26 @@ public final class BundleUpdate {
     /**
      * How things stood before.
      *
-     * @param complete whether no component of the bundle waited for anything
+     * @param ran whether the bundle was active
      * @param member whether the member lives on the bundle
-     * @param served whether the member served
      */
-    private record State(boolean ran, boolean complete, boolean member, boolean served) {}
+    private record State(boolean ran, boolean member, Baseline baseline) {}
 
-    private String inPlace(RunningOperation operation, Bundle target, @Nullable Path jar) throws OperationException {
+    private State state(Bundle target) {
         boolean ran = target.getState() == Bundle.ACTIVE;
         boolean member = ran && tools.needs.memberLivesOn(target, tools.engine.get());
-        boolean complete = ran && tools.components.waitsFor(target).isEmpty();
-        State before = new State(ran, complete, member, tools.readiness.isReady());
+        List<Bundle> changed = ran ? List.of(target) : List.of();
+        Readiness.Goal goal = member ? tools.readiness.goal() : Readiness.Goal.NONE;
+        return new State(ran, member, tools.check.baseline(changed, changed, goal));
+    }
+
+    private String inPlace(RunningOperation operation, Bundle target, @Nullable Path jar, State before)
+            throws OperationException {
         Version version = target.getVersion();
-        Takeover takeover = member ? Takeover.begin(tools.context, tools.readiness) : null;
+        Takeover takeover = before.member ? Takeover.begin(tools.context, tools.readiness) : null;
         try {
             turn(operation, target, jar, before);
+            tools.check.verify(before.baseline, tools.readiness::failure);
         } catch (OperationException e) {
             goBack(operation, target, before, e);
         } finally {
@@ -137,10 +142,15 @@ public final class BundleUpdate {
             }
         }
         return version + " was replaced by " + target.getVersion()
-                + (member && before.served ? "; the member is serving again" : "");
+                + switch (before.baseline.member()) {
+                    case SERVING -> "; the member is serving again";
+                    case STARTED ->
+                        tools.readiness.isReady() ? "; the member is serving" : "; the member waits for a quorum";
+                    case NONE -> "";
+                };
     }
 
-    /** Stops, replaces and starts; waits for the member where it served before. */
+    /** Stops, replaces and starts. */
     private void turn(RunningOperation operation, Bundle target, @Nullable Path jar, State before)
             throws OperationException {
         boolean ran = before.ran;
@@ -166,17 +176,6 @@ public final class BundleUpdate {
                 tools.hold.begin();
             }
         }
-        String failure = member && before.served ? tools.readiness.await() : null;
-        if (failure != null) {
-            throw new OperationException(
-                    "the member fails to start with it: " + failure, "See the member's log" + " for details.");
-        }
-        Set<String> waits = before.complete ? tools.components.stillWaitsFor(target) : Set.of();
-        if (!waits.isEmpty()) {
-            throw new OperationException(
-                    "it requires " + String.join(", ", waits) + ", which no bundle provides",
-                    "Install a provider first.");
-        }
     }
 
     private void goBack(RunningOperation operation, Bundle target, State before, OperationException cause)
@@ -184,6 +183,10 @@ public final class BundleUpdate {
         operation.now("the update failed (" + cause.reason() + "); rolling back");
         try {
             turn(operation, target, tools.overrides.of(target).orElse(null), before);
+            String failure = tools.check.verifyRollback(before.baseline, tools.readiness::failure);
+            if (!failure.isEmpty()) {
+                throw new OperationException(failure, "");
+            }
         } catch (OperationException e) {
             if (before.member) {
                 tools.launcher.giveUp(e.reason());
@@ -214,8 +217,7 @@ public final class BundleUpdate {
     }
 
     private void resolve(Bundle target) throws OperationException {
-        FrameworkWiring wiring = tools.context.getBundle(0).adapt(FrameworkWiring.class);
-        if (!wiring.resolveBundles(java.util.List.of(target))) {
+        if (!wiring().resolveBundles(List.of(target))) {
             throw new OperationException("unresolved imports", "quoin bundles --all lists what is" + " installed.");
         }
     }
@@ -226,6 +228,12 @@ public final class BundleUpdate {
         Map<String, Object> request = new HashMap<>();
         request.put("operation", operation.name());
         request.put("bundle", target.getBundleId());
+        request.put(
+                "baseline",
+                tools.check
+                        .baseline(
+                                List.of(target), wiring().getDependencyClosure(List.of(target)), tools.readiness.goal())
+                        .toMap());
         putIfThere(request, "jar", jar);
         putIfThere(request, "former", tools.overrides.of(target).orElse(null));
         putIfThere(request, "staged", staged);
@@ -248,6 +256,10 @@ public final class BundleUpdate {
             tools.missing.look();
         }));
         return null;
+    }
+
+    private FrameworkWiring wiring() {
+        return tools.context.getBundle(0).adapt(FrameworkWiring.class);
     }
 
     private boolean isThisOne(Bundle target) {

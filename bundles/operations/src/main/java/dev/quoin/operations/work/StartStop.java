@@ -7,6 +7,7 @@ import dev.quoin.operations.parts.BundleDependencies;
 import dev.quoin.operations.parts.BundleStates;
 import dev.quoin.operations.parts.InstalledBundles;
 import dev.quoin.operations.parts.MissingParts;
+import java.util.List;
 import java.util.Set;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
@@ -21,8 +22,11 @@ public final class StartStop {
     private final MissingParts missing;
     private final MemberHold hold;
     private final Readiness readiness;
+    private final UpdateCheck check;
 
-    public StartStop(BundleStates states, MissingParts missing, MemberHold hold, Readiness readiness) {
+    public StartStop(
+            BundleStates states, MissingParts missing, MemberHold hold, Readiness readiness, UpdateCheck check) {
+        this.check = check;
         this.readiness = readiness;
         this.states = states;
         this.missing = missing;
@@ -40,7 +44,11 @@ public final class StartStop {
         readiness.expect();
         start(bundle, "Check its imports against quoin bundles --all.");
         started(bundle);
-        missing.look();
+        try {
+            check.verifyStarted(List.of(bundle));
+        } finally {
+            missing.look();
+        }
         BundleState state = states.of(bundle);
         if (state.condition() == Condition.WAITING) {
             return "started, but " + state.reason();
@@ -53,7 +61,7 @@ public final class StartStop {
             return "; the member is not serving: " + missing.reason();
         }
         operation.now("starting the member");
-        String failure = readiness.await();
+        String failure = readiness.await(Readiness.Goal.SERVING, readiness::failure);
         return failure == null ? "; the member is serving again" : "; " + failure;
     }
 

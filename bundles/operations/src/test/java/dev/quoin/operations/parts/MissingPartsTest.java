@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 final class MissingPartsTest {
     private List<String> found = List.of();
     private String failure = "";
-    private final MissingParts missing = new MissingParts(() -> found, () -> failure);
+    private final MissingParts missing =
+            new MissingParts(() -> found, () -> failure, new FailedComponents(List::of, Runnable::run));
 
     @Test
     void namesWhatIsMissingAndWhatBringsItBack() {

@@ -1,6 +1,7 @@
 package dev.quoin.shell.commands;
 
 import com.google.gson.JsonObject;
+import dev.quoin.rpc.admin.ListBundlesRequest;
 import dev.quoin.rpc.admin.ListSettingsProblemsRequest;
 import dev.quoin.rpc.admin.StatusRequest;
 import dev.quoin.rpc.admin.StatusResponse;
@@ -14,21 +15,30 @@ import picocli.CommandLine.ParentCommand;
 
 @Command(
         name = "status",
-        description = "Shows whether the member is serving, and if not, why. Exits with 1 if it is not.",
+        description =
+                "Shows whether the member is serving, and if not, why. Exits with 1 if it is not, or if a component failed.",
         mixinStandardHelpOptions = true)
 final class StatusCommand implements Callable<Integer> {
     @ParentCommand
     @SuppressWarnings("NullAway.Init") // Set by picocli.
     private QuoinCommand quoin;
 
-    private record Report(StatusResponse status, List<String> problems) {}
+    private record Report(StatusResponse status, List<String> problems, List<String> failures) {}
 
     @Override
     public Integer call() throws Exception {
-        Report report = quoin.target.query(
-                stub -> new Report(stub.status(StatusRequest.getDefaultInstance()), settingsProblems(stub)));
-        quoin.target.print(quoin.target.isJson() ? json(report) : table(report.status(), report.problems()));
-        return report.status().getReady() ? 0 : 1;
+        Report report = quoin.target.query(stub ->
+                new Report(stub.status(StatusRequest.getDefaultInstance()), settingsProblems(stub), failures(stub)));
+        quoin.target.print(
+                quoin.target.isJson() ? json(report) : table(report.status(), report.problems(), report.failures()));
+        return report.status().getReady() && report.failures().isEmpty() ? 0 : 1;
+    }
+
+    private static List<String> failures(AdminGrpc.AdminBlockingStub stub) {
+        return stub.listBundles(ListBundlesRequest.getDefaultInstance()).getBundlesList().stream()
+                .filter(bundle -> bundle.getState().equals("failed"))
+                .map(bundle -> bundle.getName() + ": " + bundle.getReason())
+                .toList();
     }
 
     private static List<String> settingsProblems(AdminGrpc.AdminBlockingStub stub) {
@@ -47,12 +57,15 @@ final class StatusCommand implements Callable<Integer> {
     private static String json(Report report) {
         JsonObject object = MessageJson.json(report.status()).getAsJsonObject();
         object.add("settings_problems", MessageJson.json(report.problems()));
+        object.add("failed_components", MessageJson.json(report.failures()));
         return object + "\n";
     }
 
-    static String table(StatusResponse status, List<String> problems) {
+    static String table(StatusResponse status, List<String> problems, List<String> failures) {
         TextTable table = new TextTable("MEMBER", status.getName());
-        table.row("state", status.getReady() ? "serving" : "not serving: " + status.getReason());
+        String serving = failures.isEmpty() ? "serving" : "degraded: a component failed";
+        table.row("state", status.getReady() ? serving : "not serving: " + status.getReason());
+        failures.forEach(failure -> table.row("failed", failure));
         problems.forEach(problem -> table.row("bad setting", problem));
         table.row("data directory", status.getDataDir());
         // The zeros of a member that is away would read as a store that has lost everything.

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Versions that are no good. One member for all of them: after each it is as it was before, and its clients noticed nothing. */
@@ -101,6 +102,36 @@ final class BadUpdateTest {
     void whatTheMemberDoesNotServeWithIsTakenBack() throws IOException {
         Path broken = Repacked.without("dev/quoin/wal/SegmentReader.class", "wal", VERSION, directory);
         assertTakenBack("wal", broken, "the member fails to start with it");
+    }
+
+    /** Delayed and immediate components, an engine, one that the launcher refreshes, and the one that runs the command. */
+    @ParameterizedTest
+    @CsvSource({
+        "v2, .*class, ClassNotFoundException: dev.quoin.v2.V2Component",
+        "v3.gateway, .*class, ClassNotFoundException",
+        "v3, OSGI-INF/.*KvService.xml, its description is not in the jar",
+        "backend.xodus, .*XodusFactory.class, ClassNotFoundException",
+        "client, .*ClientComponent.class, ClassNotFoundException",
+        "operations, .*/Assembly.class, dev.quoin.operations.Assembly"
+    })
+    void aJarThatLostFilesIsTakenBack(String name, String lost, String cause) throws IOException {
+        assertTakenBack(name, Repacked.without(lost, name, VERSION, directory), "failed", cause);
+        member.awaitAnswer("/v2/keys/", "\"action\":\"get\"");
+    }
+
+    @Test
+    void aJarThatNamesNoComponentsIsTakenBack() throws IOException {
+        Path bare = Repacked.changed("v2", directory.resolve("v2-bare.jar"), attributes -> {
+            attributes.putValue("Bundle-Version", VERSION);
+            attributes.remove(new Attributes.Name("Service-Component"));
+        });
+        assertTakenBack("v2", bare, "V2Component was active and is gone");
+    }
+
+    @Test
+    void aLibraryThatBreaksAComponentOfItsImporterIsTakenBack() throws IOException {
+        Path broken = Repacked.without(".*/v2/V2Requests.class|.*/Discovery.class", "api", VERSION, directory);
+        assertTakenBack("api", broken, "component", "failed");
     }
 
     /** Each waits 5 s for the service. Of these, the launcher replaces {@code operations}. */

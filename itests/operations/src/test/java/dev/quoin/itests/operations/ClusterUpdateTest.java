@@ -21,7 +21,25 @@ final class ClusterUpdateTest {
     void membersAreUpdatedOneAfterTheOther() throws IOException {
         try (LiveCluster cluster = LiveCluster.start(directory)) {
             update(cluster.members());
+            updateWithoutAQuorum(cluster.members());
         }
+    }
+
+    private void updateWithoutAQuorum(List<LiveMember> members) throws IOException {
+        LiveMember alone = members.get(0);
+        members.get(1).kill();
+        members.get(2).kill();
+
+        for (String name : List.of("raft", "rpc")) {
+            String jar = Repacked.version(name, "9.1.0", directory).toString();
+            assertThat(alone.done("bundle", "update", name, jar)).contains("was replaced by 9.1.0");
+        }
+        String broken = Repacked.without("dev/quoin/wal/SegmentReader.class", "wal", "9.2.0", directory)
+                .toString();
+        assertThat(alone.quoin("bundle", "update", "wal", broken).text())
+                .contains("rolled back to the previous version");
+
+        assertThat(alone.quoin("status").text()).contains("not serving: starting: waiting for a leader");
     }
 
     /** One of each kind first: an edge, a part of the member, one whose classes others use, and the one with the ports. */

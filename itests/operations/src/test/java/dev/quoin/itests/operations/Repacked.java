@@ -58,13 +58,13 @@ final class Repacked {
         });
     }
 
-    /** The artifact under another version, without one of its classes. */
-    static Path without(String entry, String artifact, String version, Path directory) throws IOException {
+    /** The artifact under another version, without the files whose names match. */
+    static Path without(String pattern, String artifact, String version, Path directory) throws IOException {
         return changed(
                 artifact,
                 directory.resolve(artifact + "-without.jar"),
                 attributes -> attributes.putValue("Bundle-Version", version),
-                (name, content) -> name.equals(entry) ? null : content);
+                (name, content) -> name.matches(pattern) ? null : content);
     }
 
     /** The artifact with components that wait for a service which nobody offers. */

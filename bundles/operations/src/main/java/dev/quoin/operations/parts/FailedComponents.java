@@ -1,0 +1,52 @@
+package dev.quoin.operations.parts;
+
+import dev.quoin.operations.parts.ComponentState.Phase;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/** The components that have failed, cached for callers that must not block. Any thread. */
+public final class FailedComponents {
+    private static final long AGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+    private final Supplier<List<ComponentState>> states;
+    private final Executor background;
+    private final AtomicLong requested = new AtomicLong(System.nanoTime());
+    private volatile List<String> lines = List.of();
+
+    /** {@code states} may block. */
+    public FailedComponents(Supplier<List<ComponentState>> states, Executor background) {
+        this.states = states;
+        this.background = background;
+    }
+
+    /** Asks SCR now. Returns a line for each failed component, by the name of its bundle. */
+    public synchronized Map<String, List<String>> look() {
+        Map<String, List<String>> found = new TreeMap<>();
+        for (ComponentState state : states.get()) {
+            if (state.phase() == Phase.FAILED) {
+                found.computeIfAbsent(InstalledBundles.name(state.bundle()), name -> new ArrayList<>())
+                        .add(state.failure());
+            }
+        }
+        lines = found.entrySet().stream()
+                .flatMap(bundle -> bundle.getValue().stream().map(failure -> bundle.getKey() + ": " + failure))
+                .toList();
+        return found;
+    }
+
+    /** What the last look found. It also schedules one, at most once a second: SCR does not announce every failure. */
+    public List<String> cached() {
+        long last = requested.get();
+        long now = System.nanoTime();
+        if (now - last > AGE_NANOS_MAX && requested.compareAndSet(last, now)) {
+            background.execute(this::look);
+        }
+        return lines;
+    }
+}

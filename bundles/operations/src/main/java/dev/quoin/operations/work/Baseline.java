@@ -1,0 +1,55 @@
+package dev.quoin.operations.work;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The state before an update, to which {@link UpdateCheck} compares the state after it. Components are named by {@code
+ * ComponentState.key()}.
+ *
+ * @param changed ids of the running bundles that get new content
+ * @param restarted ids of those, and of the bundles that are refreshed with them
+ * @param working the components that worked, each with the interfaces that it declares
+ * @param broken the components that had failed
+ * @param awaited the interfaces that some component waited for
+ * @param offered the interfaces of all registered services
+ * @param member how far the member has to get afterwards
+ */
+record Baseline(
+        Set<Long> changed,
+        Set<Long> restarted,
+        Map<String, List<String>> working,
+        Set<String> broken,
+        Set<String> awaited,
+        Set<String> offered,
+        Readiness.Goal member) {
+
+    /** In JDK types only: the launcher keeps it while this bundle is refreshed, and hands it to the next revision. */
+    Map<String, Object> toMap() {
+        return Map.of(
+                "changed", changed,
+                "restarted", restarted,
+                "working", working,
+                "broken", broken,
+                "awaited", awaited,
+                "offered", offered,
+                "member", member.name());
+    }
+
+    static Baseline of(Map<String, Object> map) {
+        return new Baseline(
+                value(map, "changed", Set.of()),
+                value(map, "restarted", Set.of()),
+                value(map, "working", Map.of()),
+                value(map, "broken", Set.of()),
+                value(map, "awaited", Set.of()),
+                value(map, "offered", Set.of()),
+                Readiness.Goal.valueOf(value(map, "member", Readiness.Goal.NONE.name())));
+    }
+
+    @SuppressWarnings("unchecked") // toMap wrote it
+    private static <T> T value(Map<String, Object> map, String key, T absent) {
+        return (T) map.getOrDefault(key, absent);
+    }
+}

@@ -1,0 +1,169 @@
+package dev.quoin.operations.work;
+
+import dev.quoin.api.operations.OperationException;
+import dev.quoin.api.server.Ready;
+import dev.quoin.operations.parts.ComponentState;
+import dev.quoin.operations.parts.ComponentStates;
+import dev.quoin.operations.parts.Components;
+import dev.quoin.operations.parts.InstalledBundles;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.osgi.framework.Bundle;
+
+/** Decides whether an update or an installation works. The launcher asks it too, after a refresh. */
+public final class UpdateCheck implements BiFunction<Map<String, Object>, Supplier<String>, String> {
+    /** The {@code quoin.role} of this service. */
+    public static final String ROLE = "update-check";
+
+    private static final int SETTLING_SECONDS_MAX = 5;
+    private static final long BETWEEN_LOOKS_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final InstalledBundles bundles;
+    private final Predicate<Bundle> watched;
+    private final ComponentStates states;
+    private final Readiness readiness;
+
+    /** {@code watched} selects the bundles whose components count, besides those that an update restarts. */
+    public UpdateCheck(
+            InstalledBundles bundles, Predicate<Bundle> watched, ComponentStates states, Readiness readiness) {
+        this.bundles = bundles;
+        this.watched = watched;
+        this.states = states;
+        this.readiness = readiness;
+    }
+
+    /**
+     * Records the present state.
+     *
+     * @param changed the running bundles that are about to be replaced
+     * @param restarted those, and the bundles that are refreshed with them
+     */
+    Baseline baseline(Collection<Bundle> changed, Collection<Bundle> restarted, Readiness.Goal member) {
+        Map<String, List<String>> working = new TreeMap<>();
+        Set<String> broken = new HashSet<>();
+        Set<String> awaited = new HashSet<>();
+        Set<String> offered = new HashSet<>();
+        Set<Long> ids = ids(restarted);
+        for (Bundle bundle : scope(ids)) {
+            Regressions.registered(bundle).forEach(offered::addAll);
+            for (ComponentState state : read(bundle, ids)) {
+                switch (state.phase()) {
+                    case WORKING -> working.put(state.key(), state.services());
+                    case FAILED -> broken.add(state.key());
+                    default -> awaited.addAll(state.waits());
+                }
+            }
+        }
+        return new Baseline(ids(changed), ids, working, broken, awaited, offered, member);
+    }
+
+    /**
+     * Returns once the member and the components work as they did before.
+     *
+     * @param failure tells why the member failed since the update, or the empty string
+     */
+    void verify(Baseline before, Supplier<String> failure) throws OperationException {
+        // First, because the member would wait in vain for a component that failed.
+        refusePermanent(compare(before));
+        String reason = readiness.await(before.member(), failure);
+        if (reason != null) {
+            throw new OperationException(
+                    "the member fails to start with it: " + reason, "See the member's log for details.");
+        }
+        settle(before, type -> before.awaited().contains(type) || (!readiness.isReady() && mayComeLater(type, before)));
+    }
+
+    /** Returns once the components of bundles that were just started work, or wait for a service. */
+    void verifyStarted(Collection<Bundle> started) throws OperationException {
+        Set<Long> ids = ids(started);
+        Baseline none = new Baseline(ids, ids, Map.of(), Set.of(), Set.of(), Set.of(), Readiness.Goal.NONE);
+        new UpdateCheck(bundles, bundle -> false, states, readiness).settle(none, type -> true);
+    }
+
+    /** Why the member is not back after a rollback, or the empty string. One that waits for its cluster is back. */
+    String verifyRollback(Baseline before, Supplier<String> failure) {
+        String reason = readiness.await(before.member(), failure);
+        return reason == null || (failure.get().isEmpty() && readiness.isStarting()) ? "" : reason;
+    }
+
+    /** For the launcher: takes a {@link Baseline}, with the key {@code rollback} after one; returns what is wrong, or "". */
+    @Override
+    public String apply(Map<String, Object> baseline, Supplier<String> failure) {
+        if (baseline.containsKey("rollback")) {
+            return verifyRollback(Baseline.of(baseline), failure);
+        }
+        try {
+            verify(Baseline.of(baseline), failure);
+            return "";
+        } catch (OperationException e) {
+            return e.reason();
+        }
+    }
+
+    /** Services that depend on a serving member are away while it has no quorum. */
+    private boolean mayComeLater(String type, Baseline before) {
+        return type.equals(Ready.class.getName())
+                || before.offered().contains(type)
+                || !Components.offering(type, bundles.list(true)).isEmpty();
+    }
+
+    private void settle(Baseline before, Predicate<String> excused) throws OperationException {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SETTLING_SECONDS_MAX);
+        while (true) {
+            List<Regressions> all = compare(before);
+            refusePermanent(all);
+            Optional<OperationException> pending =
+                    all.stream().flatMap(one -> one.pending(excused).stream()).findFirst();
+            if (pending.isEmpty() || System.nanoTime() - end > 0) {
+                throwFirst(pending);
+                return;
+            }
+            LockSupport.parkNanos(BETWEEN_LOOKS_NANOS);
+        }
+    }
+
+    private static void refusePermanent(List<Regressions> all) throws OperationException {
+        throwFirst(all.stream().flatMap(one -> one.permanent().stream()).findFirst());
+    }
+
+    private static void throwFirst(Optional<OperationException> problem) throws OperationException {
+        if (problem.isPresent()) {
+            throw problem.orElseThrow();
+        }
+    }
+
+    private List<Regressions> compare(Baseline before) {
+        return scope(before.restarted()).stream()
+                .map(bundle -> new Regressions(before, bundle, read(bundle, before.restarted())))
+                .toList();
+    }
+
+    /** The restarted bundles come first, so that a cause is named before its effects. */
+    private List<Bundle> scope(Set<Long> restarted) {
+        return bundles.list(true).stream()
+                .filter(bundle -> bundle.getState() == Bundle.ACTIVE)
+                .filter(bundle -> restarted.contains(bundle.getBundleId()) || watched.test(bundle))
+                .sorted(Comparator.comparing(bundle -> !restarted.contains(bundle.getBundleId())))
+                .toList();
+    }
+
+    private List<ComponentState> read(Bundle bundle, Set<Long> restarted) {
+        return restarted.contains(bundle.getBundleId()) ? states.probe(bundle) : states.read(bundle);
+    }
+
+    private static Set<Long> ids(Collection<Bundle> bundles) {
+        return bundles.stream().map(Bundle::getBundleId).collect(Collectors.toSet());
+    }
+}

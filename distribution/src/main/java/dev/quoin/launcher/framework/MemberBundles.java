@@ -1,0 +1,76 @@
+package dev.quoin.launcher.framework;
+
+import dev.quoin.launcher.flags.Refusal;
+import dev.quoin.launcher.flags.Refusal.Form;
+import dev.quoin.settings.flags.Settings;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.Constants;
+
+/** Checks that the installed bundles make up the member that the flags ask for. */
+public final class MemberBundles {
+    private static final String PREFIX = "dev.quoin.";
+    private static final String ENGINE_PACKAGE = "dev.quoin.api.backend";
+    private static final String WHERE = " to etc/features.cfg or QUOIN_FEATURES";
+
+    /** A flag that does nothing without a bundle. */
+    private record Option(String flag, String bundle, String feature) {}
+
+    private static final List<Option> OPTIONS = List.of(
+            new Option("enable-v2", "v2", "api-v2"),
+            new Option("enable-grpc-gateway", "v3.gateway", "gateway"),
+            new Option("enable-console", "console", "console"),
+            new Option("enable-pprof", "profiling", "profiling"),
+            new Option("enable-distributed-tracing", "tracing", "tracing"));
+
+    private MemberBundles() {}
+
+    /** Refuses bundles with which no member can run, and warns of flags that they ignore. */
+    public static void check(List<Bundle> bundles, Settings settings, Consumer<String> warnings) throws Refusal {
+        if (!has(bundles, "server")) {
+            String proxies = has(bundles, "proxy")
+                    ? ", or start a proxy: 'etcd grpc-proxy start', 'etcd gateway start' or 'etcd --proxy=on'"
+                    : "";
+            throw new Refusal(
+                    Form.FATAL,
+                    "cannot start a member: the feature \"server\" is not among the chosen features; add api-v3 and a"
+                            + " storage feature" + WHERE + proxies);
+        }
+        if (bundles.stream().noneMatch(MemberBundles::mayBeEngine)) {
+            throw new Refusal(
+                    Form.FATAL,
+                    "cannot start a member: no storage engine is installed; add storage-xodus, storage-mvstore or"
+                            + " storage-memory" + WHERE);
+        }
+        for (Option option : OPTIONS) {
+            if (settings.explicit().contains(option.flag)
+                    && settings.isOn(option.flag)
+                    && !has(bundles, option.bundle)) {
+                warnings.accept("--" + option.flag + " has no effect: the bundle " + option.bundle
+                        + " is not installed; add the feature " + option.feature + WHERE);
+            }
+        }
+    }
+
+    public static boolean has(List<Bundle> bundles, String shortName) {
+        return bundles.stream().anyMatch(bundle -> (PREFIX + shortName).equals(bundle.getSymbolicName()));
+    }
+
+    /** A third party's engine need not declare its service: it counts if it can see the interface. */
+    public static boolean mayBeEngine(Bundle bundle) {
+        if (header(bundle, Constants.PROVIDE_CAPABILITY).contains(ENGINE_PACKAGE + ".BackendFactory")) {
+            return true;
+        }
+        return !String.valueOf(bundle.getSymbolicName()).startsWith(PREFIX)
+                && (header(bundle, Constants.IMPORT_PACKAGE).contains(ENGINE_PACKAGE)
+                        || Stream.of(Constants.REQUIRE_BUNDLE, Constants.DYNAMICIMPORT_PACKAGE)
+                                .anyMatch(name -> header(bundle, name).contains(PREFIX)));
+    }
+
+    private static String header(Bundle bundle, String name) {
+        return Objects.requireNonNullElse(bundle.getHeaders("").get(name), "");
+    }
+}

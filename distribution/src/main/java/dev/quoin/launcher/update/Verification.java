@@ -1,0 +1,76 @@
+package dev.quoin.launcher.update;
+
+import dev.quoin.launcher.framework.ComponentProblems;
+import dev.quoin.launcher.framework.NamedService;
+import dev.quoin.launcher.framework.Serving;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleException;
+import org.osgi.framework.ServiceReference;
+
+/**
+ * Finds out whether a refresh worked. The bundle {@code operations} decides that, by the baseline that it recorded before; the
+ * launcher only makes sure that this bundle itself is back.
+ */
+final class Verification {
+    private static final String OPERATIONS = "dev.quoin.api.operations.Operations";
+    private static final String CHECK = "(quoin.role=update-check)";
+
+    private final BundleContext context;
+    private final Serving serving;
+    private final Map<Object, Object> baseline = new HashMap<>();
+    private final boolean served;
+
+    /** {@code served} is whether the member served before. */
+    Verification(BundleContext context, Serving serving, @Nullable Object baseline, boolean served) {
+        this.context = context;
+        this.serving = serving;
+        this.served = served;
+        if (baseline instanceof Map<?, ?> recorded) {
+            this.baseline.putAll(recorded);
+        }
+    }
+
+    void afterUpdate() throws BundleException {
+        if (NamedService.find(context, OPERATIONS).isEmpty()) {
+            throw new BundleException("dev.quoin.operations does not start: "
+                    + new ComponentProblems(context).of("dev.quoin.operations"));
+        }
+        check(baseline);
+    }
+
+    void afterRollback() throws BundleException {
+        Map<Object, Object> marked = new HashMap<>(baseline);
+        marked.put("rollback", true);
+        check(marked);
+    }
+
+    @SuppressWarnings("unchecked") // the filter says what the service's parameters are
+    private void check(Map<Object, Object> argument) throws BundleException {
+        ServiceReference<?> reference =
+                NamedService.find(context, BiFunction.class.getName(), CHECK).orElse(null);
+        if (reference == null || baseline.isEmpty()) {
+            // An older version of operations is involved.
+            if (served) {
+                serving.await();
+            }
+            return;
+        }
+        String problem;
+        try {
+            problem = ((BiFunction<Object, Supplier<String>, String>) context.getService(reference))
+                    .apply(argument, serving::failure);
+        } catch (RuntimeException | LinkageError e) {
+            throw new BundleException("dev.quoin.operations does not work: " + e, e);
+        } finally {
+            context.ungetService(reference);
+        }
+        if (!problem.isEmpty()) {
+            throw new BundleException(problem);
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Components that fail on demand. */
+@NullMarked
+package com.example.faulty;
+
+import org.jspecify.annotations.NullMarked;
