@@ -32,16 +32,20 @@ public final class SettingsComponent implements SettingsCheck {
     @Activate
     void activate(BundleContext context) {
         for (String pid : Schema.PIDS) {
-            ManagedService receiver = properties -> updated(pid, properties);
+            ManagedService receiver = properties -> updated(pid, properties, context);
             receivers.add(context.registerService(
                     ManagedService.class, receiver, FrameworkUtil.asDictionary(Map.of(Constants.SERVICE_PID, pid))));
         }
     }
 
-    private synchronized void updated(String pid, @Nullable Dictionary<String, ?> properties) {
+    private synchronized void updated(String pid, @Nullable Dictionary<String, ?> properties, BundleContext context) {
         // Config Admin may deliver what it had queued before the receivers were unregistered.
         if (!closed) {
-            settings.updated(pid, properties == null ? null : ContainerKeys.without(properties));
+            settings.updated(
+                    pid,
+                    properties == null
+                            ? null
+                            : FormerKarafDefault.keep(ContainerKeys.without(properties), context::getProperty));
         }
     }
 

@@ -133,9 +133,8 @@ final class KarafContainer implements AutoCloseable {
         return running.exitValue();
     }
 
-    /** Where Karaf keeps what its bundles store. */
-    Path data() {
-        return home.resolve("data");
+    Path home() {
+        return home;
     }
 
     /** Writes {@code etc/<pid>.cfg} as the feature would, but for these settings; Karaf looks for changes each second. */

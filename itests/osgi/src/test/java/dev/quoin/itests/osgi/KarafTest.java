@@ -5,9 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quoin.env.fixture.EtcdProcess;
 import dev.quoin.env.fixture.Ports;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -58,6 +60,8 @@ final class KarafTest {
                 .containsPattern("quoin-api-v3 .*The v3 gRPC API")
                 .containsPattern("xodus +yes")
                 .doesNotContain("dev.quoin.lib.log");
+        assertThat(karaf.home().resolve("quoin-data/member")).isDirectory();
+        assertThat(karaf.home().resolve("data/quoin")).doesNotExist();
     }
 
     @Test
@@ -113,7 +117,7 @@ final class KarafTest {
         };
         LiveSettings.quotaAndCompactionChange(client, etc);
         LiveSettings.logLevelChanges(client, etc);
-        LiveSettings.tlsIsTurnedOn(client, port, karaf.data().resolve("quoin"), etc);
+        LiveSettings.tlsIsTurnedOn(client, port, karaf.home().resolve("quoin-data"), etc);
     }
 
     @Test
@@ -150,10 +154,54 @@ final class KarafTest {
     }
 
     @Test
+    @Order(7)
+    void namesTheEngineThatWasUninstalledWhileInUse() throws Exception {
+        karaf.shell("feature:install quoin-api-v3 quoin-storage-xodus quoin-commands; feature:uninstall quoin");
+        String[] named = {"storage engine mvstore is not installed", "feature:install quoin-storage-mvstore"};
+        await().atMost(Client.PATIENCE)
+                .ignoreExceptions()
+                .untilAsserted(() ->
+                        assertThat(SettingsTest.readyz(port)).startsWith("503").contains(named));
+        assertThat(karaf.shell("quoin:status")).contains(named);
+        assertThat(client.tryPut("late", "yes").getDescription()).contains(named);
+
+        karaf.shell("feature:install quoin-storage-mvstore");
+        client.putWhenServed("key/4", "4");
+        assertThat(client.range("key/")).hasSize(4);
+    }
+
+    /** By the steps of the warning: first to where clean would delete it, then back. */
+    @Test
+    @Order(8)
+    void warnsOfAStoreInDataUntilItIsMoved() throws Exception {
+        move("quoin-data", "data/quoin");
+        assertThat(karaf.shell("quoin:status")).contains("is deleted by 'bin/karaf clean'");
+        assertThat(karaf.log()).contains("is deleted by 'bin/karaf clean'");
+        move("data/quoin", "quoin-data");
+        assertThat(karaf.shell("quoin:status")).doesNotContain("clean");
+    }
+
+    private void move(String from, String to) throws Exception {
+        String directory = karaf.home().toRealPath().resolve(to).toString();
+        karaf.shell("quoin:bundle stop server");
+        Files.move(karaf.home().resolve(from), Path.of(directory));
+        Map<String, String> endpoint = new HashMap<>(ports);
+        endpoint.put("data-dir", directory);
+        karaf.configure(MemberSettings.ENDPOINT, endpoint);
+        karaf.configure(MemberSettings.MEMBER, Map.of("data-dir", directory));
+        await().atMost(Client.PATIENCE)
+                .untilAsserted(() -> assertThat(karaf.shell("quoin:status"))
+                        .containsPattern("data directory +" + Pattern.quote(directory)));
+        karaf.shell("quoin:bundle start server");
+        client.putWhenServed("key/4", "4");
+        assertThat(client.range("key/")).hasSize(4);
+    }
+
+    @Test
     @Order(20)
     void runsTheGrpcProxyAndTheGatewayWithoutAMember(@TempDir Path directory) throws Exception {
         EtcdProcess.assumeInstalled();
-        karaf.shell("feature:uninstall quoin");
+        karaf.shell("feature:uninstall quoin-api-v3 quoin-storage-xodus quoin-storage-mvstore quoin-commands");
         int gatewayPort = Ports.free();
         try (EtcdProcess etcd = EtcdProcess.start(directory);
                 Client viaGateway = new Client(gatewayPort)) {
