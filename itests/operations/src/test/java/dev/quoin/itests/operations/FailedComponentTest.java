@@ -121,7 +121,7 @@ final class FailedComponentTest {
         int logged = member.log().length();
 
         Files.createFile(fault);
-        Patience.await("the failure").until(() -> member.quoin("status").status() == 1);
+        member.awaitAnswer("/readyz", "[-]bundles failed: " + BUNDLE + ": " + FAILURE);
 
         assertFailed(member.quoin("status"), "degraded", BUNDLE + ": " + FAILURE);
         assertFailed(member.quoin("status", "-w", "json"), "\"failed_components\":[\"" + BUNDLE);
@@ -136,6 +136,6 @@ final class FailedComponentTest {
                 .contains("\"level\":\"error\"", "felix/scr", "out of \\\"order\\\"");
 
         Files.delete(fault);
-        Patience.await("the recovery").until(() -> member.quoin("status").status() == 0);
+        member.awaitAnswer("/readyz?verbose", "[+]bundles ok");
     }
 }
