@@ -62,7 +62,8 @@ final class Assembly implements AutoCloseable {
     private final QueryExecutor questions = new QueryExecutor();
     private final StartStop startStop;
     private final PartsOperations operations;
-    private final AdminSocket socket;
+    private AdminSocket socket;
+    private Path socketDirectory;
     private final BundleListener bundleListener = this::changed;
     /** SCR changes a property of its service a moment after a component changed its state. */
     private final ServiceListener componentListener = event -> questions.later(this::look);
@@ -118,7 +119,8 @@ final class Assembly implements AutoCloseable {
                         new BundleUninstall(needs, added, overrides, missing, readiness, tracker::engine),
                         thread),
                 config);
-        socket = new AdminSocket(Path.of(directory(config)), operations, questions);
+        socketDirectory = Path.of(directory(config));
+        socket = new AdminSocket(socketDirectory, operations, questions);
         hook = context.registerService(ResolverHookFactory.class, new SingleVersions(context), null);
         Consumer<String> failed = readiness::failed;
         failures = context.registerService(
@@ -171,7 +173,20 @@ final class Assembly implements AutoCloseable {
         questions.later(this::look);
     }
 
-    void warnOfDataDirectory() {
+    /** The socket follows the data directory. SCR calls this and {@link #close} one at a time. */
+    void configure(OperationsConfig config) {
+        Path directory = Path.of(directory(config));
+        if (!directory.equals(socketDirectory)) {
+            socket.close();
+            socketDirectory = directory;
+            socket = new AdminSocket(directory, operations, questions);
+            questions.execute(socket::open);
+        }
+        operations.configure(config);
+        warnOfDataDirectory();
+    }
+
+    private void warnOfDataDirectory() {
         operations.dataWarning().ifPresent(LOG::warn);
     }
 

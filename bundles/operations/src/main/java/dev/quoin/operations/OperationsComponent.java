@@ -64,8 +64,7 @@ public final class OperationsComponent {
 
     @Modified
     void modified(OperationsConfig config) {
-        assembly.operations().configure(config);
-        assembly.warnOfDataDirectory();
+        assembly.configure(config);
     }
 
     @Deactivate

@@ -7,6 +7,7 @@ import dev.quoin.env.fixture.EtcdProcess;
 import dev.quoin.env.fixture.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -184,7 +185,7 @@ final class KarafTest {
     private void move(String from, String to) throws Exception {
         String directory = karaf.home().toRealPath().resolve(to).toString();
         karaf.shell("quoin:bundle stop server");
-        Files.move(karaf.home().resolve(from), Path.of(directory));
+        Files.move(karaf.home().resolve(from), Path.of(directory), StandardCopyOption.REPLACE_EXISTING);
         Map<String, String> endpoint = new HashMap<>(ports);
         endpoint.put("data-dir", directory);
         karaf.configure(MemberSettings.ENDPOINT, endpoint);
