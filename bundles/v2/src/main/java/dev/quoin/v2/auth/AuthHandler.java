@@ -11,7 +11,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Serves {@code /v2/auth}. One thread runs the requests in turn, so two changes through this member never overlap. */
@@ -48,7 +47,7 @@ public final class AuthHandler implements AutoCloseable {
                         return CompletableFuture.<Response>failedFuture(HttpError.insufficientCredentials());
                     }
                     exchange.clusterId(clusterId).json();
-                    return thread.submit(() -> serve(request, path, store));
+                    return thread.submit(() -> serve(exchange, path, store));
                 });
         exchange.after(served, (response, failure) -> {
             if (failure != null) {
@@ -61,11 +60,11 @@ public final class AuthHandler implements AutoCloseable {
         });
     }
 
-    private static Response serve(HttpRequest request, List<String> path, AuthStore store) throws HttpError {
+    private static Response serve(Exchange exchange, List<String> path, AuthStore store) throws HttpError {
         return switch (path.get(0)) {
-            case "enable" -> enable(request.method(), store);
-            case "users" -> path.size() == 1 ? users(store) : user(request, path.get(1), store);
-            default -> path.size() == 1 ? roles(store) : role(request, path.get(1), store);
+            case "enable" -> enable(exchange.request().method(), store);
+            case "users" -> path.size() == 1 ? users(store) : user(exchange, path.get(1), store);
+            default -> path.size() == 1 ? roles(store) : role(exchange, path.get(1), store);
         };
     }
 
@@ -90,7 +89,8 @@ public final class AuthHandler implements AutoCloseable {
         return new Response(200, json.end(']').end('}'));
     }
 
-    private static Response role(HttpRequest request, String name, AuthStore store) throws HttpError {
+    private static Response role(Exchange exchange, String name, AuthStore store) throws HttpError {
+        HttpRequest request = exchange.request();
         if (request.method().equals("GET")) {
             return new Response(200, store.role(name).write(new JsonOutput()));
         }
@@ -98,7 +98,7 @@ public final class AuthHandler implements AutoCloseable {
             store.deleteRole(name);
             return Response.EMPTY;
         }
-        Role role = body(request, Role::parse);
+        Role role = Role.parse(body(exchange, Role.FIELDS));
         if (!role.name().equals(name)) {
             throw new HttpError(400, "Role JSON name does not match the name in the URL");
         }
@@ -129,9 +129,10 @@ public final class AuthHandler implements AutoCloseable {
         return new Response(200, json.end(']').end('}'));
     }
 
-    private static Response user(HttpRequest request, String name, AuthStore store) throws HttpError {
+    private static Response user(Exchange exchange, String name, AuthStore store) throws HttpError {
+        HttpRequest request = exchange.request();
         if (request.method().equals("PUT")) {
-            return putUser(body(request, User::parse), name, store);
+            return putUser(User.parse(body(exchange, User.FIELDS)), name, store);
         }
         if (request.method().equals("DELETE")) {
             store.deleteUser(name);
@@ -170,9 +171,9 @@ public final class AuthHandler implements AutoCloseable {
         return json.end('}');
     }
 
-    private static <T> T body(HttpRequest request, Function<JsonInput, T> parser) throws HttpError {
+    private static JsonInput body(Exchange exchange, JsonInput.Fields fields) throws HttpError {
         try {
-            return parser.apply(JsonInput.parse(request.body()));
+            return exchange.jsonBody(fields);
         } catch (JsonParseException e) {
             throw new HttpError(400, "Invalid JSON in request body.");
         }

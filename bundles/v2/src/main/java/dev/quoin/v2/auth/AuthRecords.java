@@ -18,20 +18,21 @@ record AuthRecords(KeyStore store) {
     }
 
     CompletableFuture<Optional<User>> user(String name) {
-        return read(USERS, name).thenApply(json -> json.map(User::parse).map(User::withImpliedRoles));
+        return read(USERS, name, User.FIELDS)
+                .thenApply(json -> json.map(User::parse).map(User::withImpliedRoles));
     }
 
     CompletableFuture<Optional<Role>> role(String name) {
         return name.equals(Role.ROOT.name())
                 ? CompletableFuture.completedFuture(Optional.of(Role.ROOT))
-                : read(ROLES, name).thenApply(json -> json.map(Role::parse));
+                : read(ROLES, name, Role.FIELDS).thenApply(json -> json.map(Role::parse));
     }
 
     /** A name is one path element: {@code ../../1/key} must not turn a key that anybody wrote into a user. */
-    private CompletableFuture<Optional<JsonInput>> read(String directory, String name) {
+    private CompletableFuture<Optional<JsonInput>> read(String directory, String name, JsonInput.Fields fields) {
         if (name.isEmpty() || name.contains("/") || name.equals(".") || name.equals("..")) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return store.value(directory + "/" + name).thenApply(value -> value.map(JsonInput::parse));
+        return store.value(directory + "/" + name).thenApply(value -> value.map(text -> JsonInput.parse(text, fields)));
     }
 }

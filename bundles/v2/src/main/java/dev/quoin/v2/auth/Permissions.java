@@ -4,6 +4,7 @@ import dev.quoin.v2.http.HttpError;
 import dev.quoin.v2.http.JsonInput;
 import dev.quoin.v2.http.JsonOutput;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,9 @@ record Permissions(@Nullable List<String> read, @Nullable List<String> write) {
 
     static final Permissions NONE = new Permissions(null, null);
     static final Permissions ALL = new Permissions(List.of("/*"), List.of("/*"));
+
+    static final JsonInput.Fields FIELDS = new JsonInput.Fields(
+            List.of(), List.of(), Map.of("kv", new JsonInput.Fields(List.of(), List.of("read", "write"), Map.of())));
 
     static @Nullable Permissions parse(@Nullable JsonInput json) {
         if (json == null) {

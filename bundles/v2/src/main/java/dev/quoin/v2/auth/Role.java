@@ -2,6 +2,8 @@ package dev.quoin.v2.auth;
 
 import dev.quoin.v2.http.JsonInput;
 import dev.quoin.v2.http.JsonOutput;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,11 @@ record Role(
 
     /** The role of requests without credentials, as enabling authentication creates it. */
     static final Role GUEST = new Role("guest", Permissions.ALL, null, null);
+
+    static final JsonInput.Fields FIELDS = new JsonInput.Fields(
+            List.of("role"),
+            List.of(),
+            Map.of("permissions", Permissions.FIELDS, "grant", Permissions.FIELDS, "revoke", Permissions.FIELDS));
 
     static Role parse(JsonInput json) {
         return new Role(

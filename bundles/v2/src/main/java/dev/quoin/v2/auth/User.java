@@ -4,6 +4,7 @@ import dev.quoin.v2.http.JsonInput;
 import dev.quoin.v2.http.JsonOutput;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 record User(String name, String password, @Nullable List<String> roles, List<String> grant, List<String> revoke) {
 
     static final String ROOT = "root";
+
+    static final JsonInput.Fields FIELDS =
+            new JsonInput.Fields(List.of("user", "password"), List.of("roles", "grant", "revoke"), Map.of());
 
     static User parse(JsonInput json) {
         return new User(

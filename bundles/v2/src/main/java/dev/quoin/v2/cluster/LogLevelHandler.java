@@ -7,7 +7,9 @@ import dev.quoin.v2.http.JsonInput;
 import java.io.IOException;
 import java.util.Dictionary;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.service.cm.Configuration;
@@ -18,6 +20,7 @@ public final class LogLevelHandler {
 
     public static final String PATH = "/config/local/log";
 
+    private static final JsonInput.Fields FIELDS = new JsonInput.Fields(List.of("Level"), List.of(), Map.of());
     private static final String LOG_PID = "dev.quoin.log";
 
     private final ConfigurationAdmin configurations;
@@ -31,7 +34,7 @@ public final class LogLevelHandler {
             return;
         }
         try {
-            String level = level(JsonInput.parse(exchange.request().body()).text("Level"));
+            String level = level(exchange.jsonBody(FIELDS).text("Level"));
             Configuration log = configurations.getConfiguration(LOG_PID, "?");
             Dictionary<String, Object> properties = Objects.requireNonNullElseGet(
                     log.getProperties(), () -> FrameworkUtil.asDictionary(new HashMap<String, Object>()));

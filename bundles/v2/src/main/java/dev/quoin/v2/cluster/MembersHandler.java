@@ -21,6 +21,7 @@ import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -186,7 +187,8 @@ public final class MembersHandler {
         }
         List<String> given;
         try {
-            given = JsonInput.parse(exchange.request().body()).texts("peerURLs");
+            given = exchange.jsonBody(new JsonInput.Fields(List.of(), List.of("peerURLs"), Map.of()))
+                    .texts("peerURLs");
         } catch (JsonParseException e) {
             throw new HttpError(400, String.valueOf(e.getMessage()));
         }

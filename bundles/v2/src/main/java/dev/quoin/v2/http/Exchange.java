@@ -39,6 +39,11 @@ public final class Exchange {
         return responder;
     }
 
+    /** Reads the body as {@link JsonInput} does, and reserves the memory of the result. */
+    public JsonInput jsonBody(JsonInput.Fields fields) throws HttpError {
+        return JsonInput.parse(request.body(), fields, this::reserve);
+    }
+
     public Exchange header(String name, String value) {
         headers.put(name, value);
         return this;
@@ -59,14 +64,6 @@ public final class Exchange {
         }
         reserved += bytes;
         return true;
-    }
-
-    /** Returns some of the reserved bytes. Any thread. */
-    public synchronized void release(long bytes) {
-        if (reserved != ENDED) {
-            reserved -= bytes;
-            budget.give(bytes);
-        }
     }
 
     /** Returns all reserved bytes, for good. Any thread. */

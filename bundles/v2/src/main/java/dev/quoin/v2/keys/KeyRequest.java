@@ -1,5 +1,6 @@
 package dev.quoin.v2.keys;
 
+import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
 import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.rpc.etcdserverpb.Request;
@@ -7,8 +8,6 @@ import dev.quoin.v2.http.Exchange;
 import dev.quoin.v2.http.Form;
 import dev.quoin.v2.http.HttpError;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
@@ -93,15 +92,15 @@ record KeyRequest(Request request, String key, boolean noValueOnSuccess) {
         if (path.startsWith("/") && !path.endsWith("/") && !path.contains("//") && !path.contains("/.")) {
             return path;
         }
-        Deque<String> names = new ArrayDeque<>();
-        for (String name : path.split("/", -1)) {
+        StringBuilder clean = new StringBuilder(path.length() + 1);
+        for (String name : Splitter.on('/').omitEmptyStrings().split(path)) {
             if (name.equals("..")) {
-                names.pollLast();
-            } else if (!name.isEmpty() && !name.equals(".")) {
-                names.addLast(name);
+                clean.setLength(Math.max(0, clean.lastIndexOf("/")));
+            } else if (!name.equals(".")) {
+                clean.append('/').append(name);
             }
         }
-        return names.isEmpty() ? "" : "/" + String.join("/", names);
+        return clean.toString();
     }
 
     private static long index(Form form, String name) throws V2Exception {

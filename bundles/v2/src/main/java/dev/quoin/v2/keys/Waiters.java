@@ -126,12 +126,13 @@ final class Waiters implements AutoCloseable {
             }
         }
 
+        /** The listener counts what is unread, and an event that many wait for only once. */
         private void behind(HttpResponder.HttpBody out, int bytes) {
-            if (backlog.get() > BACKLOG_BYTES_MAX || !exchange.reserve(bytes)) {
+            if (backlog.get() > BACKLOG_BYTES_MAX) {
                 exchange.responder().abort();
                 ended();
             } else if (backlog.getAndAdd(bytes) == 0) {
-                out.onWritable(() -> exchange.release(backlog.getAndSet(0)));
+                out.onWritable(() -> backlog.set(0));
             }
         }
 
