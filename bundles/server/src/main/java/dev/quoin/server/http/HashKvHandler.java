@@ -1,8 +1,7 @@
 package dev.quoin.server.http;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.mvcc.CompactedException;
@@ -12,7 +11,9 @@ import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.request.Workers;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -75,19 +76,22 @@ final class HashKvHandler {
 
     /** The revision asked for; 0 where the question does not say, empty where it is none. */
     private static OptionalLong revision(byte[] body) {
-        try {
-            JsonElement json = JsonParser.parseString(new String(body, StandardCharsets.UTF_8));
-            if (!json.isJsonObject()) {
-                return OptionalLong.empty();
+        try (JsonReader json =
+                new JsonReader(new InputStreamReader(new ByteArrayInputStream(body), StandardCharsets.UTF_8))) {
+            long revision = 0;
+            json.beginObject();
+            while (json.hasNext()) {
+                if (!json.nextName().equals("revision") || json.peek() == JsonToken.NULL) {
+                    json.skipValue();
+                } else if (json.peek() == JsonToken.NUMBER) {
+                    revision = json.nextLong();
+                } else {
+                    return OptionalLong.empty();
+                }
             }
-            JsonElement revision = json.getAsJsonObject().get("revision");
-            if (revision == null || revision.isJsonNull()) {
-                return OptionalLong.of(0);
-            }
-            boolean number =
-                    revision.isJsonPrimitive() && revision.getAsJsonPrimitive().isNumber();
-            return number ? OptionalLong.of(revision.getAsLong()) : OptionalLong.empty();
-        } catch (JsonParseException | NumberFormatException e) {
+            json.endObject();
+            return json.peek() == JsonToken.END_DOCUMENT ? OptionalLong.of(revision) : OptionalLong.empty();
+        } catch (IOException | IllegalStateException | NumberFormatException e) {
             return OptionalLong.empty();
         }
     }
