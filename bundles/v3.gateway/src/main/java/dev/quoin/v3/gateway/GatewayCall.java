@@ -60,7 +60,8 @@ final class GatewayCall extends ClientCall.Listener<Response> implements HttpUpl
         this.metadata = metadata;
         this.output = output;
         Route route = context.route();
-        decoder = new RequestDecoder(route.request(), context.version().dialect(), context.messageBytesMax());
+        decoder = new RequestDecoder(
+                route.request(), context.version().dialect(), context.messageBytesMax(), RequestDecoder::heapShare);
         responses = new ResponseFlow(output, context.loop(), context.budget(), route.streamsResponses());
         turn = () -> context.loop().execute(this::start);
     }

@@ -9,8 +9,10 @@ import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import dev.quoin.env.fixture.Fuzz;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.v3.gateway.json.Dialect;
@@ -25,8 +27,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** The gateway's JSON against protobuf-java-util and Gson, on seeded random messages of every route. */
 class JsonMappingTest {
@@ -129,9 +135,71 @@ class JsonMappingTest {
         }
     }
 
+    @Property
+    void aDamagedBodyIsRefusedOrReadAsProtobufReadsIt(@ForAll(supplier = Fuzz.Seeds.class) long seed) throws Exception {
+        Random random = new Random(seed);
+        for (int round = 0; round < 300; round++) {
+            Message prototype = PROTOTYPES.get(random.nextInt(PROTOTYPES.size()));
+            String valid = JsonFormat.printer()
+                    .omittingInsignificantWhitespace()
+                    .print(random(prototype.newBuilderForType(), random, 2));
+            byte[] body = Fuzz.mutate(random, valid.getBytes(UTF_8));
+            Dialect dialect = List.of(Dialect.values()).get(random.nextInt(Dialect.values().length));
+            RequestDecoder decoder =
+                    new RequestDecoder(prototype, dialect, MESSAGE_BYTES_MAX, RequestDecoder::heapShare);
+            List<Message> read = new ArrayList<>();
+            try {
+                decoder.decode(body, read::add);
+                decoder.finish();
+            } catch (JsonException e) {
+                assertThat(e.getMessage()).isNotBlank();
+                continue;
+            }
+            // The older dialects merge repeated names in a way of their own.
+            if (dialect == Dialect.PROTOJSON && read.size() == 1) {
+                Message.Builder expected = prototype.newBuilderForType();
+                try {
+                    JsonFormat.parser().ignoringUnknownFields().merge(new String(body, UTF_8), expected);
+                } catch (InvalidProtocolBufferException e) {
+                    continue; // It refuses line breaks in base64, which Go skips.
+                }
+                assertThat(read.get(0)).as("%s", new String(body, UTF_8)).isEqualTo(expected.build());
+            }
+        }
+    }
+
+    @Test
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void readsNullsBesideAOneofInLinearTime() throws Exception {
+        String body = "{" + " ".repeat(32 << 20) + "\"success\":["
+                + "{\"request_put\":{},\"request_range\":null},".repeat(50_000) + "{}]}";
+        List<Message> read = new ArrayList<>();
+        new RequestDecoder(TxnRequest.getDefaultInstance(), Dialect.PROTOJSON, 64 << 20, () -> bytes -> true)
+                .decode(body.getBytes(UTF_8), read::add);
+        assertThat(((TxnRequest) read.get(0)).getSuccessCount()).isEqualTo(50_001);
+        String both = "{\"success\":[{\"request_put\":{},\"request_range\":{}}]}";
+        assertThatThrownBy(() -> decode(both, TxnRequest.getDefaultInstance(), Dialect.PROTOJSON, 64))
+                .hasMessage(
+                        "proto: (line 1:31): error parsing \"request_range\", oneof etcdserverpb.RequestOp.request is already set");
+    }
+
+    @Test
+    void stopsBuildingWhenMemoryIsRefused() {
+        byte[] body = ("{\"compare\":[" + "{},".repeat(100_000) + "{}]}").getBytes(UTF_8);
+        AtomicLong asked = new AtomicLong();
+        RequestDecoder decoder = new RequestDecoder(
+                TxnRequest.getDefaultInstance(),
+                Dialect.JSONPB,
+                MESSAGE_BYTES_MAX,
+                () -> bytes -> asked.addAndGet(bytes) < 1_000_000);
+        assertThatThrownBy(() -> decoder.decode(body, request -> true))
+                .hasMessageStartingWith("RESOURCE_EXHAUSTED: the request needs too much memory");
+        assertThat(asked.get()).isBetween(1_000_000L, 1_001_000L);
+    }
+
     private static List<Message> decode(String body, Message prototype, Dialect dialect, int partBytes)
             throws JsonException, StatusException {
-        RequestDecoder decoder = new RequestDecoder(prototype, dialect, MESSAGE_BYTES_MAX);
+        RequestDecoder decoder = new RequestDecoder(prototype, dialect, MESSAGE_BYTES_MAX, RequestDecoder::heapShare);
         byte[] bytes = body.getBytes(UTF_8);
         List<Message> requests = new ArrayList<>();
         for (int at = 0; at < bytes.length; at += partBytes) {

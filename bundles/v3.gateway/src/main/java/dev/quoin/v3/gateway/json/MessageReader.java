@@ -5,6 +5,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
 import java.util.BitSet;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a message from JSON. Fields go by their proto name or its camel-case form; unknown ones are skipped. */
@@ -13,22 +14,42 @@ public final class MessageReader {
     /** Messages within messages: just below the limit of the gRPC services. */
     static final int NESTING_MAX = 500;
 
+    /** Estimates of the heap that a message takes with its lists, and any other value without its content. */
+    private static final int MESSAGE_BYTES = 96;
+
+    private static final int SCALAR_BYTES = 48;
+
     private final Tokens tokens;
     private final Scalars scalars;
     private final boolean strict;
+    private final LongPredicate memory;
 
-    private MessageReader(Tokens tokens, Dialect dialect) {
+    private MessageReader(Tokens tokens, Dialect dialect, LongPredicate memory) {
         this.tokens = tokens;
         this.scalars = new Scalars(tokens, dialect);
         this.strict = dialect == Dialect.PROTOJSON;
+        this.memory = memory;
     }
 
-    /** Reads the value between two indexes, which a {@link JsonScanner} must have accepted. */
-    public static Message read(byte[] json, int from, int to, Message prototype, Dialect dialect) throws JsonException {
-        return new MessageReader(new Tokens(json, from, to), dialect).message(prototype.newBuilderForType(), 1);
+    /**
+     * Reads the value between two indexes, which a {@link JsonScanner} must have accepted.
+     *
+     * @param memory is asked for the bytes of heap that each part of the message takes, before it is built
+     */
+    public static Message read(byte[] json, int from, int to, Message prototype, Dialect dialect, LongPredicate memory)
+            throws JsonException, TooLargeException {
+        MessageReader reader = new MessageReader(new Tokens(json, from, to), dialect, memory);
+        reader.charge(MESSAGE_BYTES + (long) (to - from)); // The length of the text stands for all strings and bytes.
+        return reader.message(prototype.newBuilderForType(), 1);
     }
 
-    private Message message(Message.Builder builder, int nesting) throws JsonException {
+    private void charge(long bytes) throws TooLargeException {
+        if (!memory.test(bytes)) {
+            throw new TooLargeException();
+        }
+    }
+
+    private Message message(Message.Builder builder, int nesting) throws JsonException, TooLargeException {
         if (nesting > NESTING_MAX) {
             throw new JsonException("proto: exceeded max recursion depth");
         }
@@ -54,17 +75,15 @@ public final class MessageReader {
     }
 
     /** Starts at the field's name. */
-    private void field(Message.Builder builder, FieldDescriptor field, int nesting) throws JsonException {
+    private void field(Message.Builder builder, FieldDescriptor field, int nesting)
+            throws JsonException, TooLargeException {
         OneofDescriptor oneof = field.getContainingOneof();
-        String conflict = strict && oneof != null && builder.hasOneof(oneof)
-                ? "proto: " + tokens.position() + ": error parsing " + tokens.raw() + ", oneof " + oneof.getFullName()
-                        + " is already set"
-                : null;
+        if (strict && oneof != null && builder.hasOneof(oneof) && tokens.peek() != 'n') {
+            throw new JsonException("proto: " + tokens.position() + ": error parsing " + tokens.raw() + ", oneof "
+                    + oneof.getFullName() + " is already set");
+        }
         if (tokens.next() == 'n') {
             return;
-        }
-        if (conflict != null) {
-            throw new JsonException(conflict);
         }
         if (!field.isRepeated()) {
             Object value = value(builder, field, nesting);
@@ -83,10 +102,11 @@ public final class MessageReader {
         }
     }
 
-    private @Nullable Object value(Message.Builder builder, FieldDescriptor field, int nesting) throws JsonException {
-        return field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
-                ? message(builder.newBuilderForField(field), nesting + 1)
-                : scalars.read(field);
+    private @Nullable Object value(Message.Builder builder, FieldDescriptor field, int nesting)
+            throws JsonException, TooLargeException {
+        boolean isMessage = field.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
+        charge(isMessage ? MESSAGE_BYTES : SCALAR_BYTES);
+        return isMessage ? message(builder.newBuilderForField(field), nesting + 1) : scalars.read(field);
     }
 
     private void expect(char opening, String goType) throws JsonException {

@@ -24,10 +24,7 @@ final class Tokens {
 
     /** Moves to the next token and returns its first character. */
     int next() {
-        start = end;
-        while (isSeparator(json[start])) {
-            start++;
-        }
+        start = nextStart();
         end = start + 1;
         int c = kind();
         if (c == '"') {
@@ -41,6 +38,19 @@ final class Tokens {
             }
         }
         return c;
+    }
+
+    /** The next token's first character. */
+    int peek() {
+        return json[nextStart()];
+    }
+
+    private int nextStart() {
+        int at = end;
+        while (isSeparator(json[at])) {
+            at++;
+        }
+        return at;
     }
 
     /** The current token's first character. */
@@ -85,7 +95,7 @@ final class Tokens {
         };
     }
 
-    /** For example {@code (line 1:8)}. */
+    /** For example {@code (line 1:8)}. Reads all the text before the token, so it is only for an error that is thrown. */
     String position() {
         int line = 1;
         int column = 1;
