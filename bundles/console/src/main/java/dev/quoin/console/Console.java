@@ -9,6 +9,7 @@ import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
+import dev.quoin.kubernetes.Decoder;
 import dev.quoin.rpc.etcdserverpb.MemberListRequest;
 import dev.quoin.rpc.etcdserverpb.MemberListResponse;
 import java.io.IOException;
@@ -98,7 +99,8 @@ final class Console implements AutoCloseable {
         switch (name) {
             case "api/session" -> session(member, caller, responder);
             case "api/members" -> asUser.accept(list -> later(responder, () -> probe.members(list)));
-            case "api/kubernetes" -> asUser.accept(list -> later(responder, () -> kubernetes.decode(request.body())));
+            case "api/kubernetes" ->
+                asUser.accept(list -> later(responder, () -> kubernetes.decode(request.body(), Decoder.heapShare())));
             case "api/parts" -> asRoot.accept(user -> Parts.state(operations, user));
             case "api/backend" ->
                 asRoot.accept(user -> Parts.switchBackend(operations, user, request.parameter("name")));
