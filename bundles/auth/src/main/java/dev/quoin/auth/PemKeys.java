@@ -20,7 +20,10 @@ import java.util.regex.Pattern;
 
 /** Reads the key files that etcd reads: PKCS #1, SEC 1 and PKCS #8 private keys, public keys, and certificates. */
 final class PemKeys {
-    private static final Pattern BLOCK = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END ", Pattern.DOTALL);
+    /** The content stops at the next five dashes, so a block without an end is not searched to the end of the file. */
+    private static final Pattern BLOCK =
+            Pattern.compile("-----BEGIN ([A-Z0-9 ]++)-----((?:[^-]++|-(?!----))*+)-----END ");
+
     private static final int SEQUENCE = 0x30;
     private static final int BIT_STRING = 0x03;
     private static final int OCTET_STRING = 0x04;

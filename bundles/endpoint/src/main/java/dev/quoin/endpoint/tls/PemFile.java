@@ -26,7 +26,7 @@ final class PemFile {
     private static final long BYTES_MAX = 16 << 20;
 
     private static final Pattern BLOCK =
-            Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----\\s*([A-Za-z0-9+/=\\s]+?)\\s*-----END \\1-----");
+            Pattern.compile("-----BEGIN ([A-Z0-9 ]++)-----([A-Za-z0-9+/=\\s]++)-----END \\1-----");
 
     @SuppressWarnings("ArrayRecordComponent") // a block is read once and never compared
     private record Block(String label, byte[] content) {}

@@ -1,0 +1,57 @@
+package dev.quoin.auth;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.env.fixture.Fuzz;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.List;
+import java.util.Random;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+class PemKeysTest {
+    private static final Path KEYS = Path.of("src/test/resources/keys");
+    /** A file and its signing method. */
+    private static final List<String> FILES = List.of(
+            "ed.key EdDSA",
+            "ed.pub EdDSA",
+            "es256.key ES256",
+            "es384.pub ES384",
+            "rsa.key RS256",
+            "rsa-1024.key RS256",
+            "rsa-pkcs1.pub RS256",
+            "rsa.pub RS256");
+
+    @Property
+    void aDamagedKeyIsReadOrRefused(@ForAll(supplier = Fuzz.Seeds.class) long seed) throws IOException {
+        Random random = new Random(seed);
+        int refused = 0;
+        for (int round = 0; round < 80; round++) {
+            String[] sample = FILES.get(round % FILES.size()).split(" ", -1);
+            byte[] file = Fuzz.mutatePem(random, Files.readString(KEYS.resolve(sample[0])));
+            PemKeys keys = new PemKeys(sample[1]);
+            try {
+                assertThat(sample[0].endsWith(".key") ? keys.privateKey(file) : keys.publicKey(file))
+                        .isNotNull();
+            } catch (GeneralSecurityException e) {
+                refused++;
+            }
+        }
+        assertThat(refused).isPositive();
+    }
+
+    @Test
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void readsBlocksWithoutAnEndInLinearTime() {
+        byte[] file = ("-----BEGIN PRIVATE KEY-----\n".repeat(200_000) + "a-".repeat(100_000)).getBytes(ISO_8859_1);
+        assertThatThrownBy(() -> new PemKeys("RS256").privateKey(file))
+                .hasMessageContaining("no unencrypted PEM block");
+    }
+}
