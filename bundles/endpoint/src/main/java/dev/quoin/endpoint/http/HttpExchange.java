@@ -2,7 +2,6 @@ package dev.quoin.endpoint.http;
 
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.WebSocket;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -208,19 +207,21 @@ final class HttpExchange implements HttpResponder {
     private final class Body implements HttpBody {
         @Override
         public boolean write(byte[] part) {
-            return write(Unpooled.wrappedBuffer(part));
+            requireUnended();
+            return isHead() ? out.add(Unpooled.EMPTY_BUFFER, false) : out.add(part);
         }
 
         @Override
         public boolean write(List<ByteBuffer> parts) {
-            return write(Unpooled.wrappedBuffer(parts.toArray(new ByteBuffer[0])));
+            requireUnended();
+            return out.add(
+                    isHead() ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(parts.toArray(new ByteBuffer[0])), false);
         }
 
-        private boolean write(ByteBuf part) {
+        private void requireUnended() {
             if (ended.get()) {
                 throw new IllegalStateException("the response has ended");
             }
-            return out.add(isHead() ? Unpooled.EMPTY_BUFFER : part, false);
         }
 
         @Override

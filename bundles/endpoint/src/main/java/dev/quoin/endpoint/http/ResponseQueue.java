@@ -4,6 +4,7 @@ import dev.quoin.endpoint.connection.ByteBudget;
 import dev.quoin.endpoint.connection.StallTimer;
 import dev.quoin.endpoint.connection.TransferLimits;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpResponse;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,8 +29,20 @@ final class ResponseQueue {
     /** Before the event loop serves other connections. */
     private static final int FLUSHES_IN_A_ROW_MAX = 16;
 
-    /** {@code bytes} wraps arrays of the handler, and needs no release. */
-    private record Part(ByteBuf bytes, boolean last) {}
+    /**
+     * A part of the body.
+     *
+     * @param bytes wraps arrays of the handler, and needs no release
+     * @param shared the array behind {@code bytes}, if other responses may hold it too: the budget counts it once, and
+     *     beside it the slices in flight, which are copies
+     * @param sent runs on the event loop when the part has left
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Part(
+            ByteBuf bytes,
+            boolean last,
+            byte @Nullable [] shared,
+            @Nullable Runnable sent) {}
 
     private final Transport transport;
     private final EventLoop loop;
@@ -36,8 +50,10 @@ final class ResponseQueue {
     private final StallTimer timer;
     /** A head, then parts. */
     private final Queue<Object> queue = new ConcurrentLinkedQueue<>();
-    /** Queued or in flight; all of them are counted in the budget. */
+    /** Queued or in flight. */
     private final AtomicLong unsent = new AtomicLong();
+    /** What the budget counts for this response, shared arrays included. */
+    private final AtomicLong held = new AtomicLong();
 
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile boolean closed;
@@ -65,8 +81,9 @@ final class ResponseQueue {
             count(-size);
             return false;
         }
+        unsent.addAndGet(size);
         queue.add(head);
-        queue.add(new Part(body, true));
+        queue.add(new Part(body, true, null, null));
         wake();
         return true;
     }
@@ -79,14 +96,35 @@ final class ResponseQueue {
 
     /** Queues a part. Returns whether more may follow at once. */
     boolean add(ByteBuf part, boolean last) {
+        return add(new Part(part, last, null, null));
+    }
+
+    /** Queues an array that may also be part of other responses, as an event is for all who wait for it. */
+    boolean add(byte[] part) {
+        return add(new Part(
+                Unpooled.wrappedBuffer(part), false, part.length > ByteBudget.SMALL_BYTES ? part : null, null));
+    }
+
+    /** Queues a part, and runs a task on the event loop when it has left. The task must not write. */
+    void add(ByteBuf part, Runnable sent) {
+        add(new Part(part, false, null, sent));
+    }
+
+    private boolean add(Part part) {
         if (closed) {
             return false;
         }
-        long before = unsent.get();
-        count(part.readableBytes());
-        queue.add(new Part(part, last));
+        int size = part.bytes.readableBytes();
+        long before = unsent.getAndAdd(size);
+        if (part.shared == null) {
+            count(size);
+        } else {
+            held.addAndGet(size);
+            budget.hold(part.shared);
+        }
+        queue.add(part);
         wake();
-        if (before >= SLICE_BYTES && budget.refuses(before + part.readableBytes())) {
+        if (before >= SLICE_BYTES && budget.refuses(held.get())) {
             // The writer does not wait for a client that does not read.
             later(this::stalled);
         }
@@ -139,8 +177,18 @@ final class ResponseQueue {
     }
 
     private void count(long bytes) {
-        unsent.addAndGet(bytes);
+        held.addAndGet(bytes);
         budget.add(bytes);
+    }
+
+    private void release(byte[] shared) {
+        held.addAndGet(-shared.length);
+        budget.release(shared);
+    }
+
+    /** Smaller while memory is short, since each slice in flight is a copy. */
+    private int sliceBytes() {
+        return budget.scarce() ? ByteBudget.SMALL_BYTES : SLICE_BYTES;
     }
 
     private void wake() {
@@ -192,7 +240,7 @@ final class ResponseQueue {
     }
 
     private boolean canWrite() {
-        return !closed && !lastWritten && bytesInFlight < SLICE_BYTES && !queue.isEmpty();
+        return !closed && !lastWritten && bytesInFlight < sliceBytes() && !queue.isEmpty();
     }
 
     private void writeNext() {
@@ -200,22 +248,35 @@ final class ResponseQueue {
             transport.writeHead((HttpResponse) queue.remove());
             return;
         }
-        int size = Math.min(part.bytes.readableBytes(), SLICE_BYTES);
+        int size = Math.min(part.bytes.readableBytes(), sliceBytes());
         ByteBuf slice = part.bytes.readRetainedSlice(size);
-        if (!part.bytes.isReadable()) {
+        if (part.shared != null) {
+            count(size);
+        }
+        boolean whole = !part.bytes.isReadable();
+        if (whole) {
             queue.remove();
             lastWritten = part.last;
+            if (part.shared != null) {
+                release(part.shared);
+            }
         }
+        Runnable sent = whole ? part.sent : null;
         bytesInFlight += size;
         writesInFlight++;
-        var unused = transport.writeBody(slice, lastWritten).addListener(write -> written(size, write.isSuccess()));
+        var unused =
+                transport.writeBody(slice, lastWritten).addListener(write -> written(size, write.isSuccess(), sent));
     }
 
-    private void written(int size, boolean success) {
+    private void written(int size, boolean success, @Nullable Runnable sent) {
         bytesInFlight -= size;
         writesInFlight--;
+        unsent.addAndGet(-size);
         count(-size);
         timer.run(false);
+        if (success && sent != null) {
+            sent.run();
+        }
         if (!success) {
             later(transport::abort);
         } else if (!draining) {
@@ -236,7 +297,12 @@ final class ResponseQueue {
     private void discard() {
         for (Object item = queue.poll(); item != null; item = queue.poll()) {
             if (item instanceof Part part) {
-                count(-part.bytes.readableBytes());
+                unsent.addAndGet(-part.bytes.readableBytes());
+                if (part.shared == null) {
+                    count(-part.bytes.readableBytes());
+                } else {
+                    release(part.shared);
+                }
             }
         }
     }

@@ -60,6 +60,10 @@ final class WebSocketSession implements WebSocket {
     private final Queue<byte[]> messages = new ArrayDeque<>();
 
     private ByteArrayOutputStream fragments = new ByteArrayOutputStream(0);
+    /** The latest ping that waits for the previous pong to leave. Section 5.5.3 allows to answer only that one. */
+    private byte @Nullable [] unansweredPing;
+
+    private boolean pongUnsent;
     private boolean paused = true;
     private boolean over;
 
@@ -115,7 +119,7 @@ final class WebSocketSession implements WebSocket {
     }
 
     boolean paused() {
-        return paused && !over;
+        return (paused || unansweredPing != null) && !over;
     }
 
     /** Bytes are about to be decoded. */
@@ -137,7 +141,8 @@ final class WebSocketSession implements WebSocket {
         if (frame instanceof CloseWebSocketFrame) {
             close();
         } else if (frame instanceof PingWebSocketFrame) {
-            send(PONG, payload);
+            unansweredPing = payload;
+            pong();
         } else if (!(frame instanceof PongWebSocketFrame)) {
             fragment(payload, frame.isFinalFragment());
         }
@@ -193,6 +198,27 @@ final class WebSocketSession implements WebSocket {
     private void close(WebSocketCloseStatus status) {
         if (closeSent.compareAndSet(false, true)) {
             out.add(encode(CLOSE, new byte[] {(byte) (status.code() >> 8), (byte) status.code()}), true);
+        }
+    }
+
+    private void pong() {
+        byte[] payload = unansweredPing;
+        if (payload != null && !pongUnsent) {
+            unansweredPing = null;
+            if (!closeSent.get()) {
+                pongUnsent = true;
+                out.add(encode(PONG, payload), this::pongSent);
+            }
+        }
+    }
+
+    private void pongSent() {
+        pongUnsent = false;
+        if (unansweredPing != null) {
+            out.later(() -> {
+                pong();
+                transport.resumeReading();
+            });
         }
     }
 

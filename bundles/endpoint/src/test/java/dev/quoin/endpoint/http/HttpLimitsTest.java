@@ -149,6 +149,17 @@ final class HttpLimitsTest {
                 .isTrue();
     }
 
+    @Test
+    void anArrayThatManyResponsesHoldIsCountedOnce() {
+        byte[] event = new byte[MIB];
+        for (int i = 0; i < 100; i++) {
+            new Client().send("GET /poll HTTP/1.1\r\n\r\n");
+            polls.remove().stream(200, Map.of()).write(event);
+        }
+        assertThat(new Client().send(get(MIB / 2)).readAll()).startsWith("HTTP/1.1 200 ");
+        assertThat(clients.get(99).readAll()).hasSizeGreaterThan(MIB);
+    }
+
     private static String get(int bytes) {
         return "GET /bytes?n=" + bytes + " HTTP/1.1\r\nHost: x\r\n\r\n";
     }
