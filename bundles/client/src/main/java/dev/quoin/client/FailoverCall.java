@@ -125,15 +125,15 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
             return;
         }
         attempts++;
-        Attempt attempt = new Attempt(endpoint, token);
+        SendTracer tracer = new SendTracer();
         Context previous = context.attach();
         ClientCall<Q, R> call;
         try {
-            call = endpoint.newCall(method, options.withStreamTracerFactory(attempt.tracer));
+            call = endpoint.newCall(method, options.withStreamTracerFactory(tracer));
         } finally {
             context.detach(previous);
         }
-        call.start(attempt, sent);
+        call.start(new Attempt(endpoint, token, call, tracer), sent);
         delegate = call;
         if (requested > 0) {
             call.request((int) Math.min(requested, Integer.MAX_VALUE));
@@ -233,13 +233,16 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
         private final Channel endpoint;
         private final CompletableFuture<String> token;
         private final Listener<R> responses = requireNonNull(listener);
-        private final SendTracer tracer = new SendTracer();
+        private final ClientCall<Q, R> call;
+        private final SendTracer tracer;
         private @Nullable Metadata responseHeaders;
         private boolean answered;
 
-        Attempt(Channel endpoint, CompletableFuture<String> token) {
+        Attempt(Channel endpoint, CompletableFuture<String> token, ClientCall<Q, R> call, SendTracer tracer) {
             this.endpoint = endpoint;
             this.token = token;
+            this.call = call;
+            this.tracer = tracer;
         }
 
         @Override
@@ -258,6 +261,8 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
 
         @Override
         public void onReady() {
+            // This may come before start() has returned, and the listener will ask isReady().
+            delegate = call;
             responses.onReady();
         }
 

@@ -11,9 +11,17 @@ import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
+import dev.quoin.rpc.grpc.etcdserverpb.WatchGrpc;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.ConnectivityState;
+import io.grpc.ForwardingClientCall;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.inprocess.InProcessChannelBuilder;
@@ -113,6 +121,41 @@ final class FailoverTest {
         Client client = client(Status.INVALID_ARGUMENT.withDescription("etcdserver: revision of auth store is old"));
         assertThatThrownBy(client.put("k", "v")::join).hasMessageContaining("revision of auth store is old");
         assertThat(calls).hasSize(100).containsOnly("first");
+    }
+
+    @Test
+    void isReadyWhenItSaysSoWhileTheCallStarts() throws IOException {
+        ClientInterceptor readyAtOnce = new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                return new ForwardingClientCall.SimpleForwardingClientCall<>(next.newCall(method, options)) {
+                    @Override
+                    public void start(Listener<R> listener, Metadata headers) {
+                        super.start(new Listener<>() {}, headers);
+                        listener.onReady();
+                    }
+
+                    @Override
+                    public boolean isReady() {
+                        return true;
+                    }
+                };
+            }
+        };
+        try (Client client = Client.over(ClientInterceptors.intercept(member("only", Status.OK), readyAtOnce))) {
+            var call = client.channel().newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+            CompletableFuture<Boolean> ready = new CompletableFuture<>();
+            call.start(
+                    new ClientCall.Listener<>() {
+                        @Override
+                        public void onReady() {
+                            ready.complete(call.isReady());
+                        }
+                    },
+                    new Metadata());
+            assertThat(ready.join()).isTrue();
+        }
     }
 
     @Test
