@@ -18,6 +18,12 @@ import java.util.regex.Pattern;
 
 /** {@code txn}: comparisons, the requests for success and those for failure, each block ended by an empty line. */
 final class TxnCommand {
+    private static final Pattern COMPARISON =
+            Pattern.compile("(\\w+)\\(\\s*(" + GoText.QUOTED + ")\\)\\s+(=|>|<|!=)\\s+(" + GoText.QUOTED + ")");
+
+    /** Several times what a request with all its options has. The option parser takes time quadratic in this number. */
+    private static final int WORDS_MAX = 256;
+
     private TxnCommand() {}
 
     static Command<Session> command() {
@@ -55,10 +61,9 @@ final class TxnCommand {
         }
     }
 
-    private static Compare compare(String line) {
-        Matcher parts = Pattern.compile(
-                        "(\\w+)\\(\\s*(" + GoText.QUOTED + ")\\)\\s+(=|>|<|!=)\\s+(" + GoText.QUOTED + ")")
-                .matcher(line);
+    /** Parses a line of the first block; throws {@link Exit} if it is malformed. */
+    static Compare compare(String line) {
+        Matcher parts = COMPARISON.matcher(line);
         if (!parts.lookingAt()) {
             throw Exit.error(Exit.INVALID_INPUT, "malformed comparison: " + line)
                     .withHint("write it as in: value(\"key\") = \"text\"");
@@ -90,12 +95,16 @@ final class TxnCommand {
         return KvCommands.number(text, radix, Exit.INVALID_INPUT, "number in a comparison");
     }
 
-    private static RequestOp request(String line) {
+    /** Parses a line of the other blocks; throws {@link Exit} if it is malformed. */
+    static RequestOp request(String line) {
         List<String> words = GoText.words(line);
         Command<Session> command = Map.of("get", KvCommands.GET, "put", KvCommands.PUT, "del", KvCommands.DEL)
                 .get(words.size() < 2 ? "" : words.get(0));
         if (command == null) {
             throw Exit.error(Exit.INVALID_INPUT, "invalid txn request: " + line);
+        }
+        if (words.size() > WORDS_MAX) {
+            throw Exit.badArguments("wrong number of arguments: " + line);
         }
         Arguments arguments;
         try {
