@@ -95,6 +95,9 @@ final class Services implements AutoCloseable {
         for (MethodDescriptor<?, ?> method : CachingBackend.PERMISSION_CHANGES) {
             unary(method, cached);
         }
+        for (MethodDescriptor<?, ?> method : CachingBackend.LOCKS_AND_ELECTIONS) {
+            unary(method, cached);
+        }
         NamespaceGuard guard = namespace == null ? null : new NamespaceGuard(namespace, cluster.channel(), cached);
         unary(LeaseGrpc.getLeaseRevokeMethod(), guard == null ? cached : guard);
         if (guard != null) {

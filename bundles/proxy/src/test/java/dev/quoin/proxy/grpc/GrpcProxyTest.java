@@ -15,6 +15,7 @@ import dev.quoin.rpc.etcdserverpb.AuthUserAddRequest;
 import dev.quoin.rpc.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeResponse;
+import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseRevokeRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.quoin.rpc.etcdserverpb.MemberListRequest;
@@ -36,6 +37,7 @@ import dev.quoin.rpc.grpc.v3lockpb.LockGrpc;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import dev.quoin.rpc.v3electionpb.CampaignRequest;
 import dev.quoin.rpc.v3electionpb.LeaderKey;
+import dev.quoin.rpc.v3electionpb.ProclaimRequest;
 import dev.quoin.rpc.v3electionpb.ResignRequest;
 import dev.quoin.rpc.v3lockpb.LockRequest;
 import dev.quoin.rpc.v3lockpb.UnlockRequest;
@@ -106,6 +108,58 @@ final class GrpcProxyTest {
             direct.put("cached", "3").join();
             assertThat(value(proxy.client, "cached")).isEqualTo("3");
             assertThat(value(proxy.client.range(stale("cached")))).isEqualTo("3");
+        }
+    }
+
+    @Test
+    void locksAndElectionsInvalidateTheCache() throws IOException {
+        try (RunningProxy proxy = RunningProxy.of(etcd, "", "")) {
+            Client client = proxy.client;
+            RangeRequest range =
+                    Keys.rangeOfPrefix(Keys.of("held/")).setSerializable(true).build();
+            long lease = client.call(
+                            LeaseGrpc.getLeaseGrantMethod(),
+                            LeaseGrantRequest.newBuilder().setTTL(600).build())
+                    .join()
+                    .getID();
+            assertThat(client.range(range).join().getCount()).isZero();
+            ByteString key = client.call(
+                            LockGrpc.getLockMethod(),
+                            LockRequest.newBuilder()
+                                    .setName(Keys.of("held"))
+                                    .setLease(lease)
+                                    .build())
+                    .join()
+                    .getKey();
+            assertThat(client.range(range).join().getCount()).isOne();
+            client.call(
+                            LockGrpc.getUnlockMethod(),
+                            UnlockRequest.newBuilder().setKey(key).build())
+                    .join();
+            assertThat(client.range(range).join().getCount()).isZero();
+            LeaderKey leader = client.call(
+                            ElectionGrpc.getCampaignMethod(),
+                            CampaignRequest.newBuilder()
+                                    .setName(Keys.of("held"))
+                                    .setLease(lease)
+                                    .setValue(Keys.of("1"))
+                                    .build())
+                    .join()
+                    .getLeader();
+            assertThat(value(client.range(range))).isEqualTo("1");
+            client.call(
+                            ElectionGrpc.getProclaimMethod(),
+                            ProclaimRequest.newBuilder()
+                                    .setLeader(leader)
+                                    .setValue(Keys.of("2"))
+                                    .build())
+                    .join();
+            assertThat(value(client.range(range))).isEqualTo("2");
+            client.call(
+                            ElectionGrpc.getResignMethod(),
+                            ResignRequest.newBuilder().setLeader(leader).build())
+                    .join();
+            assertThat(client.range(range).join().getCount()).isZero();
         }
     }
 

@@ -19,6 +19,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,10 +63,13 @@ final class WatchProxyTest {
     }
 
     private static void awaitWatchesAtTheMember(int count) {
+        awaitMetric("etcd_debugging_mvcc_watcher_total " + count);
+    }
+
+    private static void awaitMetric(String line) {
         await().forever().until(() -> {
             try (InputStream page = URI.create(etcd.url() + "/metrics").toURL().openStream()) {
-                return new String(page.readAllBytes(), UTF_8)
-                        .contains("\netcd_debugging_mvcc_watcher_total " + count + "\n");
+                return new String(page.readAllBytes(), UTF_8).contains("\n" + line + "\n");
             }
         });
     }
@@ -87,6 +91,47 @@ final class WatchProxyTest {
             awaitWatchesAtTheMember(1);
         }
         awaitWatchesAtTheMember(0);
+    }
+
+    @Test
+    void manyRangesShareOneStreamAndAllResume() throws Exception {
+        try (RawWatch stream = new RawWatch(proxy.client)) {
+            for (int i = 0; i < 60; i++) {
+                stream.create(of("range" + i));
+            }
+            awaitWatchesAtTheMember(60);
+            awaitMetric("etcd_debugging_mvcc_watch_stream_total 1");
+            proxy.relay.cut();
+            Map<Long, Long> written = new HashMap<>();
+            for (long id = 0; id < 60; id += 2) {
+                written.put(id, put("range" + id, "while dead"));
+            }
+            proxy.relay.restore();
+            while (!written.isEmpty()) {
+                WatchResponse response = stream.take();
+                assertThat(response.getEventsList())
+                        .extracting(event -> event.getKv().getModRevision())
+                        .containsExactly(written.remove(response.getWatchId()));
+            }
+            awaitWatchesAtTheMember(60);
+        }
+        awaitMetric("etcd_debugging_mvcc_watch_stream_total 0");
+    }
+
+    @Test
+    void aWatchFromTheFutureWaitsAndSilencesNoOtherClient() throws Exception {
+        try (RawWatch future = new RawWatch(proxy.client);
+                RawWatch other = new RawWatch(proxy.client)) {
+            long now = put("future", "0");
+            future.create(of("future").setStartRevision(now + 3));
+            other.create(of("other"));
+            other.send(WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance()));
+            assertThat(other.take().getHeader().getRevision()).isEqualTo(now);
+            for (int i = 1; i <= 4; i++) {
+                put("future", "" + i);
+            }
+            assertThat(future.revisions(2)).containsExactly(now + 3, now + 4);
+        }
     }
 
     @Test

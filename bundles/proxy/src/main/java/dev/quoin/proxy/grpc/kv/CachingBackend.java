@@ -1,5 +1,7 @@
 package dev.quoin.proxy.grpc.kv;
 
+import com.google.protobuf.ByteString;
+import dev.quoin.client.Keys;
 import dev.quoin.proxy.grpc.call.Backend;
 import dev.quoin.proxy.grpc.call.Caller;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
@@ -10,6 +12,13 @@ import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.etcdserverpb.TxnResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
+import dev.quoin.rpc.grpc.v3electionpb.ElectionGrpc;
+import dev.quoin.rpc.grpc.v3lockpb.LockGrpc;
+import dev.quoin.rpc.v3electionpb.CampaignRequest;
+import dev.quoin.rpc.v3electionpb.ProclaimRequest;
+import dev.quoin.rpc.v3electionpb.ResignRequest;
+import dev.quoin.rpc.v3lockpb.LockRequest;
+import dev.quoin.rpc.v3lockpb.UnlockRequest;
 import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +36,14 @@ public final class CachingBackend implements Backend {
             AuthGrpc.getRoleDeleteMethod(),
             AuthGrpc.getRoleGrantPermissionMethod(),
             AuthGrpc.getRoleRevokePermissionMethod());
+
+    /** The calls of the Lock and Election services that write keys. */
+    public static final List<MethodDescriptor<?, ?>> LOCKS_AND_ELECTIONS = List.of(
+            LockGrpc.getLockMethod(),
+            LockGrpc.getUnlockMethod(),
+            ElectionGrpc.getCampaignMethod(),
+            ElectionGrpc.getProclaimMethod(),
+            ElectionGrpc.getResignMethod());
 
     private final Backend next;
     private final RangeCache cache;
@@ -51,7 +68,10 @@ public final class CachingBackend implements Backend {
                     (range.getSerializable() ? serializable(caller, range) : linearizable(caller, range));
         }
         return next.call(caller, method, request).whenComplete((response, failure) -> {
-            if (request instanceof PutRequest
+            ByteString prefix = lockPrefix(request);
+            if (prefix != null) {
+                cache.invalidate(KeyRange.of(Keys.rangeOfPrefix(prefix).build()));
+            } else if (request instanceof PutRequest
                     || request instanceof DeleteRangeRequest
                     || request instanceof TxnRequest) {
                 invalidate(request, response);
@@ -59,6 +79,20 @@ public final class CachingBackend implements Backend {
                 cache.clear(); // A compaction, a revoked lease, or a change of permissions.
             }
         });
+    }
+
+    /** What the key that a lock or election request writes begins with; null for other requests. */
+    private static @Nullable ByteString lockPrefix(Object request) {
+        if (request instanceof LockRequest lock) {
+            return lock.getName();
+        } else if (request instanceof UnlockRequest unlock) {
+            return unlock.getKey();
+        } else if (request instanceof CampaignRequest campaign) {
+            return campaign.getName();
+        } else if (request instanceof ProclaimRequest proclaim) {
+            return proclaim.getLeader().getKey();
+        }
+        return request instanceof ResignRequest resign ? resign.getLeader().getKey() : null;
     }
 
     /** A failed write may still have been applied. A failed comparison suggests that the caller read stale data. */

@@ -1,17 +1,12 @@
 package dev.quoin.proxy.grpc.watch;
 
-import dev.quoin.client.Client;
-import dev.quoin.client.Watch;
-import dev.quoin.proxy.grpc.call.Futures;
-import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import io.grpc.Status;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Executor;
 
-/** One watch at the cluster, and the watchers that receive its events. It resumes by itself after a lost connection. */
+/** The watchers that receive the events of one watch at the cluster. An {@link Upstream} carries that watch. */
 final class Feed {
     /** The watch ID of the answer to a progress request. */
     static final long ALL_WATCHES = -1;
@@ -23,61 +18,47 @@ final class Feed {
     /** The newest revision that the cluster has reported on this feed. */
     long revision;
 
-    private final Feeds feeds;
-    private final Watch watch;
-    private long compactRevision;
-    private boolean closed;
+    /** Where a new watch at the cluster must start: at {@link #next}, or later if it has reported progress since. */
+    long resumeAt;
 
-    Feed(Feeds feeds, Client cluster, Executor loop, Feeds.Key key, long start) {
+    private final Feeds feeds;
+    private final Upstream upstream;
+
+    Feed(Feeds feeds, Upstream upstream, Feeds.Key key, long start) {
         this.feeds = feeds;
+        this.upstream = upstream;
         this.key = key;
         next = start;
-        WatchCreateRequest request = WatchCreateRequest.newBuilder()
-                .setKey(key.key())
-                .setRangeEnd(key.end())
-                .setStartRevision(start)
-                .setPrevKv(true)
-                .setProgressNotify(true)
-                .build();
-        watch = cluster.intercept(key.identity()).watch(request, this::receive);
-        Futures.onDone(watch.done(), loop, (ignored, failure) -> {
-            if (!closed) {
-                fail(
-                        failure == null
-                                ? Status.UNAVAILABLE.withDescription("the proxy is stopping")
-                                : Status.fromThrowable(failure));
-            }
-        });
+        resumeAt = start;
     }
 
-    private void receive(WatchResponse response) {
-        revision = Math.max(revision, response.getHeader().getRevision());
-        compactRevision = response.getCompactRevision();
-        if (closed || response.getCreated() || response.getCanceled() || compactRevision != 0) {
-            return;
-        }
-        if (response.getEventsCount() == 0) {
-            List.copyOf(watchers).forEach(watcher -> watcher.stream.progress(watcher, response));
-            return;
-        }
+    void deliver(WatchResponse response) {
         List<Watcher> receivers = List.copyOf(watchers);
         Batch batch = new Batch(response, receivers.get(0).stream.proxy.fragmentBytes);
+        if (batch.lastRevision < next) {
+            return; // The feed starts in the future.
+        }
         next = batch.lastRevision + 1;
+        resumeAt = next;
         receivers.forEach(watcher -> watcher.stream.deliver(watcher, batch));
         feeds.advanced(this, receivers.size());
     }
 
-    void requestProgress() {
-        Futures.onDone(watch.created(), (createdAt, failure) -> watch.requestProgress());
+    void progress(WatchResponse response) {
+        List.copyOf(watchers).forEach(watcher -> watcher.stream.progress(watcher, response));
     }
 
-    private void fail(Status status) {
-        List<Watcher> orphans = List.copyOf(watchers);
-        orphans.forEach(feeds::detach);
-        for (Watcher watcher : orphans) {
-            if (compactRevision == 0) {
-                watcher.stream.fail(watcher, status);
-            } else if (watcher.next < compactRevision) {
+    void requestProgress() {
+        upstream.requestProgress(this);
+    }
+
+    void fail(Status status) {
+        detachAll().forEach(watcher -> watcher.stream.fail(watcher, status));
+    }
+
+    void compacted(long compactRevision) {
+        for (Watcher watcher : detachAll()) {
+            if (watcher.next < compactRevision) {
                 watcher.stream.compacted(watcher, compactRevision);
             } else if (watcher.stream.isOpen()) {
                 feeds.attach(watcher);
@@ -85,8 +66,13 @@ final class Feed {
         }
     }
 
+    private List<Watcher> detachAll() {
+        List<Watcher> orphans = List.copyOf(watchers);
+        orphans.forEach(feeds::detach);
+        return orphans;
+    }
+
     void close() {
-        closed = true;
-        watch.close();
+        upstream.remove(this);
     }
 }

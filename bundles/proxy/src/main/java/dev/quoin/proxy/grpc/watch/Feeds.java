@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Finds or starts the feed for a watcher, and merges feeds that have reached the same revision. */
@@ -17,13 +17,14 @@ final class Feeds {
     record Key(Identity identity, ByteString key, ByteString end) {}
 
     private final Client cluster;
-    private final Executor loop;
+    private final ScheduledExecutorService loop;
+    private final Map<Identity, Upstream> upstreams = new HashMap<>();
     private final Map<Key, List<Feed>> byKey = new HashMap<>();
     private final Counter coalescedEvents;
     /** Watchers minus feeds. */
     private final AtomicInteger coalescedWatchers = new AtomicInteger();
 
-    Feeds(Client cluster, Executor loop, Meters meters) {
+    Feeds(Client cluster, ScheduledExecutorService loop, Meters meters) {
         this.cluster = cluster;
         this.loop = loop;
         coalescedEvents = meters.counter(
@@ -55,7 +56,10 @@ final class Feeds {
             }
         }
         if (best == null) {
-            best = new Feed(this, cluster, loop, watcher.key, watcher.next);
+            Upstream upstream = upstreams.computeIfAbsent(
+                    watcher.key.identity(), identity -> new Upstream(cluster, loop, identity));
+            best = new Feed(this, upstream, watcher.key, watcher.next);
+            upstream.add(best);
             feeds.add(best);
             coalescedWatchers.decrementAndGet();
         }
@@ -78,6 +82,8 @@ final class Feeds {
         coalescedWatchers.decrementAndGet();
         if (feed.watchers.isEmpty()) {
             feed.close();
+            upstreams.computeIfPresent(
+                    feed.key.identity(), (identity, upstream) -> upstream.isEmpty() ? null : upstream);
             coalescedWatchers.incrementAndGet();
             byKey.computeIfPresent(feed.key, (key, feeds) -> feeds.remove(feed) && feeds.isEmpty() ? null : feeds);
         }

@@ -258,7 +258,8 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
             }
             return;
         }
-        ProgressRequest request = progress;
+        // As on a member, a watcher that starts in the future leaves the request unanswered.
+        ProgressRequest request = response.getHeader().getRevision() + 1 < watcher.next ? null : progress;
         ResponseHeader reached = request == null ? null : request.report(watcher, response.getHeader());
         if (request == null || reached == null) {
             return;
