@@ -41,4 +41,9 @@ public interface AuthState {
 
     /** Whether the user's permissions cover writing the whole range. The root role is not considered. */
     boolean mayWrite(String user, ByteString key, ByteString rangeEnd);
+
+    /** An estimate of the heap that users, roles and permissions take. */
+    default long heapBytes() {
+        return 0;
+    }
 }

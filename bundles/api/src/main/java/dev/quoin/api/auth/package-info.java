@@ -4,7 +4,7 @@
  * <p>Provided by {@code auth}, consumed by {@code server}. Edges use {@code dev.quoin.api.server.AuthRequests}.
  */
 @Export
-@Version("1.0.0")
+@Version("1.0.1")
 @NullMarked
 package dev.quoin.api.auth;
 

@@ -1,8 +1,13 @@
 package dev.quoin.api.peer;
 
+import dev.quoin.api.env.StoredBytes;
 import dev.quoin.api.raft.Message;
+import dev.quoin.api.raft.Snapshot;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
@@ -31,6 +36,29 @@ public interface PeerReceiver {
      * @param done told null once Raft has taken the message, else why it was not taken
      */
     void snapshotReceived(Message message, Path state, Consumer<@Nullable Throwable> done);
+
+    /**
+     * Keeps the data of a SNAP message that is coming in, reading it to its end. A thread that may block.
+     *
+     * @return what the transport hands back with the message, or else discards
+     */
+    default StoredBytes keepSnapshotData(InputStream data) throws IOException {
+        return StoredBytes.of(data.readAllBytes());
+    }
+
+    /** As {@link #snapshotReceived(Message, Path, Consumer)}, with the snapshot's data beside the message. */
+    default void snapshotReceived(Message message, StoredBytes data, Path state, Consumer<@Nullable Throwable> done) {
+        Snapshot whole;
+        try {
+            whole = new Snapshot(Objects.requireNonNull(message.snapshot()).metadata(), data.toByteArray());
+        } catch (IOException e) {
+            done.accept(e);
+            return;
+        } finally {
+            data.discard();
+        }
+        snapshotReceived(message.withSnapshot(whole), state, done);
+    }
 
     /** Whether a member of this id was removed from the cluster for good. */
     boolean removed(long id);

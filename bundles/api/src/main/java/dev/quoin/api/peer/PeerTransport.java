@@ -1,7 +1,11 @@
 package dev.quoin.api.peer;
 
+import dev.quoin.api.env.StoredBytes;
 import dev.quoin.api.raft.Message;
+import dev.quoin.api.raft.Snapshot;
+import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -24,6 +28,17 @@ public interface PeerTransport extends AutoCloseable {
      * {@code cargo} is closed then. At most one snapshot is under way to a member; another ends as not received.
      */
     void sendSnapshot(Message message, SnapshotCargo cargo);
+
+    /**
+     * As {@link #sendSnapshot(Message, SnapshotCargo)}, with the snapshot's data beside the message instead of in it. The data
+     * is not read after {@code cargo} is closed. A thread that may block.
+     *
+     * @throws IOException if nothing was sent and {@code cargo} is still the caller's
+     */
+    default void sendSnapshot(Message message, StoredBytes data, SnapshotCargo cargo) throws IOException {
+        Snapshot snapshot = Objects.requireNonNull(message.snapshot());
+        sendSnapshot(message.withSnapshot(new Snapshot(snapshot.metadata(), data.toByteArray())), cargo);
+    }
 
     /** Begins to talk to a member; with a member that is known already its URLs change. */
     void putPeer(long id, List<String> peerUrls);

@@ -33,6 +33,11 @@ public interface V2Requests {
     /** An upper estimate of the bytes that the nodes take, on the heap or in a snapshot. */
     long treeBytes();
 
+    /** What a request would add to {@link #treeBytes()}; 0 or less if it adds nothing. */
+    default long treeGrowth(Request request) {
+        return request.getValBytes().size();
+    }
+
     /** The operation counts, as the JSON of {@code /v2/stats/store}. */
     byte[] storeStatistics();
 

@@ -1,5 +1,7 @@
 package dev.quoin.api.v2store;
 
+import dev.quoin.api.env.ByteSource;
+import dev.quoin.api.env.StoredBytes;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -55,6 +57,11 @@ public interface V2Store {
     /** The tree as the JSON that etcd's {@code .snap} files hold. */
     byte[] save();
 
+    /** As {@link #save()}, to be written later on any thread. Later changes of the tree do not show in it. */
+    default ByteSource snapshot() {
+        return StoredBytes.of(save());
+    }
+
     /** The operation counts as the JSON of {@code /v2/stats/store}. */
     byte[] statistics();
 
@@ -90,5 +97,25 @@ public interface V2Store {
     /** An upper estimate of the bytes that the nodes take, on the heap or in a snapshot. */
     default long bytes() {
         return 0;
+    }
+
+    /** The heap that the nodes take, with their order of expiry. */
+    default long heapBytes() {
+        return bytes();
+    }
+
+    /** An upper estimate of the heap that the history of events takes. */
+    default long historyHeapBytes() {
+        return 0;
+    }
+
+    /**
+     * What writing a value would add, with the directories that are missing above it.
+     *
+     * @param unique whether the value goes into a new in-order key below the path
+     */
+    default V2Growth growth(String path, String value, boolean unique) {
+        long bytes = (long) path.length() + value.length();
+        return new V2Growth(bytes, bytes);
     }
 }

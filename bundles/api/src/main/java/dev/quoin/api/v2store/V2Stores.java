@@ -1,5 +1,6 @@
 package dev.quoin.api.v2store;
 
+import dev.quoin.api.env.StoredBytes;
 import java.io.IOException;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -12,4 +13,14 @@ public interface V2Stores {
 
     /** The tree that a {@code .snap} file holds as JSON. */
     V2Store recover(byte[] json) throws IOException;
+
+    /** As {@link #recover(byte[])}, reading the JSON as a stream. */
+    default V2Store recover(StoredBytes json) throws IOException {
+        return recover(json.toByteArray());
+    }
+
+    /** A tree with the present content of another. Later changes of one do not show in the other. */
+    default V2Store copy(V2Store tree) throws IOException {
+        return recover(tree.save());
+    }
 }

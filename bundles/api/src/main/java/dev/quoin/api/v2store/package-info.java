@@ -5,7 +5,7 @@
  * in it) and by {@code v2}. One thread, the apply thread, writes.
  */
 @Export
-@Version("1.0.1")
+@Version("1.0.2")
 @NullMarked
 package dev.quoin.api.v2store;
 

@@ -1,7 +1,7 @@
 /** Protobuf's wire format by hand, for those whose path is too hot for generated messages. */
 @Export
 @NullMarked
-@Version("1.0.0")
+@Version("1.0.1")
 package dev.quoin.rpc.wire;
 
 import org.jspecify.annotations.NullMarked;
