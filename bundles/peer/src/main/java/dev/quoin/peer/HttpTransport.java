@@ -1,6 +1,7 @@
 package dev.quoin.peer;
 
 import dev.quoin.api.endpoint.MemberUrl;
+import dev.quoin.api.env.StoredBytes;
 import dev.quoin.api.peer.LocalPeer;
 import dev.quoin.api.peer.PeerReceiver;
 import dev.quoin.api.peer.PeerTransport;
@@ -67,9 +68,17 @@ final class HttpTransport implements PeerTransport {
 
     @Override
     public void sendSnapshot(Message message, SnapshotCargo cargo) {
+        sendSnapshot(
+                message,
+                StoredBytes.of(Objects.requireNonNull(message.snapshot()).data()),
+                cargo);
+    }
+
+    @Override
+    public void sendSnapshot(Message message, StoredBytes data, SnapshotCargo cargo) {
         RemotePeer peer = table.find(message.to());
         if (peer != null) {
-            peer.sendSnapshot(message, cargo);
+            peer.sendSnapshot(message, data, cargo);
             return;
         }
         try {

@@ -2,6 +2,7 @@ package dev.quoin.peer;
 
 import dev.quoin.api.endpoint.HttpResponder.HttpBody;
 import dev.quoin.api.endpoint.MemberUrl;
+import dev.quoin.api.env.ByteSource;
 import dev.quoin.api.peer.LocalPeer;
 import dev.quoin.api.peer.PeerReceiver;
 import dev.quoin.api.peer.SnapshotCargo;
@@ -108,8 +109,8 @@ final class RemotePeer {
         }
     }
 
-    void sendSnapshot(Message message, SnapshotCargo cargo) {
-        snapshots.send(message, cargo);
+    void sendSnapshot(Message message, ByteSource data, SnapshotCargo cargo) {
+        snapshots.send(message, data, cargo);
     }
 
     /** Where the other member reads a stream from now on. */

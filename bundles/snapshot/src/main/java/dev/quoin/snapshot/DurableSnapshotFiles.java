@@ -1,11 +1,15 @@
 package dev.quoin.snapshot;
 
+import dev.quoin.api.env.ByteSource;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.Disk;
+import dev.quoin.api.env.StoredBytes;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.metrics.RelayedMeters;
 import dev.quoin.api.raft.Snapshot;
+import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.snapshot.SnapshotFiles;
+import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.api.wal.SnapshotMark;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -52,13 +56,27 @@ public final class DurableSnapshotFiles implements SnapshotFiles {
 
     @Override
     public void save(Path directory, Snapshot snapshot) throws IOException {
+        save(directory, snapshot.metadata(), StoredBytes.of(snapshot.data()));
+    }
+
+    @Override
+    public void save(Path directory, SnapshotMetadata metadata, ByteSource data) throws IOException {
         synchronized (writing) {
-            new SnapshotDirectory(disk, directory).save(snapshot, clock, meters);
+            new SnapshotDirectory(disk, directory).save(metadata, data, clock, meters);
         }
     }
 
     @Override
     public Optional<Snapshot> newest(Path directory, List<SnapshotMark> marks) throws IOException {
+        Optional<StoredSnapshot> stored = newestStored(directory, marks);
+        return stored.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Snapshot(
+                        stored.get().metadata(), stored.get().data().toByteArray()));
+    }
+
+    @Override
+    public Optional<StoredSnapshot> newestStored(Path directory, List<SnapshotMark> marks) throws IOException {
         return new SnapshotDirectory(disk, directory).newest(marks);
     }
 

@@ -1,14 +1,29 @@
 package dev.quoin.snapshot;
 
+import dev.quoin.api.env.ByteSource;
+import dev.quoin.api.env.Disk;
+import dev.quoin.api.env.DiskFile;
+import dev.quoin.api.env.StoredBytes;
 import dev.quoin.api.raft.ConfState;
-import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.raft.SnapshotMetadata;
+import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.rpc.wire.FieldReader;
+import dev.quoin.rpc.wire.FieldStream;
 import dev.quoin.rpc.wire.MalformedMessageException;
+import dev.quoin.rpc.wire.Varint;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
+import java.util.zip.CheckedOutputStream;
 
 /**
  * The bytes of a {@code .snap} file: {@code {1: crc, 2: raftpb.Snapshot}}. Written as etcd 3.4 to 3.6 writes it: zero
@@ -16,65 +31,154 @@ import java.util.zip.CRC32C;
  */
 final class SnapshotCodec {
 
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    /** All fields of a file but the tree. */
+    private static final int SMALL_FIELDS_BYTES_MAX = 1 << 20;
+
+    /** The length of fifteen in sixteen checksums as a varint. */
+    private static final int USUAL_CRC_BYTES = 5;
+
     private SnapshotCodec() {}
 
-    static byte[] encode(Snapshot snapshot) {
+    /** A file that does not hold a snapshot. The message ends a sentence about the file. */
+    static final class DamagedFileException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        DamagedFileException(String message) {
+            super(message);
+        }
+    }
+
+    /**
+     * Fills an empty file. The checksum comes first but is known last, so room is left for it; where it turns out shorter
+     * than that, the file is written again.
+     *
+     * @param size that of {@code data}
+     */
+    static void write(DiskFile file, SnapshotMetadata metadata, ByteSource data, long size) throws IOException {
+        byte[] before = new WireWriter().head(1, size).toByteArray();
+        byte[] after = new WireWriter().bytes(2, encode(metadata)).toByteArray();
+        long length = before.length + size + after.length;
+        ByteSource message = target -> {
+            target.write(before);
+            data.writeTo(target);
+            target.write(after);
+        };
+        int room = 1 + USUAL_CRC_BYTES + 1 + Varint.size(length);
+        byte[] head = new WireWriter()
+                .number(1, append(file, room, message))
+                .head(2, length)
+                .toByteArray();
+        if (head.length != room) {
+            file.truncate(0);
+            append(file, head.length, message);
+        }
+        if (file.size() != head.length + length) {
+            throw new IOException("the snapshot's data changed while it was written");
+        }
+        file.write(ByteBuffer.wrap(head), 0);
+    }
+
+    /** Writes zeros and then the message; returns the message's checksum. */
+    private static long append(DiskFile file, int zeros, ByteSource message) throws IOException {
+        OutputStream target = new BufferedOutputStream(Channels.newOutputStream(file.appender()), BUFFER_BYTES);
+        target.write(new byte[zeros]);
+        CRC32C crc = new CRC32C();
+        message.writeTo(new CheckedOutputStream(target, crc));
+        target.flush();
+        return crc.getValue();
+    }
+
+    private static byte[] encode(SnapshotMetadata metadata) {
         WireWriter confState = new WireWriter();
-        ConfState members = snapshot.metadata().confState();
+        ConfState members = metadata.confState();
         numbers(confState, 1, members.voters());
         numbers(confState, 2, members.learners());
         numbers(confState, 3, members.votersOutgoing());
         numbers(confState, 4, members.learnersNext());
         confState.number(5, members.autoLeave() ? 1 : 0);
-        WireWriter metadata = new WireWriter();
-        metadata.bytes(1, confState.toByteArray()).number(2, snapshot.index()).number(3, snapshot.term());
-        WireWriter message = new WireWriter();
-        message.bytes(1, snapshot.data()).bytes(2, metadata.toByteArray());
-        byte[] data = message.toByteArray();
-        return new WireWriter().number(1, crc(data)).bytes(2, data).toByteArray();
+        return new WireWriter()
+                .bytes(1, confState.toByteArray())
+                .number(2, metadata.index())
+                .number(3, metadata.term())
+                .toByteArray();
     }
 
-    /** Reads a file's bytes; the message of an exception ends a sentence about the file. */
-    static Snapshot decode(byte[] file) throws IOException {
+    /** Checks a file and reads its metadata. */
+    static StoredSnapshot read(Disk disk, Path path) throws IOException {
+        long size;
+        try (DiskFile file = disk.openReadOnly(path)) {
+            size = file.size();
+        }
         try {
-            return checked(new FieldReader(file));
+            return snapshot(disk, path, checkedMessage(StoredBytes.of(disk, path, 0, size), size));
         } catch (MalformedMessageException e) {
-            throw new IOException("is not a protobuf message: " + e.getMessage(), e);
+            throw new DamagedFileException("is not a protobuf message: " + e.getMessage());
         }
     }
 
-    private static Snapshot checked(FieldReader fields) throws IOException {
-        long crc = 0;
-        byte[] data = {};
-        while (fields.hasMore()) {
-            int tag = fields.tag();
-            switch (tag) {
-                case 1 << 3 -> crc = fields.varint();
-                case 2 << 3 | 2 -> data = fields.copy();
-                default -> fields.skip(tag);
+    /** Where a field's bytes are in the file. */
+    private record Range(long offset, long size) {}
+
+    private static Range checkedMessage(StoredBytes file, long size) throws IOException {
+        long expected = 0;
+        CRC32C crc = new CRC32C();
+        Range message = new Range(0, 0);
+        ByteArrayOutputStream unknown = new ByteArrayOutputStream();
+        try (InputStream bytes = file.open()) {
+            FieldStream fields = new FieldStream(bytes, size);
+            while (fields.remaining() > 0) {
+                int tag = fields.tag();
+                switch (tag) {
+                    case 1 << 3 -> expected = fields.varint();
+                    case 2 << 3 | 2 -> {
+                        FieldStream field = fields.nested();
+                        message = new Range(size - fields.remaining(), field.remaining());
+                        crc.reset();
+                        new CheckedInputStream(field, crc).transferTo(OutputStream.nullOutputStream());
+                    }
+                    default -> fields.copy(tag, unknown, SMALL_FIELDS_BYTES_MAX);
+                }
             }
         }
-        if (data.length == 0 || crc == 0) {
-            throw new IOException("holds no snapshot");
+        if (message.size() == 0 || expected == 0) {
+            throw new DamagedFileException("holds no snapshot");
         }
-        if (crc != crc(data)) {
-            throw new IOException("does not match its checksum");
+        if (expected != crc.getValue()) {
+            throw new DamagedFileException("does not match its checksum");
         }
-        return snapshot(new FieldReader(data));
+        return message;
     }
 
-    private static Snapshot snapshot(FieldReader fields) throws MalformedMessageException {
-        byte[] data = {};
+    private static StoredSnapshot snapshot(Disk disk, Path path, Range message) throws IOException {
+        Range data = new Range(0, 0);
+        ByteArrayOutputStream others = new ByteArrayOutputStream();
+        try (InputStream bytes =
+                StoredBytes.of(disk, path, message.offset(), message.size()).open()) {
+            FieldStream fields = new FieldStream(bytes, message.size());
+            while (fields.remaining() > 0) {
+                int tag = fields.tag();
+                if (tag == (1 << 3 | 2)) {
+                    long length = fields.nested().remaining();
+                    data = new Range(message.offset() + message.size() - fields.remaining(), length);
+                    fields.skipNBytes(length);
+                } else {
+                    fields.copy(tag, others, SMALL_FIELDS_BYTES_MAX);
+                }
+            }
+        }
         SnapshotMetadata metadata = SnapshotMetadata.EMPTY;
+        FieldReader fields = new FieldReader(others.toByteArray());
         while (fields.hasMore()) {
             int tag = fields.tag();
-            switch (tag) {
-                case 1 << 3 | 2 -> data = fields.copy();
-                case 2 << 3 | 2 -> metadata = metadata(fields.nested());
-                default -> fields.skip(tag);
+            if (tag == (2 << 3 | 2)) {
+                metadata = metadata(fields.nested());
+            } else {
+                fields.skip(tag);
             }
         }
-        return new Snapshot(metadata, data);
+        return new StoredSnapshot(metadata, StoredBytes.of(disk, path, data.offset(), data.size()));
     }
 
     private static SnapshotMetadata metadata(FieldReader fields) throws MalformedMessageException {
@@ -112,11 +216,5 @@ final class SnapshotCodec {
 
     private static void numbers(WireWriter target, int field, List<Long> values) {
         values.forEach(value -> target.number(field, value));
-    }
-
-    private static long crc(byte[] data) {
-        CRC32C crc = new CRC32C();
-        crc.update(data);
-        return crc.getValue();
     }
 }

@@ -1,12 +1,13 @@
 package dev.quoin.snapshot;
 
+import dev.quoin.api.env.ByteSource;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
-import dev.quoin.api.raft.Snapshot;
+import dev.quoin.api.raft.SnapshotMetadata;
+import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.api.wal.SnapshotMark;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -34,18 +35,18 @@ final class SnapshotDirectory {
     }
 
     /** Writes the file of a snapshot and makes it durable under its name. */
-    void save(Snapshot snapshot, Clock clock, SaveMeters meters) throws IOException {
+    void save(SnapshotMetadata snapshot, ByteSource data, Clock clock, SaveMeters meters) throws IOException {
         if (snapshot.index() == 0) {
             throw new IllegalArgumentException("cannot save an empty snapshot");
         }
         String name = "%016x-%016x".formatted(snapshot.term(), snapshot.index());
         Path temporary = directory.resolve(name + TEMPORARY_SUFFIX);
         long start = clock.nanos();
-        byte[] encoded = SnapshotCodec.encode(snapshot);
+        long size = data.size();
         long ready = clock.nanos();
         disk.delete(temporary);
         try (DiskFile file = disk.create(temporary)) {
-            file.write(ByteBuffer.wrap(encoded), 0);
+            SnapshotCodec.write(file, snapshot, data, size);
             file.sync();
         }
         disk.rename(temporary, directory.resolve(name + SUFFIX));
@@ -54,10 +55,10 @@ final class SnapshotDirectory {
     }
 
     /** The newest readable snapshot that has a mark; what is damaged is set aside. */
-    Optional<Snapshot> newest(List<SnapshotMark> marks) throws IOException {
+    Optional<StoredSnapshot> newest(List<SnapshotMark> marks) throws IOException {
         List<String> names = names();
         for (int i = names.size() - 1; i >= 0; i--) {
-            Optional<Snapshot> snapshot = read(directory.resolve(names.get(i)));
+            Optional<StoredSnapshot> snapshot = read(directory.resolve(names.get(i)));
             if (snapshot.filter(found -> isMarked(found, marks)).isPresent()) {
                 return snapshot;
             }
@@ -94,26 +95,17 @@ final class SnapshotDirectory {
                 .toList();
     }
 
-    private Optional<Snapshot> read(Path path) throws IOException {
-        byte[] bytes;
-        try (DiskFile file = disk.openReadOnly(path)) {
-            ByteBuffer target = ByteBuffer.allocate(Math.toIntExact(file.size()));
-            int read = 0;
-            while (read >= 0 && target.hasRemaining()) {
-                read = file.read(target, target.position());
-            }
-            bytes = target.array();
-        }
+    private Optional<StoredSnapshot> read(Path path) throws IOException {
         try {
-            return Optional.of(SnapshotCodec.decode(bytes));
-        } catch (IOException e) {
+            return Optional.of(SnapshotCodec.read(disk, path));
+        } catch (SnapshotCodec.DamagedFileException e) {
             LOG.warn("snapshot file {} {}; renamed to {}", path, e.getMessage(), BROKEN_SUFFIX);
             disk.rename(path, path.resolveSibling(path.getFileName() + BROKEN_SUFFIX));
             return Optional.empty();
         }
     }
 
-    private static boolean isMarked(Snapshot snapshot, List<SnapshotMark> marks) {
+    private static boolean isMarked(StoredSnapshot snapshot, List<SnapshotMark> marks) {
         return marks.stream().anyMatch(mark -> mark.index() == snapshot.index() && mark.term() == snapshot.term());
     }
 }

@@ -14,9 +14,15 @@ final class WireWriter {
     }
 
     WireWriter bytes(int field, byte[] value) {
-        varint(((long) field << 3) | 2);
-        varint(value.length);
+        head(field, value.length);
         out.writeBytes(value);
+        return this;
+    }
+
+    /** What stands before a field's bytes. */
+    WireWriter head(int field, long length) {
+        varint(((long) field << 3) | 2);
+        varint(length);
         return this;
     }
 

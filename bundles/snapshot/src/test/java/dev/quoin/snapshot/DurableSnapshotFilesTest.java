@@ -8,18 +8,24 @@ import dev.quoin.api.raft.ConfState;
 import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.snapshot.SnapshotFiles;
+import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.RecordingMeters;
+import dev.quoin.rpc.wire.Varint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -107,10 +113,12 @@ class DurableSnapshotFilesTest {
         new DurableSnapshotFiles(new RecordingDisk(new LocalDisk(), steps), new SystemClock())
                 .save(directory, snapshot(1, 1));
         String name = "0000000000000001-0000000000000001.snap";
+        steps.remove("size");
         assertThat(steps)
                 .containsExactly(
                         "delete " + name + ".tmp",
                         "create " + name + ".tmp",
+                        "appender",
                         "write",
                         "sync",
                         "close",
@@ -145,7 +153,8 @@ class DurableSnapshotFilesTest {
         Snapshot snapshot = new Snapshot(
                 new SnapshotMetadata(ConfState.of(List.of(0xbdae9bbc11dd390dL), List.of()), 33, 2),
                 "{}".getBytes(UTF_8));
-        byte[] encoded = SnapshotCodec.encode(snapshot);
+        files.save(directory, snapshot);
+        byte[] encoded = Files.readAllBytes(directory.resolve(names().get(0)));
         assertThat(HexFormat.of().formatHex(encoded))
                 .endsWith("0a027b7d" + "1213" + "0a0d" + "088df2f48ec1f7a6d7bd01" + "2800" + "1021" + "1802");
         dev.quoin.rpc.snappb.Snapshot outer = dev.quoin.rpc.snappb.Snapshot.parseFrom(encoded);
@@ -153,7 +162,42 @@ class DurableSnapshotFilesTest {
         assertThat(inner.getMetadata().getIndex()).isEqualTo(33);
         assertThat(inner.getMetadata().getTerm()).isEqualTo(2);
         assertThat(inner.getMetadata().getConfState().getVotersList()).containsExactly(0xbdae9bbc11dd390dL);
-        assertThat(SnapshotCodec.decode(outer.toByteArray())).isEqualTo(snapshot);
+        assertThat(outer.toByteArray()).isEqualTo(encoded);
+    }
+
+    /** Enough seeds that checksums of four bytes and of five both occur. */
+    @Test
+    void streamsWhatTheGeneratedCodecWritesAndReads() throws IOException {
+        Set<Integer> checksumBytes = new HashSet<>();
+        Path file = directory.resolve("0000000000000001-0000000000000002.snap");
+        for (long seed = 0; seed < 80; seed++) {
+            Random random = new Random(seed);
+            byte[] data = new byte[random.nextInt(1 << random.nextInt(19))];
+            random.nextBytes(data);
+            files.save(directory, snapshot(1, 2).metadata(), target -> {
+                int half = data.length / 2;
+                target.write(data, 0, half);
+                target.write(data, half, data.length - half);
+            });
+            byte[] written = Files.readAllBytes(file);
+            dev.quoin.rpc.snappb.Snapshot outer = dev.quoin.rpc.snappb.Snapshot.parseFrom(written);
+            dev.quoin.rpc.raftpb.Snapshot inner = dev.quoin.rpc.raftpb.Snapshot.parseFrom(outer.getData());
+            CRC32C crc = new CRC32C();
+            crc.update(inner.toByteArray());
+            assertThat(written)
+                    .as("seed %d", seed)
+                    .isEqualTo(outer.toBuilder()
+                            .setCrc((int) crc.getValue())
+                            .setData(inner.toByteString())
+                            .build()
+                            .toByteArray());
+            assertThat(inner.getData().toByteArray()).isEqualTo(data);
+            StoredSnapshot read =
+                    files.newestStored(directory, List.of(mark(1, 2))).orElseThrow();
+            assertThat(read.data().toByteArray()).isEqualTo(data);
+            checksumBytes.add(Varint.size(crc.getValue()));
+        }
+        assertThat(checksumBytes).contains(4, 5);
     }
 
     private static Snapshot snapshot(long term, long index) {

@@ -7,29 +7,51 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
-/** The newest events, oldest first. */
+/**
+ * The newest events, oldest first. Only watches read them, and no operation's outcome depends on them, so members with
+ * different heaps may keep different numbers.
+ */
 final class EventHistory {
 
     /** Most events kept. */
     static final int EVENTS_MAX = 1000;
 
-    /** Events hold their values: with large ones, fewer are kept. */
-    static final long BYTES_MAX = 32 << 20;
-
     private final Deque<V2Event> events = new ArrayDeque<>();
+    private final Deque<Long> sizes = new ArrayDeque<>();
+    private final long bytesMax;
+    private final AtomicLong bytes = new AtomicLong();
     private long lastIndex;
     private long added;
-    private long bytes;
+
+    /** @param bytesMax events hold their values: with large ones fewer are kept, but always the newest */
+    EventHistory(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    /** The limit for a heap: a thirty-second of it, and at most 32 MiB, since each snapshot holds the events. */
+    static long bytesMax(long heapBytes) {
+        return Math.min(heapBytes / 32, 32 << 20);
+    }
 
     void add(V2Event event) {
+        long size = Footprint.of(event);
         events.addLast(event);
-        bytes += Footprint.of(event);
-        while (events.size() > EVENTS_MAX || (bytes > BYTES_MAX && events.size() > 1)) {
-            bytes -= Footprint.of(events.removeFirst());
+        sizes.addLast(size);
+        long total = bytes.get() + size;
+        while (events.size() > EVENTS_MAX || (total > bytesMax && events.size() > 1)) {
+            events.removeFirst();
+            total -= sizes.removeFirst();
         }
+        bytes.set(total);
         lastIndex = event.node().modifiedIndex();
         added++;
+    }
+
+    /** Any thread. */
+    long bytes() {
+        return bytes.get();
     }
 
     Collection<V2Event> events() {

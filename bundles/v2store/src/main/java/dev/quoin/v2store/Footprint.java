@@ -1,20 +1,50 @@
 package dev.quoin.v2store;
 
+import dev.quoin.api.env.HeapSizes;
 import dev.quoin.api.v2store.V2Event;
 import dev.quoin.api.v2store.V2Node;
 import org.jspecify.annotations.Nullable;
 
-/** Upper estimates of what nodes and events take, on the heap or in the JSON of a snapshot, whichever is more. */
+/** What nodes and events take: on the heap, and as the v2 quota counts them, which covers the JSON of a snapshot. */
 final class Footprint {
 
     private static final int NODE_BYTES = 200;
 
+    /** Beside its strings: the node (56), its entry in its directory (40), and its entry in the order of expiry (40). */
+    private static final int NODE_HEAP_BYTES = 136;
+
+    /** A directory's map and the view of its values. */
+    private static final int DIRECTORY_HEAP_BYTES = 64;
+
     private Footprint() {}
 
-    static long of(TreeNode node) {
-        return NODE_BYTES + 2 * of(node.path) + of(node.value);
+    /** A node as the quota counts it. */
+    static long quota(String path, String value) {
+        return quota(json(path)) + json(value);
     }
 
+    /** A node without a value, whose path takes so many bytes as JSON. */
+    static long quota(long pathBytes) {
+        return NODE_BYTES + 2 * pathBytes;
+    }
+
+    /** A node on the heap. */
+    static long heap(String path, String value, boolean directory) {
+        return NODE_HEAP_BYTES
+                + (directory ? DIRECTORY_HEAP_BYTES : 0)
+                + HeapSizes.string(path)
+                + HeapSizes.string(NodePath.name(path))
+                + HeapSizes.string(value);
+    }
+
+    /** A directory, which takes more than a file without a value, whose path takes so many bytes on the heap. */
+    static long directoryHeap(long pathBytes, String name) {
+        return heap("", "", true)
+                + (HeapSizes.array(pathBytes) - HeapSizes.array(0))
+                + (HeapSizes.string(name) - HeapSizes.string(""));
+    }
+
+    /** An event on the heap or in a snapshot, whichever is more, as if it shared no string with the tree or another event. */
     static long of(V2Event event) {
         return of(event.node()) + of(event.previous());
     }
@@ -24,11 +54,19 @@ final class Footprint {
             return 0;
         }
         String value = node.value();
-        return NODE_BYTES + of(node.key()) + (value == null ? 0 : of(value));
+        long bytes = NODE_BYTES + larger(node.key()) + (value == null ? 0 : larger(value));
+        for (V2Node child : node.nodes()) {
+            bytes += of(child);
+        }
+        return bytes;
+    }
+
+    private static long larger(String text) {
+        return Math.max(json(text), HeapSizes.string(text));
     }
 
     /** Escapes take up to six bytes a character. */
-    static long of(String text) {
+    static long json(String text) {
         long bytes = text.length();
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

@@ -1,37 +1,51 @@
 package dev.quoin.v2store;
 
-import java.nio.ByteBuffer;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
 
 /** Writes JSON with the escapes that Go uses, so that the bytes are those which etcd would write. */
 final class JsonWriter {
 
     private static final String HEX = "0123456789abcdef";
 
-    /** Text is turned into UTF-8 in pieces of this length, so that a large tree is never held as one string. */
-    private static final int PIECE_CHARS = 64 << 10;
+    /** Text is written in pieces of about this length, so that not even one value is held whole. */
+    private static final int PIECE_CHARS = 16 << 10;
 
     private final StringBuilder out = new StringBuilder();
-    private final List<byte[]> pieces = new ArrayList<>();
+    private final OutputStream target;
     private boolean afterValue;
 
-    /** All that was written. */
-    byte[] toBytes() {
-        cut();
-        ByteBuffer all = ByteBuffer.allocate(
-                Math.toIntExact(pieces.stream().mapToLong(piece -> piece.length).sum()));
-        pieces.forEach(all::put);
-        return all.array();
+    JsonWriter(OutputStream target) {
+        this.target = target;
     }
 
-    private void cut() {
-        pieces.add(out.toString().getBytes(StandardCharsets.UTF_8));
+    interface Content {
+        void write(JsonWriter json) throws IOException;
+    }
+
+    /** The whole JSON on the heap. */
+    static byte[] toBytes(Content content) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        JsonWriter json = new JsonWriter(bytes);
+        try {
+            content.write(json);
+            json.flush();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
+    /** Hands all that was written to the target. */
+    void flush() throws IOException {
+        target.write(out.toString().getBytes(StandardCharsets.UTF_8));
         out.setLength(0);
     }
 
-    JsonWriter begin(char bracket) {
+    JsonWriter begin(char bracket) throws IOException {
         separate();
         out.append(bracket);
         afterValue = false;
@@ -44,7 +58,7 @@ final class JsonWriter {
         return this;
     }
 
-    JsonWriter name(String name) {
+    JsonWriter name(String name) throws IOException {
         separate();
         quoted(name);
         out.append(':');
@@ -52,7 +66,7 @@ final class JsonWriter {
         return this;
     }
 
-    JsonWriter text(String value) {
+    JsonWriter text(String value) throws IOException {
         separate();
         quoted(value);
         afterValue = true;
@@ -60,34 +74,45 @@ final class JsonWriter {
     }
 
     /** A number, unsigned as etcd's indexes are. */
-    JsonWriter number(long value) {
+    JsonWriter number(long value) throws IOException {
         return literal(Long.toUnsignedString(value));
     }
 
-    JsonWriter signed(long value) {
+    JsonWriter signed(long value) throws IOException {
         return literal(Long.toString(value));
     }
 
-    JsonWriter literal(String value) {
+    JsonWriter literal(String value) throws IOException {
         separate();
         out.append(value);
         afterValue = true;
         return this;
     }
 
-    private void separate() {
+    private void separate() throws IOException {
         if (out.length() >= PIECE_CHARS) {
-            cut();
+            flush();
         }
         if (afterValue) {
             out.append(',');
         }
     }
 
-    private void quoted(String text) {
+    private void quoted(String text) throws IOException {
         out.append('"');
-        for (int i = 0; i < text.length(); i++) {
+        int next = 0;
+        while (next < text.length()) {
+            int i = next;
             char c = text.charAt(i);
+            if (out.length() >= PIECE_CHARS && !Character.isHighSurrogate(out.charAt(out.length() - 1))) {
+                flush();
+            }
+            next = plainEnd(text, i);
+            if (next > i) {
+                out.append(text.substring(i, next));
+                continue;
+            }
+            next++;
             switch (c) {
                 case '"', '\\' -> out.append('\\').append(c);
                 case '\n' -> out.append("\\n");
@@ -108,6 +133,18 @@ final class JsonWriter {
             }
         }
         out.append('"');
+    }
+
+    /** Where a run of characters ends that need no escape, or a piece of it. */
+    private static int plainEnd(String text, int from) {
+        int end = from + Math.min(text.length() - from, PIECE_CHARS / 4);
+        for (int i = from; i < end; i++) {
+            char c = text.charAt(i);
+            if (c < ' ' || c >= 0x2028 || c == '"' || c == '\\' || c == '<' || c == '>' || c == '&') {
+                return i;
+            }
+        }
+        return end;
     }
 
     private void escape(char c) {

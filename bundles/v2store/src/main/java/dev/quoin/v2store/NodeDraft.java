@@ -2,62 +2,53 @@ package dev.quoin.v2store;
 
 import com.google.gson.stream.JsonReader;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A node while its JSON is read, when it is not yet known whether it is a directory. */
 final class NodeDraft {
 
     private final @Nullable NodeDraft parent;
-    private @Nullable List<NodeDraft> children;
+    private @Nullable List<TreeNode> children;
     private boolean inChildren;
     private @Nullable String path;
     private long createdIndex;
     private long modifiedIndex;
     private long expirationNanos;
     private String value = "";
-    private @Nullable TreeNode made;
 
     private NodeDraft(@Nullable NodeDraft parent) {
         this.parent = parent;
     }
 
-    /** Reads a tree of any depth. */
+    /** Reads a tree of any depth. Only the nodes that have begun and not ended are drafts. */
     static TreeNode read(JsonReader json) throws IOException {
-        NodeDraft root = new NodeDraft(null);
         json.beginObject();
-        NodeDraft current = root;
-        while (current != null) {
+        NodeDraft current = new NodeDraft(null);
+        while (true) {
             boolean more = json.hasNext();
             if (more && current.inChildren) {
                 // The name is the end of the path, which follows.
                 var unused = json.nextName();
                 json.beginObject();
-                current = current.newChild();
+                current = new NodeDraft(current);
             } else if (more) {
                 current.field(json);
+            } else if (current.inChildren) {
+                json.endObject();
+                current.inChildren = false;
             } else {
                 json.endObject();
-                current = current.inChildren ? current.childrenEnd() : current.parent;
+                TreeNode node = current.build();
+                if (current.parent == null) {
+                    return node;
+                }
+                current = current.parent;
+                Objects.requireNonNull(current.children).add(node);
             }
         }
-        return root.build();
-    }
-
-    private NodeDraft newChild() {
-        NodeDraft child = new NodeDraft(this);
-        if (children != null) {
-            children.add(child);
-        }
-        return child;
-    }
-
-    private NodeDraft childrenEnd() {
-        inChildren = false;
-        return this;
     }
 
     private void field(JsonReader json) throws IOException {
@@ -79,31 +70,14 @@ final class NodeDraft {
     }
 
     private TreeNode build() throws IOException {
-        TreeNode root = node(null);
-        Deque<NodeDraft> open = new ArrayDeque<>();
-        open.push(this);
-        while (!open.isEmpty()) {
-            NodeDraft draft = open.pop();
-            TreeNode directory = draft.made;
-            if (draft.children == null || directory == null || directory.children == null) {
-                continue;
-            }
-            for (NodeDraft child : draft.children) {
-                TreeNode node = child.node(directory);
-                directory.children.put(NodePath.name(node.path), node);
-                open.push(child);
-            }
-        }
-        return root;
-    }
-
-    private TreeNode node(@Nullable TreeNode directory) throws IOException {
         if (path == null) {
             throw new IOException("v2 tree has a node without a path");
         }
-        TreeNode node = new TreeNode(path, children != null, value, createdIndex, directory, expirationNanos);
+        TreeNode node = new TreeNode(path, children != null, value, createdIndex, expirationNanos);
         node.modifiedIndex = modifiedIndex;
-        made = node;
+        if (children != null) {
+            children.forEach(node::adopt);
+        }
         return node;
     }
 }

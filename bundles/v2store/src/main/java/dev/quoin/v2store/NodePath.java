@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 
 /** Slash-separated paths of nodes. */
 final class NodePath {
@@ -50,6 +51,11 @@ final class NodePath {
 
     static String child(String parent, String name) {
         return parent.equals(ROOT) ? ROOT + name : parent + "/" + name;
+    }
+
+    /** The in-order key that is made at an index. */
+    static String inOrder(String directory, long index) {
+        return directory + "/" + String.format(Locale.ROOT, "%020d", index);
     }
 
     /** The last name; of a clean path. */

@@ -1,6 +1,8 @@
 package dev.quoin.v2store;
 
+import dev.quoin.api.env.HeapSizes;
 import dev.quoin.api.v2store.V2Exception;
+import dev.quoin.api.v2store.V2Growth;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -16,6 +18,7 @@ final class NodeTree {
     private final TreeNode root;
     private final Expirations expirations = new Expirations();
     private final AtomicLong bytes = new AtomicLong();
+    private final AtomicLong heapBytes = new AtomicLong();
 
     NodeTree(TreeNode root) {
         this.root = root;
@@ -53,7 +56,7 @@ final class NodeTree {
         for (String name : names.subList(0, names.size() - 1)) {
             TreeNode child = node.child(name);
             if (child == null) {
-                child = new TreeNode(NodePath.child(node.path, name), true, "", index + 1, node, 0);
+                child = new TreeNode(NodePath.child(node.path, name), true, "", index + 1, 0);
                 add(node, child);
             } else if (!child.isDirectory()) {
                 throw ErrorCode.NOT_A_DIRECTORY.at(child.path, index);
@@ -69,10 +72,7 @@ final class NodeTree {
         if (replaced != null) {
             removed(replaced);
         }
-        if (directory.children == null) {
-            throw new IllegalStateException(directory.path + " is not a directory");
-        }
-        directory.children.put(NodePath.name(node.path), node);
+        directory.adopt(node);
         added(node);
     }
 
@@ -86,13 +86,43 @@ final class NodeTree {
     }
 
     void setValue(TreeNode node, String value) {
-        bytes.addAndGet(Footprint.of(value) - Footprint.of(node.value));
+        count(node, -1);
         node.value = value;
+        count(node, 1);
     }
 
     /** Any thread. */
     long bytes() {
         return bytes.get();
+    }
+
+    /** Any thread. */
+    long heapBytes() {
+        return heapBytes.get();
+    }
+
+    /** What setting a clean path adds at most. Takes time linear in the path, although the nodes on it take its square. */
+    V2Growth growth(String path, String value) {
+        TreeNode node = root;
+        long prefixChars = 0;
+        long bytes = 0;
+        long heap = 0;
+        long prefixJson = 0;
+        int charBytes = 1;
+        for (String name : NodePath.names(path)) {
+            node = node == null ? null : node.child(name);
+            prefixChars += 1 + name.length();
+            prefixJson += 1 + Footprint.json(name);
+            charBytes = name.chars().anyMatch(c -> c > 0xff) ? 2 : charBytes;
+            if (node == null) {
+                bytes += Footprint.quota(prefixJson);
+                heap += Footprint.directoryHeap(prefixChars * charBytes, name);
+            }
+        }
+        String present = node == null ? "" : node.value;
+        return new V2Growth(
+                bytes + Footprint.json(value) - Footprint.json(present),
+                heap + HeapSizes.string(value) - HeapSizes.string(present));
     }
 
     /** The node at a clean path, or null. */
@@ -110,12 +140,17 @@ final class NodeTree {
 
     private void added(TreeNode node) {
         expirations.add(node);
-        bytes.addAndGet(Footprint.of(node));
+        count(node, 1);
     }
 
     private void removed(TreeNode node) {
         expirations.remove(node);
-        bytes.addAndGet(-Footprint.of(node));
+        count(node, -1);
+    }
+
+    private void count(TreeNode node, int sign) {
+        bytes.addAndGet(sign * Footprint.quota(node.path, node.value));
+        heapBytes.addAndGet(sign * Footprint.heap(node.path, node.value, node.isDirectory()));
     }
 
     static void walk(TreeNode from, Visitor visitor) {

@@ -3,12 +3,12 @@ package dev.quoin.v2store;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.v2store.V2Event;
 import dev.quoin.api.v2store.V2Exception;
+import dev.quoin.api.v2store.V2Growth;
 import dev.quoin.api.v2store.V2Node;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.v2store.V2Watch;
 import dev.quoin.api.v2store.V2Watcher;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -97,7 +97,7 @@ final class ReplicatedTree implements V2Store {
             String rawPath, boolean directory, String value, boolean unique, boolean replace, long expirationNanos)
             throws V2Exception {
         long next = index + 1;
-        String path = NodePath.clean(unique ? rawPath + "/" + String.format(Locale.ROOT, "%020d", next) : rawPath);
+        String path = NodePath.clean(unique ? NodePath.inOrder(rawPath, next) : rawPath);
         refuseReadOnly(path);
         TreeNode parent = parent(path);
         TreeNode existing = parent.child(NodePath.name(path));
@@ -108,7 +108,7 @@ final class ReplicatedTree implements V2Store {
             throw ErrorCode.NOT_A_FILE.at(path, index);
         }
         long expiration = expirationNanos < EXPIRATION_NANOS_MIN ? 0 : expirationNanos;
-        TreeNode node = new TreeNode(path, directory, directory ? "" : value, next, parent, expiration);
+        TreeNode node = new TreeNode(path, directory, directory ? "" : value, next, expiration);
         tree.add(parent, node);
         index = next;
         return node.view(now());
@@ -268,15 +268,18 @@ final class ReplicatedTree implements V2Store {
 
     @Override
     public byte[] save() {
-        return reading(() -> TreeEncoder.encode(new SavedTree(tree.root(), history, statistics, index)));
+        return JsonWriter.toBytes(json -> TreeEncoder.encode(json, snapshot()));
+    }
+
+    @Override
+    public FrozenTree snapshot() {
+        return reading(() -> FrozenTree.of(tree.root(), history, statistics, index));
     }
 
     @Override
     public byte[] statistics() {
         statistics.set(Statistic.WATCHERS, watches.count());
-        JsonWriter json = new JsonWriter();
-        TreeEncoder.statistics(json, statistics);
-        return json.toBytes();
+        return JsonWriter.toBytes(json -> TreeEncoder.statistics(json, statistics));
     }
 
     @Override
@@ -298,6 +301,21 @@ final class ReplicatedTree implements V2Store {
     @Override
     public long bytes() {
         return tree.bytes();
+    }
+
+    @Override
+    public long heapBytes() {
+        return tree.heapBytes();
+    }
+
+    @Override
+    public long historyHeapBytes() {
+        return history.bytes();
+    }
+
+    @Override
+    public V2Growth growth(String path, String value, boolean unique) {
+        return reading(() -> tree.growth(NodePath.clean(unique ? NodePath.inOrder(path, index + 1) : path), value));
     }
 
     @Override

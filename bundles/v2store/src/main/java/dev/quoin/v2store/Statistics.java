@@ -27,6 +27,12 @@ final class Statistics {
         count(statistic).set(count);
     }
 
+    Statistics copy() {
+        Statistics copy = new Statistics();
+        counts.forEach((statistic, count) -> copy.set(statistic, count.get()));
+        return copy;
+    }
+
     private AtomicLong count(Statistic statistic) {
         AtomicLong count = counts.get(statistic);
         if (count == null) {

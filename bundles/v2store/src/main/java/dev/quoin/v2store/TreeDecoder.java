@@ -6,9 +6,9 @@ import com.google.gson.stream.JsonToken;
 import com.google.gson.stream.MalformedJsonException;
 import dev.quoin.api.v2store.V2Event;
 import dev.quoin.api.v2store.V2Node;
-import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ final class TreeDecoder {
 
     private final JsonReader json;
     private final Statistics statistics = new Statistics();
-    private final List<@Nullable V2Event> ring = new ArrayList<>();
+    private final EventRing ring;
     private @Nullable TreeNode root;
     private long index;
     private long size;
@@ -28,16 +28,17 @@ final class TreeDecoder {
     private long back;
     private long lastIndex;
 
-    private TreeDecoder(byte[] bytes) {
-        json = new JsonReader(new InputStreamReader(new ByteArrayInputStream(bytes), StandardCharsets.UTF_8));
+    private TreeDecoder(InputStream bytes, long historyBytesMax) {
+        ring = new EventRing(historyBytesMax);
+        json = new JsonReader(new InputStreamReader(bytes, StandardCharsets.UTF_8));
         json.setStrictness(Strictness.STRICT);
         // Clients choose the depth of the tree, and neither Gson's reader nor NodeDraft recurses.
         json.setNestingLimit(Integer.MAX_VALUE);
     }
 
-    static SavedTree decode(byte[] bytes) throws IOException {
+    static SavedTree decode(InputStream bytes, long historyBytesMax) throws IOException {
         try {
-            return new TreeDecoder(bytes).tree();
+            return new TreeDecoder(bytes, historyBytesMax).tree();
         } catch (MalformedJsonException | EOFException | IllegalStateException | NumberFormatException e) {
             String problem = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
             throw new IOException("v2 tree is not valid JSON in etcd's format: " + problem, e);
@@ -74,7 +75,7 @@ final class TreeDecoder {
         if (root == null || !root.isDirectory()) {
             throw new IOException("v2 tree has no root directory");
         }
-        return new SavedTree(root, history(), statistics, index);
+        return new SavedTree(root, ring.history(size, front, back, lastIndex), statistics, index);
     }
 
     private void statistics() throws IOException {
@@ -113,25 +114,6 @@ final class TreeDecoder {
             ring.add(skipNull(json) ? null : event());
         }
         json.endArray();
-    }
-
-    private EventHistory history() throws IOException {
-        if (size < 0 || size > ring.size() || front < 0 || (size > 0 && front >= ring.size())) {
-            throw new IOException(
-                    "v2 tree has %d events from %d on in a ring of %d".formatted(size, front, ring.size()));
-        }
-        EventHistory history = new EventHistory();
-        for (long i = 0; i < size; i++) {
-            V2Event event = ring.get((int) ((front + i) % ring.size()));
-            if (event == null) {
-                throw new IOException("v2 tree lacks an event within its history");
-            }
-            history.add(event);
-        }
-        if (ring.size() == EventHistory.EVENTS_MAX) {
-            history.continueAt((int) back, lastIndex);
-        }
-        return history;
     }
 
     private V2Event event() throws IOException {

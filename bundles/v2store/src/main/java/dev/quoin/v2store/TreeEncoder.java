@@ -2,9 +2,10 @@ package dev.quoin.v2store;
 
 import dev.quoin.api.v2store.V2Event;
 import dev.quoin.api.v2store.V2Node;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Iterator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the JSON of a {@code .snap} file, field by field as etcd writes it. */
@@ -15,24 +16,26 @@ final class TreeEncoder {
 
     private TreeEncoder() {}
 
-    static byte[] encode(SavedTree saved) {
-        JsonWriter json = new JsonWriter();
+    static void encode(JsonWriter json, FrozenTree saved) throws IOException {
         json.begin('{').name("Root");
-        nodes(json, saved.root());
+        nodes(json, saved.nodes());
         json.name("WatcherHub").begin('{').name("EventHistory").begin('{');
         queue(json, saved);
-        json.name("StartIndex").number(saved.history().startIndex());
-        json.name("LastIndex").number(saved.history().lastIndex());
+        json.name("StartIndex")
+                .number(
+                        saved.events().isEmpty()
+                                ? 0
+                                : saved.events().get(0).node().modifiedIndex());
+        json.name("LastIndex").number(saved.lastIndex());
         json.end('}').end('}');
         json.name("CurrentIndex").number(saved.index());
         json.name("Stats");
         statistics(json, saved.statistics());
         json.name("CurrentVersion").number(VERSION);
         json.end('}');
-        return json.toBytes();
     }
 
-    static void statistics(JsonWriter json, Statistics statistics) {
+    static void statistics(JsonWriter json, Statistics statistics) throws IOException {
         json.begin('{');
         for (Statistic statistic : Statistic.values()) {
             json.name(statistic.jsonName()).number(statistics.get(statistic));
@@ -41,42 +44,37 @@ final class TreeEncoder {
     }
 
     /** Depth first, with a stack of its own: see {@link NodeTree}. */
-    private static void nodes(JsonWriter json, TreeNode root) {
-        Deque<Iterator<TreeNode>> open = new ArrayDeque<>();
-        head(json, root, open);
-        while (!open.isEmpty()) {
-            Iterator<TreeNode> children = open.element();
-            if (children.hasNext()) {
-                TreeNode child = children.next();
-                json.name(NodePath.name(child.path));
-                head(json, child, open);
+    private static void nodes(JsonWriter json, List<FrozenTree.Node> nodes) throws IOException {
+        // For each directory that has begun, the children still to come.
+        Deque<Integer> open = new ArrayDeque<>();
+        for (FrozenTree.Node node : nodes) {
+            if (!open.isEmpty()) {
+                open.push(open.pop() - 1);
+                json.name(NodePath.name(node.path()));
+            }
+            json.begin('{').name("Path").text(node.path());
+            json.name("CreatedIndex").number(node.createdIndex());
+            json.name("ModifiedIndex").number(node.modifiedIndex());
+            json.name("ExpireTime").text(Rfc3339.format(node.expirationNanos()));
+            json.name("Value").text(node.value());
+            json.name("Children");
+            if (node.children() == FrozenTree.FILE) {
+                json.literal("null").end('}');
             } else {
+                json.begin('{');
+                open.push(node.children());
+            }
+            while (!open.isEmpty() && open.element() == 0) {
                 open.pop();
                 json.end('}').end('}');
             }
         }
     }
 
-    private static void head(JsonWriter json, TreeNode node, Deque<Iterator<TreeNode>> open) {
-        json.begin('{').name("Path").text(node.path);
-        json.name("CreatedIndex").number(node.createdIndex);
-        json.name("ModifiedIndex").number(node.modifiedIndex);
-        json.name("ExpireTime").text(Rfc3339.format(node.expirationNanos));
-        json.name("Value").text(node.value);
-        json.name("Children");
-        if (node.children == null) {
-            json.literal("null").end('}');
-        } else {
-            json.begin('{');
-            open.push(node.children.values().iterator());
-        }
-    }
-
     /** A ring of fixed size, with null where there is no event yet. */
-    private static void queue(JsonWriter json, SavedTree saved) {
-        EventHistory history = saved.history();
-        int size = history.events().size();
-        int back = history.ringBack();
+    private static void queue(JsonWriter json, FrozenTree saved) throws IOException {
+        int size = saved.events().size();
+        int back = saved.ringBack();
         @Nullable V2Event[] ring = new @Nullable V2Event[EventHistory.EVENTS_MAX];
         int front = Math.floorMod(back - size, EventHistory.EVENTS_MAX);
         int at = front;
@@ -97,7 +95,7 @@ final class TreeEncoder {
         json.name("Capacity").number(EventHistory.EVENTS_MAX).end('}');
     }
 
-    private static void event(JsonWriter json, V2Event event) {
+    private static void event(JsonWriter json, V2Event event) throws IOException {
         json.begin('{').name("action").text(event.action());
         json.name("node");
         node(json, event.node());
@@ -112,7 +110,7 @@ final class TreeEncoder {
         json.end('}');
     }
 
-    private static void node(JsonWriter json, V2Node node) {
+    private static void node(JsonWriter json, V2Node node) throws IOException {
         json.begin('{').name("key").text(node.key());
         String value = node.value();
         if (value != null) {
@@ -129,7 +127,9 @@ final class TreeEncoder {
         }
         if (!node.nodes().isEmpty()) {
             json.name("nodes").begin('[');
-            node.nodes().forEach(child -> node(json, child));
+            for (V2Node child : node.nodes()) {
+                node(json, child);
+            }
             json.end(']');
         }
         if (node.modifiedIndex() != 0) {

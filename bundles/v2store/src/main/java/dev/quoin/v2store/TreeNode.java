@@ -17,7 +17,9 @@ final class TreeNode {
 
     final String path;
     final long createdIndex;
-    final @Nullable TreeNode parent;
+
+    @Nullable
+    TreeNode parent;
 
     /** Children by name, or null for a file. */
     final @Nullable NavigableMap<String, TreeNode> children;
@@ -29,20 +31,22 @@ final class TreeNode {
 
     String value;
 
-    TreeNode(
-            String path,
-            boolean directory,
-            String value,
-            long createdIndex,
-            @Nullable TreeNode parent,
-            long expirationNanos) {
+    TreeNode(String path, boolean directory, String value, long createdIndex, long expirationNanos) {
         this.path = path;
         this.children = directory ? new TreeMap<>(NodePath.ORDER) : null;
         this.value = value;
         this.createdIndex = createdIndex;
         this.modifiedIndex = createdIndex;
-        this.parent = parent;
         this.expirationNanos = expirationNanos;
+    }
+
+    /** Makes a node a child of this directory, in place of the one that has its name. */
+    void adopt(TreeNode child) {
+        if (children == null) {
+            throw new IllegalStateException(path + " is not a directory");
+        }
+        children.put(NodePath.name(child.path), child);
+        child.parent = this;
     }
 
     boolean isDirectory() {

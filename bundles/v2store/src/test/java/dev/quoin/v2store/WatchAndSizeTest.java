@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class WatchAndSizeTest {
 
-    private final ReplicatedTrees trees = new ReplicatedTrees(new ManualClock());
+    private final ReplicatedTrees trees = new ReplicatedTrees(new ManualClock(), 1L << 30);
     private final V2Store tree = trees.create();
     private final List<String> seen = new ArrayList<>();
 
@@ -68,7 +68,7 @@ class WatchAndSizeTest {
         for (V2Store each : List.of(tree, trees.recover(tree.save()))) {
             assertThatThrownBy(() -> each.watch("/1/k", false, false, 5, watcher))
                     .isInstanceOfSatisfying(
-                            V2Exception.class, e -> assertThat(e.details()).endsWith("[6/5]"));
+                            V2Exception.class, e -> assertThat(e.details()).endsWith("[10/5]"));
         }
     }
 

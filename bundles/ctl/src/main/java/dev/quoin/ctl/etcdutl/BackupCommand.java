@@ -4,8 +4,8 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.EntryType;
 import dev.quoin.api.raft.HardState;
-import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.raft.SnapshotMetadata;
+import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.wal.LogContent;
 import dev.quoin.api.wal.WriteAheadLog;
@@ -90,8 +90,8 @@ final class BackupCommand extends OfflineCommand {
             Files.copy(source.walDirectory().resolve(segments.get(i)), copy.resolve(segments.get(i)));
             copied.accept(i + 1L);
         }
-        Optional<Snapshot> snapshot =
-                source.snapshots().newest(source.snapDirectory(), source.logs().marks(copy));
+        Optional<StoredSnapshot> snapshot = source.snapshots()
+                .newestStored(source.snapDirectory(), source.logs().marks(copy));
         try (WriteAheadLog log = source.logs().open(copy, StoppedMember.mark(snapshot))) {
             write(source, directory, snapshot, log.takeContent(), null);
         }
@@ -101,21 +101,21 @@ final class BackupCommand extends OfflineCommand {
     private void write(
             OfflineMember source,
             NewDirectory directory,
-            Optional<Snapshot> start,
+            Optional<StoredSnapshot> start,
             LogContent log,
             @Nullable BackendSnapshot stored)
             throws IOException, CommandException {
         NewCluster cluster = NewCluster.of(
                 NAME, NAME + "=" + PEER_URL, PEER_URL, UUID.randomUUID().toString());
         EditedDatabase database = new EditedDatabase(stored);
-        Optional<Snapshot> snapshot = Optional.empty();
+        Optional<NewDirectory.Start> snapshot = Optional.empty();
         if (start.isPresent()) {
             V2Store tree = source.v2Stores().recover(start.get().data());
             cluster.writeTo(tree);
             database.replaceMembers(cluster);
             SnapshotMetadata at = new SnapshotMetadata(
                     cluster.confState(), start.get().index(), start.get().term());
-            snapshot = Optional.of(new Snapshot(at, tree.save()));
+            snapshot = Optional.of(new NewDirectory.Start(at, tree.snapshot()));
         } else {
             database.clearMembers();
         }

@@ -1,7 +1,7 @@
 package dev.quoin.ctl.etcdutl;
 
 import dev.quoin.api.raft.Entry;
-import dev.quoin.api.raft.Snapshot;
+import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.wal.WriteAheadLog;
@@ -28,8 +28,8 @@ final class CheckV2StoreCommand extends OfflineCommand {
         OfflineMember member = directories.member();
         StoppedMember.requireLog(member);
         StoppedMember.requireStopped(member);
-        Optional<Snapshot> snapshot =
-                member.snapshots().newest(member.snapDirectory(), member.logs().marks(member.walDirectory()));
+        Optional<StoredSnapshot> snapshot = member.snapshots()
+                .newestStored(member.snapDirectory(), member.logs().marks(member.walDirectory()));
         boolean inTree = snapshot.isPresent()
                 && hasData(member.v2Stores().recover(snapshot.get().data()));
         boolean inLog = false;

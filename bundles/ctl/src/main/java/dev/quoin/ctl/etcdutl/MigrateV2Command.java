@@ -4,7 +4,7 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.EntryType;
-import dev.quoin.api.raft.Snapshot;
+import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Node;
 import dev.quoin.api.v2store.V2Store;
@@ -58,7 +58,7 @@ final class MigrateV2Command extends OfflineCommand {
         }
         OfflineMember member = directories.member();
         try (StoppedMember stopped = StoppedMember.open(member)) {
-            Optional<Snapshot> snapshot = stopped.snapshot();
+            Optional<StoredSnapshot> snapshot = stopped.snapshot();
             V2Store tree = snapshot.isPresent()
                     ? member.v2Stores().recover(snapshot.get().data())
                     : member.v2Stores().create();

@@ -1,8 +1,9 @@
 package dev.quoin.ctl.etcdutl;
 
+import dev.quoin.api.env.ByteSource;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.raft.HardState;
-import dev.quoin.api.raft.Snapshot;
+import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.wal.LogContent;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WriteAheadLog;
@@ -56,20 +57,29 @@ final class NewDirectory implements AutoCloseable {
         database.write(member, snapDirectory().resolve("db"), progress);
     }
 
+    /** The snapshot that a new directory starts from, with its v2 tree as JSON. */
+    record Start(SnapshotMetadata point, ByteSource tree) {}
+
     /** Writes the WAL and the snapshot; the entries either end at the snapshot or follow it. */
-    void writeLog(LogContent content, Optional<Snapshot> snapshot) throws IOException {
+    void writeLog(LogContent content, Optional<Start> snapshot) throws IOException {
         disk.createDirectories(parent(walPart));
         try (WriteAheadLog log = member.logs().create(walPart, content.metadata())) {
-            long index = snapshot.map(Snapshot::index).orElse(0L);
+            long index = snapshot.map(start -> start.point().index()).orElse(0L);
             log.save(
                     HardState.EMPTY,
                     content.entries().stream()
                             .filter(entry -> entry.index() <= index)
                             .toList());
             if (snapshot.isPresent()) {
-                member.snapshots().save(snapDirectory(), snapshot.get());
+                member.snapshots()
+                        .save(
+                                snapDirectory(),
+                                snapshot.get().point(),
+                                snapshot.get().tree());
                 log.saveMark(new SnapshotMark(
-                        index, snapshot.get().term(), snapshot.get().metadata().confState()));
+                        index,
+                        snapshot.get().point().term(),
+                        snapshot.get().point().confState()));
             }
             log.save(
                     content.hardState(),

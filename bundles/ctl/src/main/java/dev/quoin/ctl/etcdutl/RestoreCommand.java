@@ -3,7 +3,6 @@ package dev.quoin.ctl.etcdutl;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.HardState;
-import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.wal.LogContent;
@@ -140,7 +139,8 @@ final class RestoreCommand extends OfflineCommand {
         V2Store tree = member.v2Stores().create();
         cluster.writeTo(tree);
         HardState hardState = new HardState(1, cluster.confState().voters().get(0), index);
-        Snapshot snapshot = new Snapshot(new SnapshotMetadata(cluster.confState(), index, 1), tree.save());
+        NewDirectory.Start snapshot =
+                new NewDirectory.Start(new SnapshotMetadata(cluster.confState(), index, 1), tree.snapshot());
         try (NewDirectory directory = new NewDirectory(member)) {
             directory.begin();
             directory.writeDatabase(database, progress);

@@ -4,7 +4,7 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
-import dev.quoin.api.raft.Snapshot;
+import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.api.wal.LogContent;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WriteAheadLog;
@@ -19,11 +19,12 @@ import org.jspecify.annotations.Nullable;
 /** The log and database of a member that is not running, etcd's or Quoin's. The WAL is locked until it is closed. */
 final class StoppedMember implements AutoCloseable {
     private final OfflineMember member;
-    private final Optional<Snapshot> snapshot;
+    private final Optional<StoredSnapshot> snapshot;
     private final WriteAheadLog log;
     private final StoredState state;
 
-    private StoppedMember(OfflineMember member, Optional<Snapshot> snapshot, WriteAheadLog log, StoredState state) {
+    private StoppedMember(
+            OfflineMember member, Optional<StoredSnapshot> snapshot, WriteAheadLog log, StoredState state) {
         this.member = member;
         this.snapshot = snapshot;
         this.log = log;
@@ -37,9 +38,9 @@ final class StoppedMember implements AutoCloseable {
         List<SnapshotMark> marks = member.logs().marks(member.walDirectory());
         boolean quoin = Databases.isQuoin(member);
         boolean inMemory = quoin && !member.backend().durable(snap);
-        Optional<Snapshot> start = inMemory
+        Optional<StoredSnapshot> start = inMemory
                 ? StoredState.newestWithCheckpoint(member.disk(), member.snapshots(), snap, marks)
-                : member.snapshots().newest(snap, marks);
+                : member.snapshots().newestStored(snap, marks);
         WriteAheadLog log = member.logs().open(member.walDirectory(), mark(start));
         try {
             StoredState state;
@@ -75,12 +76,12 @@ final class StoppedMember implements AutoCloseable {
         return new CommandException(member.dataDirectory() + " is in use by a running member: stop it first");
     }
 
-    static SnapshotMark mark(Optional<Snapshot> snapshot) {
+    static SnapshotMark mark(Optional<StoredSnapshot> snapshot) {
         return snapshot.map(at -> new SnapshotMark(at.index(), at.term(), null)).orElse(SnapshotMark.NONE);
     }
 
     /** The snapshot that the log is read from. */
-    Optional<Snapshot> snapshot() {
+    Optional<StoredSnapshot> snapshot() {
         return snapshot;
     }
 

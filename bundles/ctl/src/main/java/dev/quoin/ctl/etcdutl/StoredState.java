@@ -5,9 +5,9 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.env.Disk;
-import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.SnapshotFiles;
+import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.ctl.CommandException;
 import java.io.IOException;
@@ -37,7 +37,7 @@ record StoredState(
     private static final byte[] IMPORTING = "importing".getBytes(StandardCharsets.UTF_8);
 
     /** From a backend on disk, which must not be behind the newest snapshot. */
-    static StoredState ofStore(ActiveBackend backend, Path snap, Optional<Snapshot> newest)
+    static StoredState ofStore(ActiveBackend backend, Path snap, Optional<StoredSnapshot> newest)
             throws IOException, CommandException {
         StateStore store = backend.open(snap);
         boolean good = false;
@@ -46,7 +46,7 @@ record StoredState(
                 throw new CommandException("the backend is incomplete: start the member once to finish its import");
             }
             long index = index(store.get(Bucket.META, INDEX_KEY));
-            long needed = newest.map(Snapshot::index).orElse(0L);
+            long needed = newest.map(StoredSnapshot::index).orElse(0L);
             if (index < needed) {
                 throw new CommandException("the backend ends at index " + index + ", before the newest snapshot at "
                         + needed + ": start the member once to rebuild it");
@@ -62,19 +62,20 @@ record StoredState(
     }
 
     /** From what a backend in memory leaves on disk: the checkpoint of a snapshot, or the log alone. */
-    static StoredState ofCheckpoint(Disk disk, DatabaseImages images, Path snap, Optional<Snapshot> start)
+    static StoredState ofCheckpoint(Disk disk, DatabaseImages images, Path snap, Optional<StoredSnapshot> start)
             throws IOException {
         Path file = checkpoint(snap, start);
         return new StoredState(start.isEmpty() && !disk.exists(file) ? null : images.read(file), null);
     }
 
     /** The checkpoint of a snapshot; without one, that of index 0, to which the whole log is applied. */
-    static Path checkpoint(Path snap, Optional<Snapshot> start) {
-        return snap.resolve(String.format("%016x", start.map(Snapshot::index).orElse(0L)) + CHECKPOINT);
+    static Path checkpoint(Path snap, Optional<StoredSnapshot> start) {
+        return snap.resolve(
+                String.format("%016x", start.map(StoredSnapshot::index).orElse(0L)) + CHECKPOINT);
     }
 
     /** The newest snapshot that has a checkpoint; none where the log holds the whole history. */
-    static Optional<Snapshot> newestWithCheckpoint(
+    static Optional<StoredSnapshot> newestWithCheckpoint(
             Disk disk, SnapshotFiles snapshots, Path snap, List<SnapshotMark> marks)
             throws IOException, CommandException {
         Set<Long> indexes = new HashSet<>();
@@ -83,7 +84,7 @@ record StoredState(
                 indexes.add(Long.parseUnsignedLong(name.substring(0, INDEX_DIGITS), 16));
             }
         }
-        Optional<Snapshot> newest = snapshots.newest(
+        Optional<StoredSnapshot> newest = snapshots.newestStored(
                 snap,
                 marks.stream().filter(mark -> indexes.contains(mark.index())).toList());
         if (newest.isEmpty() && !SnapshotMark.wholeHistory(marks)) {

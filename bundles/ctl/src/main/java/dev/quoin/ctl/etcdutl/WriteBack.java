@@ -4,11 +4,11 @@ import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
-import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.snapshot.DatabaseImage;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.SnapshotFiles;
+import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.api.wal.LogContent;
 import dev.quoin.api.wal.SnapshotMark;
@@ -81,8 +81,9 @@ final class WriteBack {
         }
         List<SnapshotMark> marks = logs.marks(wal);
         boolean onDisk = backend.durable(snap);
-        Optional<Snapshot> start =
-                onDisk ? snapshots.newest(snap, marks) : StoredState.newestWithCheckpoint(disk, snapshots, snap, marks);
+        Optional<StoredSnapshot> start = onDisk
+                ? snapshots.newestStored(snap, marks)
+                : StoredState.newestWithCheckpoint(disk, snapshots, snap, marks);
         try (WriteAheadLog log = logs.open(wal, mark(start))) {
             String done;
             try (StoredState state = onDisk
@@ -98,7 +99,7 @@ final class WriteBack {
         }
     }
 
-    private String writeBack(StoredState state, Optional<Snapshot> start, LogContent content)
+    private String writeBack(StoredState state, Optional<StoredSnapshot> start, LogContent content)
             throws IOException, CommandException {
         ClusterVersion version = version(state, start, content);
         if (target != null && target.compareTo(version) < 0) {
@@ -118,12 +119,12 @@ final class WriteBack {
                         + then;
     }
 
-    private static SnapshotMark mark(Optional<Snapshot> start) {
-        SnapshotMetadata at = start.map(Snapshot::metadata).orElse(SnapshotMetadata.EMPTY);
+    private static SnapshotMark mark(Optional<StoredSnapshot> start) {
+        SnapshotMetadata at = start.map(StoredSnapshot::metadata).orElse(SnapshotMetadata.EMPTY);
         return new SnapshotMark(at.index(), at.term(), null);
     }
 
-    private ClusterVersion version(StoredState state, Optional<Snapshot> start, LogContent content)
+    private ClusterVersion version(StoredState state, Optional<StoredSnapshot> start, LogContent content)
             throws IOException, CommandException {
         HighestVersion highest = new HighestVersion();
         if (start.isPresent()) {
@@ -136,7 +137,7 @@ final class WriteBack {
         return highest.get();
     }
 
-    private long writeDatabase(StoredState state, Optional<Snapshot> start) throws IOException {
+    private long writeDatabase(StoredState state, Optional<StoredSnapshot> start) throws IOException {
         BackendSnapshot database = state.database();
         Path unfinished = snap.resolve(UNFINISHED);
         long size = 0;
@@ -149,7 +150,7 @@ final class WriteBack {
                 file.sync();
             }
         }
-        setAsideSnapshotsAfter(start.map(Snapshot::index).orElse(0L));
+        setAsideSnapshotsAfter(start.map(StoredSnapshot::index).orElse(0L));
         if (database == null) {
             disk.delete(snap.resolve(DATABASE));
         } else {

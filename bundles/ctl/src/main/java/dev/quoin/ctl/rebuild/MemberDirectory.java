@@ -1,7 +1,7 @@
 package dev.quoin.ctl.rebuild;
 
 import dev.quoin.api.env.Disk;
-import dev.quoin.api.raft.Snapshot;
+import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.ctl.offline.OfflineMember;
 import dev.quoin.rpc.etcdserverpb.Metadata;
 import java.io.IOException;
@@ -54,8 +54,8 @@ final class MemberDirectory {
     /** The index that a database must have reached. */
     long newestSnapshot() throws IOException {
         return offline.snapshots()
-                .newest(snap, offline.logs().marks(wal))
-                .map(Snapshot::index)
+                .newestStored(snap, offline.logs().marks(wal))
+                .map(StoredSnapshot::index)
                 .orElse(0L);
     }
 

@@ -1,65 +1,91 @@
 package dev.quoin.peer.snapshot;
 
+import dev.quoin.api.env.StoredBytes;
 import dev.quoin.api.raft.Message;
-import dev.quoin.peer.wire.FrameDecoder;
 import dev.quoin.peer.wire.MessageForm;
+import dev.quoin.rpc.wire.FieldStream;
 import dev.quoin.rpc.wire.MalformedMessageException;
+import dev.quoin.rpc.wire.Varint;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
 
-/** The message in front of a database, behind its length of eight bytes. Memory grows with what has come. */
+/** The message in front of a database, behind its length of eight bytes. Its snapshot's data goes to the receiver as it comes. */
 final class Envelope {
-    private byte[] bytes = new byte[1 << 12];
-    private int size;
-    private @Nullable Message message;
+    /** Four times what the v2 store's quota allows by default. */
+    private static final long BYTES_MAX = 4L << 30;
 
-    /** Takes what belongs to it, and gives how much that was. */
-    int add(byte[] part) throws MalformedMessageException {
-        int used = fill(part, 0, Long.BYTES);
-        if (size < Long.BYTES) {
-            return used;
-        }
-        long length = ByteBuffer.wrap(bytes).getLong();
-        if (length < 0 || length > FrameDecoder.FRAME_BYTES_MAX) {
-            throw new MalformedMessageException("message of " + Long.toUnsignedString(length) + " bytes is too large");
-        }
-        int end = Long.BYTES + (int) length;
-        used = fill(part, used, end);
-        if (size == end) {
-            message = MessageForm.decode(bytes, Long.BYTES, end);
-            bytes = new byte[0];
-        }
-        return used;
+    /** All of the message but the data. */
+    private static final int SMALL_FIELDS_BYTES_MAX = 1 << 20;
+
+    private static final int SNAPSHOT = 9 << 3 | 2;
+    private static final int DATA = 1 << 3 | 2;
+
+    /** Keeps a snapshot's data, reading it to its end. */
+    interface Keeper {
+        StoredBytes keep(InputStream data) throws IOException;
     }
 
-    /** The message once it is complete. */
-    @Nullable
-    Message message() {
-        return message;
+    private final Keeper keeper;
+    private StoredBytes data = StoredBytes.of(new byte[0]);
+    private long size;
+
+    Envelope(Keeper keeper) {
+        this.keeper = keeper;
     }
 
-    /** Whether nothing of the part that is being read has come: its length, or the message. */
-    boolean isBetween() {
-        return size == 0 || size == Long.BYTES;
-    }
-
-    /** Bytes that the message took. */
-    int size() {
-        return Math.max(size - Long.BYTES, 0);
-    }
-
-    /** Copies from the part until so many bytes are there, and gives where it got to. */
-    private int fill(byte[] part, int from, int wanted) {
-        int count = Math.min(part.length - from, wanted - size);
-        if (count <= 0) {
-            return from;
+    /** Reads the message, without its snapshot's data. The texts of an early end are etcd's. */
+    Message read(InputStream body) throws IOException {
+        byte[] length = body.readNBytes(Long.BYTES);
+        if (length.length < Long.BYTES) {
+            throw new MalformedMessageException(length.length == 0 ? "EOF" : "unexpected EOF");
         }
-        if (size + count > bytes.length) {
-            bytes = Arrays.copyOf(bytes, Math.max(size + count, (int) Math.min(2L * bytes.length, wanted)));
+        size = ByteBuffer.wrap(length).getLong();
+        if (size < 0 || size > BYTES_MAX) {
+            throw new MalformedMessageException("message of " + Long.toUnsignedString(size) + " bytes is too large");
         }
-        System.arraycopy(part, from, bytes, size, count);
-        size += count;
-        return from + count;
+        FieldStream fields = new FieldStream(body, size);
+        ByteArrayOutputStream message = new ByteArrayOutputStream();
+        try {
+            while (fields.remaining() > 0) {
+                int tag = fields.tag();
+                if (tag == SNAPSHOT) {
+                    copySnapshot(fields.nested(), message);
+                } else {
+                    fields.copy(tag, message, SMALL_FIELDS_BYTES_MAX);
+                }
+            }
+        } catch (MalformedMessageException e) {
+            throw fields.remaining() == size ? new MalformedMessageException("EOF") : e;
+        }
+        return MessageForm.decode(message.toByteArray(), 0, message.size());
+    }
+
+    private void copySnapshot(FieldStream fields, ByteArrayOutputStream message) throws IOException {
+        ByteArrayOutputStream others = new ByteArrayOutputStream();
+        while (fields.remaining() > 0) {
+            int tag = fields.tag();
+            if (tag == DATA) {
+                data.discard();
+                data = keeper.keep(fields.nested());
+            } else {
+                fields.copy(tag, others, SMALL_FIELDS_BYTES_MAX - message.size());
+            }
+        }
+        byte[] length = new byte[Varint.size(others.size())];
+        message.write(SNAPSHOT);
+        message.write(length, 0, Varint.put(length, 0, others.size()));
+        others.writeTo(message);
+    }
+
+    /** The snapshot's data, as far as it has been read. */
+    StoredBytes data() {
+        return data;
+    }
+
+    /** Bytes that the message takes. */
+    long size() {
+        return size;
     }
 }

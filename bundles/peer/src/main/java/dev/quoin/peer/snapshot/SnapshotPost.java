@@ -1,6 +1,7 @@
 package dev.quoin.peer.snapshot;
 
 import dev.quoin.api.endpoint.MemberUrl;
+import dev.quoin.api.env.ByteSource;
 import dev.quoin.api.peer.LocalPeer;
 import dev.quoin.api.peer.SnapshotCargo;
 import dev.quoin.api.raft.Message;
@@ -16,8 +17,10 @@ import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +37,7 @@ final class SnapshotPost {
     private static final int ANSWER_SECONDS_MAX = 300;
 
     private static final int ANSWER_BYTES_MAX = 64 << 10;
+    private static final int BUFFER_BYTES = 64 << 10;
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final LocalPeer local;
@@ -51,7 +55,7 @@ final class SnapshotPost {
 
     /** Why it was not taken; null if it was. */
     @Nullable
-    String run(Message message, SnapshotCargo cargo) throws IOException {
+    String run(Message message, ByteSource data, SnapshotCargo cargo) throws IOException {
         Channel connected = await(dialer.dial(url, 1_000 + local.electionMillis()), 2 * ANSWER_SECONDS_MAX);
         channel = connected;
         CompletableFuture<Answer> answer = new CompletableFuture<>();
@@ -63,7 +67,7 @@ final class SnapshotPost {
             connected.pipeline().addLast(body.writability(), new AnswerHandler(answer, ANSWER_BYTES_MAX));
             ChannelFuture unused = connected.write(head(cargo.mediaType()));
             try {
-                write(body, message, cargo);
+                write(body, message, data, cargo);
             } catch (IOException e) {
                 if (!answer.isDone() || answer.isCompletedExceptionally()) {
                     throw e;
@@ -92,11 +96,10 @@ final class SnapshotPost {
         }
     }
 
-    private void write(BodyChannel body, Message message, SnapshotCargo cargo) throws IOException {
-        byte[] bytes = MessageForm.encode(message);
-        ByteBuffer size = ByteBuffer.allocate(Long.BYTES).putLong(bytes.length).flip();
-        body.write(size);
-        body.write(ByteBuffer.wrap(bytes));
+    private void write(BodyChannel body, Message message, ByteSource data, SnapshotCargo cargo) throws IOException {
+        OutputStream envelope = new BufferedOutputStream(Channels.newOutputStream(body), BUFFER_BYTES);
+        MessageForm.write(envelope, message, data);
+        envelope.flush();
         long[] reported = {System.nanoTime()};
         cargo.writeTo(body, written -> {
             long now = System.nanoTime();

@@ -1,6 +1,7 @@
 package dev.quoin.peer.snapshot;
 
 import dev.quoin.api.endpoint.MemberUrl;
+import dev.quoin.api.env.ByteSource;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.peer.LocalPeer;
 import dev.quoin.api.peer.PeerReceiver;
@@ -57,7 +58,7 @@ public final class SnapshotSender {
     }
 
     /** Sends in the background; while another is under way this one ends as not received. */
-    public void send(Message message, SnapshotCargo cargo) {
+    public void send(Message message, ByteSource data, SnapshotCargo cargo) {
         boolean refused;
         synchronized (this) {
             refused = busy || closed;
@@ -69,7 +70,7 @@ public final class SnapshotSender {
                     cargo.close();
                     receiver.snapshotSent(message.to(), false);
                 } else {
-                    run(message, cargo);
+                    run(message, data, cargo);
                 }
             });
         } catch (RejectedExecutionException e) {
@@ -94,7 +95,7 @@ public final class SnapshotSender {
         }
     }
 
-    private void run(Message message, SnapshotCargo cargo) {
+    private void run(Message message, ByteSource data, SnapshotCargo cargo) {
         long begun = means.clock.nanos();
         long bytes = cargo.size();
         MemberUrl url = picker.pick();
@@ -107,7 +108,7 @@ public final class SnapshotSender {
             synchronized (this) {
                 current = closed ? null : post;
             }
-            failure = current == null ? failure : post.run(message, cargo);
+            failure = current == null ? failure : post.run(message, data, cargo);
             if (failure == null) {
                 status.activate();
             } else if (post.status() == PostRefusal.REMOVED) {

@@ -1,5 +1,6 @@
 package dev.quoin.peer.wire;
 
+import dev.quoin.api.env.ByteSource;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.MessageType;
@@ -7,8 +8,12 @@ import dev.quoin.api.raft.Snapshot;
 import dev.quoin.rpc.wire.FieldReader;
 import dev.quoin.rpc.wire.MalformedMessageException;
 import dev.quoin.rpc.wire.Varint;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +32,23 @@ public final class MessageForm {
         byte[] bytes = new byte[size(message, snapshot)];
         put(bytes, 0, message, snapshot);
         return bytes;
+    }
+
+    /** Writes a SNAP message behind its length of eight bytes, with {@code data} as its snapshot's data. */
+    public static void write(OutputStream target, Message message, ByteSource data) throws IOException {
+        long dataSize = data.size();
+        byte[] after = SnapshotForm.afterData(
+                Objects.requireNonNull(message.snapshot()).metadata());
+        byte[] before = SnapshotForm.beforeData(dataSize, after.length);
+        byte[] others = new byte[size(message, before)];
+        int dataAt = put(others, 0, message, before);
+        target.write(ByteBuffer.allocate(Long.BYTES)
+                .putLong(others.length + dataSize + after.length)
+                .array());
+        target.write(others, 0, dataAt);
+        data.writeTo(target);
+        target.write(after);
+        target.write(others, dataAt, others.length - dataAt);
     }
 
     /** Appends a message behind its length of eight bytes. */
@@ -59,7 +81,8 @@ public final class MessageForm {
         return context == 0 ? size : size + 1 + Varint.size(context) + context;
     }
 
-    private static void put(byte[] target, int from, Message message, byte[] snapshot) {
+    /** Returns where the bytes of {@code snapshot} end. */
+    private static int put(byte[] target, int from, Message message, byte[] snapshot) {
         int at = number(target, from, 1, message.type().number());
         at = number(target, at, 2, message.to());
         at = number(target, at, 3, message.from());
@@ -75,7 +98,8 @@ public final class MessageForm {
         }
         at = number(target, at, 8, message.commit());
         System.arraycopy(snapshot, 0, target, at, snapshot.length);
-        at = number(target, at + snapshot.length, 10, message.reject() ? 1 : 0);
+        int snapshotEnd = at + snapshot.length;
+        at = number(target, snapshotEnd, 10, message.reject() ? 1 : 0);
         at = number(target, at, 11, message.rejectHint());
         byte[] context = message.context();
         if (context.length > 0) {
@@ -83,6 +107,7 @@ public final class MessageForm {
             at = Varint.put(target, at + 1, context.length);
             System.arraycopy(context, 0, target, at, context.length);
         }
+        return snapshotEnd;
     }
 
     private static int number(byte[] target, int at, int number, long value) {

@@ -6,6 +6,7 @@ import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.rpc.wire.FieldReader;
 import dev.quoin.rpc.wire.MalformedMessageException;
 import dev.quoin.rpc.wire.Varint;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,30 @@ final class SnapshotForm {
     }
 
     private static byte[] encode(Snapshot snapshot) {
-        SnapshotMetadata metadata = snapshot.metadata();
+        byte[] after = afterData(snapshot.metadata());
+        byte[] data = snapshot.data();
+        byte[] before = beforeData(data.length, after.length);
+        return ByteBuffer.allocate(before.length + data.length + after.length)
+                .put(before)
+                .put(data)
+                .put(after)
+                .array();
+    }
+
+    /** The field up to the first byte of the snapshot's data. */
+    static byte[] beforeData(long dataSize, int afterSize) {
+        int dataHeadSize = dataSize == 0 ? 0 : 1 + Varint.size(dataSize);
+        long size = dataHeadSize + dataSize + afterSize;
+        byte[] target = new byte[1 + Varint.size(size) + dataHeadSize];
+        int at = head(target, 0, 9, size);
+        if (dataSize > 0) {
+            head(target, at, 1, dataSize);
+        }
+        return target;
+    }
+
+    /** The rest of the field after the snapshot's data. */
+    static byte[] afterData(SnapshotMetadata metadata) {
         ConfState state = metadata.confState();
         int stateSize = size(state.voters())
                 + size(state.learners())
@@ -37,17 +61,8 @@ final class SnapshotForm {
                 + 2
                 + Varint.size(metadata.index())
                 + Varint.size(metadata.term());
-        byte[] data = snapshot.data();
-        int dataSize = data.length == 0 ? 0 : 1 + Varint.size(data.length) + data.length;
-        int size = dataSize + 1 + Varint.size(metadataSize) + metadataSize;
-        byte[] target = new byte[1 + Varint.size(size) + size];
-        int at = head(target, 0, 9, size);
-        if (data.length > 0) {
-            at = head(target, at, 1, data.length);
-            System.arraycopy(data, 0, target, at, data.length);
-            at += data.length;
-        }
-        at = head(target, at, 2, metadataSize);
+        byte[] target = new byte[1 + Varint.size(metadataSize) + metadataSize];
+        int at = head(target, 0, 2, metadataSize);
         at = head(target, at, 1, stateSize);
         at = ids(target, at, 1, state.voters());
         at = ids(target, at, 2, state.learners());
@@ -127,7 +142,7 @@ final class SnapshotForm {
         return position;
     }
 
-    private static int head(byte[] target, int at, int number, int length) {
+    private static int head(byte[] target, int at, int number, long length) {
         target[at] = (byte) (number << 3 | 2);
         return Varint.put(target, at + 1, length);
     }
