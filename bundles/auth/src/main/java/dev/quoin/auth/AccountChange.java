@@ -38,6 +38,7 @@ final class AccountChange {
     private final boolean from35;
     private final Map<String, User> users;
     private final Map<String, Role> roles;
+    private long heapBytes;
 
     AccountChange(Accounts before, StoreTxn txn, Passwords passwords, CompatibilityLevel rules) {
         this.before = before;
@@ -46,6 +47,7 @@ final class AccountChange {
         this.from35 = rules.atLeast(CompatibilityLevel.V3_5);
         this.users = new HashMap<>(before.userRecords());
         this.roles = new HashMap<>(before.roleRecords());
+        this.heapBytes = before.heapBytes();
     }
 
     /** The accounts after the entry. Nothing is written where it throws. */
@@ -88,7 +90,7 @@ final class AccountChange {
         require(root.getRolesList().contains(AuthState.ROOT), EtcdError.ROOT_ROLE_NOT_GRANTED);
         AuthBuckets.putEnabled(txn, true);
         LOG.info("enabled authentication");
-        return new Accounts(true, before.revision(), users, roles);
+        return new Accounts(true, before.revision(), users, roles, heapBytes);
     }
 
     private Accounts disable() {
@@ -98,7 +100,7 @@ final class AccountChange {
         AuthBuckets.putEnabled(txn, false);
         AuthBuckets.putRevision(txn, before.revision() + 1);
         LOG.info("disabled authentication");
-        return new Accounts(false, before.revision() + 1, users, roles);
+        return new Accounts(false, before.revision() + 1, users, roles, heapBytes);
     }
 
     private Accounts addUser(AuthUserAddRequest request) throws MemberException {
@@ -117,7 +119,7 @@ final class AccountChange {
     private Accounts deleteUser(String name) throws MemberException {
         keepRoot(name.equals(AuthState.ROOT));
         AuthBuckets.delete(txn, user(name));
-        users.remove(name);
+        heapBytes -= AccountSizes.of(users.remove(name));
         LOG.atInfo().addKeyValue("user-name", name).log("deleted a user");
         return nextRevision();
     }
@@ -190,7 +192,7 @@ final class AccountChange {
     private Accounts deleteRole(String name) throws MemberException {
         keepRoot(name.equals(AuthState.ROOT));
         AuthBuckets.delete(txn, role(name));
-        roles.remove(name);
+        heapBytes -= AccountSizes.of(roles.remove(name));
         before.userRecords().forEach((userName, user) -> {
             if (user.getRolesList().contains(name)) {
                 put(userName, without(user, name));
@@ -268,19 +270,19 @@ final class AccountChange {
 
     private void put(String name, User.Builder builder) {
         User user = builder.build();
-        users.put(name, user);
+        heapBytes += AccountSizes.of(user) - AccountSizes.of(users.put(name, user));
         AuthBuckets.put(txn, user);
     }
 
     private void put(String name, Role.Builder builder) {
         Role role = builder.build();
-        roles.put(name, role);
+        heapBytes += AccountSizes.of(role) - AccountSizes.of(roles.put(name, role));
         AuthBuckets.put(txn, role);
     }
 
     private Accounts nextRevision() {
         AuthBuckets.putRevision(txn, before.revision() + 1);
-        return new Accounts(before.enabled(), before.revision() + 1, users, roles);
+        return new Accounts(before.enabled(), before.revision() + 1, users, roles, heapBytes);
     }
 
     private void keepRoot(boolean removesRoot) throws MemberException {

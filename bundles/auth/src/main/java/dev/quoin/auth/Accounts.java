@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** An immutable set of users and roles. A user's permissions are merged when they are first needed. */
+/** An immutable set of users and roles. A role's permissions are merged when they are first needed. */
 final class Accounts implements AuthState {
     /** The order of the names' UTF-8 bytes, which is how etcd sorts them. */
     static final Comparator<String> NAME_ORDER = (a, b) -> Arrays.compareUnsigned(a.getBytes(UTF_8), b.getBytes(UTF_8));
@@ -24,14 +24,16 @@ final class Accounts implements AuthState {
     private final long revision;
     private final Map<String, User> users;
     private final Map<String, Role> roles;
+    private final long heapBytes;
     private final Map<String, KeyPermissions> merged = new ConcurrentHashMap<>();
 
     /** The maps must not be changed afterwards. */
-    Accounts(boolean enabled, long revision, Map<String, User> users, Map<String, Role> roles) {
+    Accounts(boolean enabled, long revision, Map<String, User> users, Map<String, Role> roles, long heapBytes) {
         this.enabled = enabled;
         this.revision = revision;
         this.users = users;
         this.roles = roles;
+        this.heapBytes = heapBytes;
     }
 
     Map<String, User> userRecords() {
@@ -76,29 +78,34 @@ final class Accounts implements AuthState {
 
     @Override
     public boolean mayRead(String user, ByteString key, ByteString rangeEnd) {
-        return permissions(user).coversRead(key, rangeEnd);
+        return KeyPermissions.coverRead(permissions(user), key, rangeEnd);
     }
 
     @Override
     public boolean mayWrite(String user, ByteString key, ByteString rangeEnd) {
-        return permissions(user).coversWrite(key, rangeEnd);
+        return KeyPermissions.coverWrite(permissions(user), key, rangeEnd);
     }
 
-    private KeyPermissions permissions(String name) {
-        KeyPermissions known = merged.get(name);
-        if (known != null) {
-            return known;
+    @Override
+    public long heapBytes() {
+        return heapBytes;
+    }
+
+    /** Merged for each role and not for each user, so that memory does not grow with users times permissions. */
+    private List<KeyPermissions> permissions(String name) {
+        List<String> granted =
+                users.getOrDefault(name, User.getDefaultInstance()).getRolesList();
+        List<KeyPermissions> all = new ArrayList<>(granted.size());
+        for (String roleName : granted) {
+            KeyPermissions known = merged.get(roleName);
+            Role role = known == null ? roles.get(roleName) : null;
+            if (role != null) {
+                known = merged.computeIfAbsent(roleName, unused -> new KeyPermissions(role.getKeyPermissionList()));
+            }
+            if (known != null) {
+                all.add(known);
+            }
         }
-        List<Permission> all = new ArrayList<>();
-        User user = users.get(name);
-        if (user == null) {
-            return new KeyPermissions(all);
-        }
-        for (String role : user.getRolesList()) {
-            all.addAll(roles.getOrDefault(role, Role.getDefaultInstance()).getKeyPermissionList());
-        }
-        KeyPermissions permissions = new KeyPermissions(all);
-        merged.put(name, permissions);
-        return permissions;
+        return all;
     }
 }

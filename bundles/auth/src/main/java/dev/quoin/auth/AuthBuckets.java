@@ -41,7 +41,11 @@ final class AuthBuckets {
                     Arrays.equals(pinned.get(Bucket.AUTH, ENABLED), new byte[] {1}),
                     revision == null ? 1 : Math.max(1, ByteBuffer.wrap(revision).getLong()),
                     users,
-                    roles);
+                    roles,
+                    users.values().stream().mapToLong(AccountSizes::of).sum()
+                            + roles.values().stream()
+                                    .mapToLong(AccountSizes::of)
+                                    .sum());
         } catch (InvalidProtocolBufferException e) {
             throw new IOException("a stored user or role cannot be read: " + e.getMessage(), e);
         }

@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The keys that a list of permissions covers. Adjacent and overlapping permissions add up. Immutable. */
+/** The keys that the permissions of a role cover. Adjacent and overlapping permissions add up. Immutable. */
 final class KeyPermissions {
     static final Comparator<ByteString> KEY_ORDER = ByteString.unsignedLexicographicalComparator();
 
@@ -30,12 +31,14 @@ final class KeyPermissions {
         writable = merge(permissions, Permission.Type.WRITE);
     }
 
-    boolean coversRead(ByteString key, ByteString rangeEnd) {
-        return covers(readable, key, rangeEnd);
+    /** Whether the roles together cover reading a range. */
+    static boolean coverRead(List<KeyPermissions> roles, ByteString key, ByteString rangeEnd) {
+        return cover(roles, role -> role.readable, key, rangeEnd);
     }
 
-    boolean coversWrite(ByteString key, ByteString rangeEnd) {
-        return covers(writable, key, rangeEnd);
+    /** Whether the roles together cover writing a range. */
+    static boolean coverWrite(List<KeyPermissions> roles, ByteString key, ByteString rangeEnd) {
+        return cover(roles, role -> role.writable, key, rangeEnd);
     }
 
     /** Whether a permission names at least one key. etcd 3.4 also stores those that do not; they grant nothing. */
@@ -46,16 +49,35 @@ final class KeyPermissions {
     }
 
     /** As in etcd, a range that ends at or before its first key needs the permission for that key. */
-    private static boolean covers(NavigableMap<ByteString, Span> spans, ByteString key, ByteString rangeEnd) {
-        Map.Entry<ByteString, Span> floor = spans.floorEntry(key);
-        if (floor == null) {
-            return false;
+    private static boolean cover(
+            List<KeyPermissions> roles,
+            Function<KeyPermissions, NavigableMap<ByteString, Span>> access,
+            ByteString key,
+            ByteString rangeEnd) {
+        // All keys from the first up to this one, exclusive, are covered.
+        ByteString reached = key;
+        boolean advanced = true;
+        while (advanced) {
+            advanced = false;
+            for (KeyPermissions role : roles) {
+                Map.Entry<ByteString, Span> floor = access.apply(role).floorEntry(reached);
+                if (floor == null) {
+                    continue;
+                }
+                ByteString end = floor.getValue().end();
+                if (end == null) {
+                    return true;
+                }
+                if (KEY_ORDER.compare(reached, end) < 0) {
+                    if (!rangeEnd.equals(ZERO) && KEY_ORDER.compare(rangeEnd, end) <= 0) {
+                        return true;
+                    }
+                    reached = end;
+                    advanced = true;
+                }
+            }
         }
-        ByteString end = floor.getValue().end();
-        if (end == null) {
-            return true;
-        }
-        return KEY_ORDER.compare(key, end) < 0 && !rangeEnd.equals(ZERO) && KEY_ORDER.compare(rangeEnd, end) <= 0;
+        return false;
     }
 
     private static NavigableMap<ByteString, Span> merge(List<Permission> permissions, Permission.Type access) {

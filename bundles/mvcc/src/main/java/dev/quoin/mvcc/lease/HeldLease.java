@@ -32,7 +32,10 @@ final class HeldLease {
 
     long expiryMicros = FOREVER;
 
-    private final Set<ByteString> keys = new HashSet<>();
+    private Set<ByteString> keys = new HashSet<>();
+
+    /** The most keys that the set has held: its table does not shrink. */
+    private int keysMax;
 
     HeldLease(long id, long ttlSeconds, long checkpointSeconds) {
         this.id = id;
@@ -42,10 +45,15 @@ final class HeldLease {
 
     void attach(ByteString key) {
         keys.add(key);
+        keysMax = Math.max(keysMax, keys.size());
     }
 
     void detach(ByteString key) {
         keys.remove(key);
+        if (keys.size() < keysMax / 4) {
+            keys = new HashSet<>(keys);
+            keysMax = keys.size();
+        }
     }
 
     /** A copy, in no order. */
