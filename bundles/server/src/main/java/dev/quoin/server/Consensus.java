@@ -1,5 +1,6 @@
 package dev.quoin.server;
 
+import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.Raft;
 import dev.quoin.api.raft.RaftConfig;
 import dev.quoin.api.raft.RaftStart;
@@ -44,7 +45,7 @@ record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall) {
         DiskStall stall = new DiskStall(parts.clock(), settings.stallMillis());
         LogWriter log = new LogWriter(
                 booted.log(),
-                snapshot -> parts.snapshots().save(directory, snapshot),
+                snapshot -> parts.snapshots().save(directory, snapshot.metadata(), peers.trees.of(snapshot)),
                 stall,
                 snapshotSettings.markWithConfState(),
                 parts.lanes());
@@ -57,6 +58,7 @@ record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall) {
                 checkpoints,
                 log,
                 booted.snapshot(),
+                booted.entries().stream().mapToLong(Entry::size).sum(),
                 peers.sender::keepsLog,
                 failed);
         Raft raft = raft(settings.raft(booted.memberId(), parts.random()), parts.rafts(), booted, snapshots);

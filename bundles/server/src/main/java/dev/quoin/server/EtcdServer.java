@@ -9,7 +9,7 @@ import dev.quoin.server.apply.AuthApplier;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.apply.EntryApplier;
 import dev.quoin.server.apply.Headers;
-import dev.quoin.server.apply.IndexLimit;
+import dev.quoin.server.apply.HeapLimit;
 import dev.quoin.server.apply.Quota;
 import dev.quoin.server.apply.RequestApplier;
 import dev.quoin.server.apply.SlowRequests;
@@ -90,13 +90,13 @@ final class EtcdServer implements AutoCloseable {
         this.consensus = Consensus.open(settings, parts, booted, state, checkpoints, peers, observer::fatal);
         peers.connect(consensus);
         this.headers = new Headers(booted.clusterId(), booted.memberId(), consensus.loop()::term);
-        IndexLimit indexLimit = IndexLimit.of(state::keyValues, state::store);
-        indexLimit.observe(parts.meters());
+        HeapLimit heapLimit = state.heapLimit();
+        heapLimit.observe(parts.meters());
         this.quota = new Quota(
                 options.storage().quotaBytes(),
                 () -> state.membership().appliesFrom(CompatibilityLevel.V3_5),
                 () -> state.store().sizeOnDisk(),
-                indexLimit);
+                heapLimit);
         SlowRequests slow =
                 new SlowRequests(parts.clock(), parts.meters(), options.limits().warningApplyMillis());
         TxnApplier txns = new TxnApplier(

@@ -21,6 +21,7 @@ import dev.quoin.server.snapshot.SnapshotInstall;
 import dev.quoin.server.snapshot.SnapshotReceiver;
 import dev.quoin.server.snapshot.SnapshotSender;
 import dev.quoin.server.snapshot.SnapshotTaker;
+import dev.quoin.server.snapshot.SnapshotTrees;
 import dev.quoin.server.snapshot.StoreFormats;
 import java.io.IOException;
 import java.time.Duration;
@@ -34,10 +35,13 @@ final class PeerPath implements AutoCloseable {
 
     final Peers peers;
     final SnapshotSender sender;
+    final SnapshotTrees trees;
 
     private final MemberOptions options;
     private final MemberParts parts;
-    private final Booted booted;
+    private final long memberId;
+    private final long clusterId;
+    private final @Nullable RemoteCluster joined;
     private final AppendTraffic traffic;
     private final ReplicatedState state;
     private final ReceivedDatabases databases;
@@ -53,7 +57,10 @@ final class PeerPath implements AutoCloseable {
             Peers.Removal removal) {
         this.options = settings.options();
         this.parts = parts;
-        this.booted = booted;
+        // Not all of it: its entries and its tree would stay on the heap for good.
+        this.memberId = booted.memberId();
+        this.clusterId = booted.clusterId();
+        this.joined = booted.remote();
         this.state = state;
         traffic = new AppendTraffic(options.name(), booted.memberId(), parts.clock());
         peers = new Peers(booted.memberId(), state.membership(), removal, traffic);
@@ -62,13 +69,15 @@ final class PeerPath implements AutoCloseable {
                 booted.clusterId(),
                 Duration.ofMillis(options.raft().electionMillis()));
         StoreFormats formats = new StoreFormats(state.membership(), inquiry);
-        sender = new SnapshotSender(peers.transport(), parts.images(), state::store, formats, parts.lanes());
+        trees = new SnapshotTrees(options.directory(), parts.disk());
+        sender = new SnapshotSender(peers.transport(), parts.images(), state::store, formats, trees, parts.lanes());
         databases = new ReceivedDatabases(options.directory(), parts.disk(), parts.images());
         install = new SnapshotInstall(
                 options.directory(),
                 parts,
                 settings.keyValues(),
                 databases,
+                trees,
                 checkpoints,
                 state.current(),
                 state.authorizer().store());
@@ -83,7 +92,7 @@ final class PeerPath implements AutoCloseable {
     /** Connects what comes in with who takes it. Before the lanes start. */
     void connect(Consensus consensus) {
         sender.connect(consensus.loop(), consensus.snapshots()::pin);
-        receiver = new SnapshotReceiver(databases, consensus.loop(), parts.lanes());
+        receiver = new SnapshotReceiver(databases, trees, consensus.loop(), parts.lanes());
         peers.connect(consensus.loop(), sender, receiver);
     }
 
@@ -92,15 +101,14 @@ final class PeerPath implements AutoCloseable {
         PeerTransports transports = parts.peers();
         if (transports != null) {
             LocalPeer local = new LocalPeer(
-                    booted.memberId(),
-                    booted.clusterId(),
+                    memberId,
+                    clusterId,
                     state.membership().versions().own().version().toString(),
                     MIN_CLUSTER_VERSION,
                     options.advertisePeerUrls(),
                     options.raft().electionMillis(),
                     options.streams().readMillis(),
                     options.streams().writeMillis());
-            RemoteCluster joined = booted.remote();
             peers.open(transports, local, joined == null ? List.of() : joined.members());
         }
     }

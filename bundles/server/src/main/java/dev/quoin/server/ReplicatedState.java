@@ -13,6 +13,7 @@ import dev.quoin.api.v2store.V2Store;
 import dev.quoin.server.apply.Alarms;
 import dev.quoin.server.apply.AppliedHashes;
 import dev.quoin.server.apply.AppliedIndex;
+import dev.quoin.server.apply.HeapLimit;
 import dev.quoin.server.auth.AbsentAuthStore;
 import dev.quoin.server.auth.Authorizer;
 import dev.quoin.server.bootstrap.Booted;
@@ -77,6 +78,17 @@ record ReplicatedState(
 
     MvccStore keyValues() {
         return current.get().keyValues();
+    }
+
+    /** A limit for this state in the heap of this process. */
+    HeapLimit heapLimit() {
+        HeapLimit.Parts parts = new HeapLimit.Parts(
+                this::keyValues,
+                () -> store().durable() ? 0 : store().sizeInUse(),
+                this::tree,
+                () -> authorizer.store().state(),
+                alarms);
+        return new HeapLimit(parts, Runtime.getRuntime().maxMemory());
     }
 
     /**

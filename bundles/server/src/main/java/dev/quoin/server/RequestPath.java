@@ -144,6 +144,7 @@ final class RequestPath {
         transfers = new Transfers(
                 loop, membership, connections, ticker, clock, options.raft().heartbeatMillis(), timeoutMillis);
         QuotaCheck room = new QuotaCheck(quota, noSpace);
+        room.guard(proposals);
         keyValues = new AuthorizedKeyValues(
                 gate, new KeyValues(store, proposals, reads, guard, headers, txns, room, workers, slow));
         CaughtUp caughtUp = new CaughtUp(loop, state.applied(), ticker);

@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
  */
 record V2Settings(String enabled, String v3Prefix, long quotaBytes, boolean certificateNames) {
 
-    /** A snapshot holds several copies of the tree for a moment. */
-    private static final int HEAP_SHARE = 16;
+    /** Every snapshot holds the whole tree in one protobuf message. */
+    private static final long DEFAULT_QUOTA_BYTES = 1L << 30;
 
     static V2Settings of(V2Config config) {
         long quota = config.v2$_$quota$_$bytes();
         return new V2Settings(
                 config.enable$_$v2(),
                 config.experimental$_$enable$_$v2v3(),
-                quota > 0 ? quota : Runtime.getRuntime().maxMemory() / HEAP_SHARE,
+                quota > 0 ? quota : DEFAULT_QUOTA_BYTES,
                 config.client$_$cert$_$auth());
     }
 

@@ -9,10 +9,12 @@ import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.authpb.Permission;
+import dev.quoin.rpc.authpb.UserAddOptions;
 import dev.quoin.rpc.etcdserverpb.AuthRoleAddRequest;
 import dev.quoin.rpc.etcdserverpb.AuthRoleGrantPermissionRequest;
 import dev.quoin.rpc.etcdserverpb.AuthUserAddRequest;
 import dev.quoin.rpc.etcdserverpb.AuthUserChangePasswordRequest;
+import dev.quoin.rpc.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.server.auth.Authorizer;
 import java.util.List;
@@ -22,11 +24,11 @@ final class AuthEntries {
     /** Names are database keys; etcd stops on one beyond 32 KiB. */
     static final int NAME_BYTES_MAX = 4_096;
 
-    /** A role is one database value, which every storage engine must be able to hold. */
-    static final int ROLE_BYTES_MAX = 2 << 20;
+    /** A role or a user is one database value, which every storage engine must be able to hold. */
+    static final int RECORD_BYTES_MAX = 2 << 20;
 
     private static final int PASSWORD_BYTES_MAX = 72;
-    private static final int PERMISSION_OVERHEAD_BYTES = 4;
+    private static final int FIELD_OVERHEAD_BYTES = 4;
 
     private final Authorizer authorizer;
     private final CompatibilityLevel level;
@@ -56,6 +58,11 @@ final class AuthEntries {
         if (request instanceof AuthUserAddRequest add) {
             checkName(add.getNameBytes());
             AuthUserAddRequest.Builder entry = add.toBuilder().clearPassword().clearHashedPassword();
+            if (add.hasOptions()) {
+                // The options are stored as they are, and unknown fields take many times their length on the heap.
+                entry.setOptions(UserAddOptions.newBuilder()
+                        .setNoPassword(add.getOptions().getNoPassword()));
+            }
             if (!add.getOptions().getNoPassword()) {
                 entry.setPassword(plain(add.getPassword())).setHashedPassword(hashed(add.getPassword()));
             }
@@ -69,6 +76,8 @@ final class AuthEntries {
         } else if (request instanceof AuthRoleAddRequest add) {
             checkName(add.getNameBytes());
         } else if (request instanceof AuthRoleGrantPermissionRequest grant) {
+            checkGrant(grant);
+        } else if (request instanceof AuthUserGrantRoleRequest grant) {
             checkGrant(grant);
         }
         return request;
@@ -94,6 +103,18 @@ final class AuthEntries {
         }
     }
 
+    private void checkGrant(AuthUserGrantRoleRequest grant) throws MemberException {
+        List<String> held = authorizer.store().state().rolesOf(grant.getUser());
+        long bytes = grant.getRoleBytes().size();
+        for (String role : held == null ? List.<String>of() : held) {
+            bytes += role.getBytes(UTF_8).length + FIELD_OVERHEAD_BYTES;
+        }
+        if (bytes > RECORD_BYTES_MAX) {
+            throw new MemberException(
+                    EtcdError.REQUEST_TOO_LARGE, "the names of a user's roles take at most 2 MiB; use fewer roles");
+        }
+    }
+
     private void checkGrant(AuthRoleGrantPermissionRequest grant) throws MemberException {
         if (!grant.hasPerm()) {
             // etcd 3.4 members panic on such an entry.
@@ -102,9 +123,9 @@ final class AuthEntries {
         List<Permission> held = authorizer.store().state().permissionsOf(grant.getName());
         long bytes = grant.getPerm().getSerializedSize();
         for (Permission permission : held == null ? List.<Permission>of() : held) {
-            bytes += permission.getSerializedSize() + PERMISSION_OVERHEAD_BYTES;
+            bytes += permission.getSerializedSize() + FIELD_OVERHEAD_BYTES;
         }
-        if (bytes > ROLE_BYTES_MAX) {
+        if (bytes > RECORD_BYTES_MAX) {
             throw new MemberException(
                     EtcdError.REQUEST_TOO_LARGE, "a role's permissions take at most 2 MiB; use a further role");
         }

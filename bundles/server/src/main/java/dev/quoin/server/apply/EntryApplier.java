@@ -200,6 +200,9 @@ public final class EntryApplier implements Applier {
             begun = NO_TERM;
         }
         appliedIndex.reached(last.index());
+        if (requests.outgrown()) {
+            events.quotaExceeded(() -> {});
+        }
         for (int i = 0; i < answers.size(); i++) {
             answers.get(i).run();
         }

@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Whether there is room for a write: in the database, by etcd's estimates, and on the heap for the key index. Any thread. */
+/** Whether there is room for a write: in the database, by etcd's estimates, and on the heap. Any thread. */
 public final class Quota {
 
     /** What etcd takes when the quota is given as 0: 2 GiB. */
@@ -20,7 +20,7 @@ public final class Quota {
     private volatile long maxBytes;
     private final BooleanSupplier countsNested;
     private final LongSupplier sizeBytes;
-    private final @Nullable IndexLimit indexLimit;
+    private final @Nullable HeapLimit heapLimit;
 
     /**
      * @param configuredBytes 0 for the default, negative for no quota
@@ -31,13 +31,10 @@ public final class Quota {
         this(configuredBytes, countsNested, sizeBytes, null);
     }
 
-    /** @param indexLimit null for none; it counts also where there is no quota */
+    /** @param heapLimit null for none; it counts also where there is no quota */
     public Quota(
-            long configuredBytes,
-            BooleanSupplier countsNested,
-            LongSupplier sizeBytes,
-            @Nullable IndexLimit indexLimit) {
-        this.indexLimit = indexLimit;
+            long configuredBytes, BooleanSupplier countsNested, LongSupplier sizeBytes, @Nullable HeapLimit heapLimit) {
+        this.heapLimit = heapLimit;
         this.countsNested = countsNested;
         this.sizeBytes = sizeBytes;
         this.maxBytes = inForce(configuredBytes);
@@ -53,9 +50,14 @@ public final class Quota {
         return maxBytes;
     }
 
+    /** The limit for replicated state on the heap, or null for none. */
+    public @Nullable HeapLimit heapLimit() {
+        return heapLimit;
+    }
+
     /** The limit that deletions have to be checked against now, or null where each of them fits. */
-    public @Nullable IndexLimit deletionLimit() {
-        return indexLimit == null || indexLimit.coversEveryDeletion() ? null : indexLimit;
+    public @Nullable HeapLimit deletionLimit() {
+        return heapLimit == null || heapLimit.coversEveryDeletion() ? null : heapLimit;
     }
 
     public boolean admits(PutRequest request) {
@@ -83,7 +85,7 @@ public final class Quota {
         long most = maxBytes;
         return costBytes == 0
                 || ((most < 0 || sizeBytes.getAsLong() + costBytes < most)
-                        && (indexLimit == null || indexLimit.hasRoom()));
+                        && (heapLimit == null || heapLimit.hasRoom()));
     }
 
     private static long cost(PutRequest request) {

@@ -5,6 +5,7 @@ import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.EntryType;
 import dev.quoin.api.v2store.V2Event;
 import dev.quoin.api.v2store.V2Exception;
+import dev.quoin.api.v2store.V2Growth;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.rpc.etcdserverpb.Request;
 import java.io.IOException;
@@ -67,6 +68,14 @@ public final class V2Operations {
         } catch (UnknownEntryException e) {
             throw new IOException(e);
         }
+    }
+
+    /** What a request would add to a tree if it succeeds. */
+    public static V2Growth growth(V2Store tree, Request request) {
+        boolean unique = request.getMethod().equals("POST");
+        return unique || (request.getMethod().equals("PUT") && !request.getRefresh())
+                ? tree.growth(text(request.getPathBytes()), text(request.getValBytes()), unique)
+                : V2Growth.NONE;
     }
 
     static boolean compares(Request request) {

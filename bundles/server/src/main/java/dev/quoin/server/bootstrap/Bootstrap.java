@@ -11,9 +11,9 @@ import dev.quoin.api.raft.BootstrapPeer;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.HardState;
 import dev.quoin.api.raft.LogPosition;
-import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.snapshot.DamagedImageException;
+import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.wal.DamagedLogException;
 import dev.quoin.api.wal.LogContent;
@@ -181,11 +181,11 @@ public final class Bootstrap {
     }
 
     private Booted restart(boolean damaged) throws IOException, BootException {
-        Optional<Snapshot> newest = newestSnapshot();
+        Optional<StoredSnapshot> newest = newestSnapshot();
         StateStore rebuiltByPeer = fetched.takeOver(indexOf(newest));
         StateStore store = rebuiltByPeer == null ? openStore() : rebuiltByPeer;
         try {
-            Optional<Snapshot> start = newest;
+            Optional<StoredSnapshot> start = newest;
             if (rebuiltByPeer != null) {
                 KeptIndex.forget(parts.disk(), directory.keptIndex());
                 tidy(newest);
@@ -210,19 +210,19 @@ public final class Bootstrap {
     }
 
     /** Mostly the snapshot of the newest mark is there, and not all of the log has to be read for older ones. */
-    private Optional<Snapshot> newestSnapshot() throws IOException {
+    private Optional<StoredSnapshot> newestSnapshot() throws IOException {
         Optional<SnapshotMark> mark = parts.logs().newestMark(directory.wal());
         if (mark.isEmpty() || mark.get().index() == 0) {
             return Optional.empty();
         }
-        Optional<Snapshot> newest = parts.snapshots().newest(directory.snap(), List.of(mark.get()));
+        Optional<StoredSnapshot> newest = parts.snapshots().newestStored(directory.snap(), List.of(mark.get()));
         return newest.isPresent()
                 ? newest
-                : parts.snapshots().newest(directory.snap(), parts.logs().marks(directory.wal()));
+                : parts.snapshots().newestStored(directory.snap(), parts.logs().marks(directory.wal()));
     }
 
     /** The store holds what came with the newest snapshot; what came with others was never accepted. */
-    private void tidy(Optional<Snapshot> newest) throws IOException {
+    private void tidy(Optional<StoredSnapshot> newest) throws IOException {
         if (newest.isPresent() && received.has(indexOf(newest))) {
             received.taken(indexOf(newest), checkpoints);
         }
@@ -253,13 +253,13 @@ public final class Bootstrap {
     }
 
     /** A rebuilt store, and where the replay into it begins. */
-    private record Rebuilt(Optional<Snapshot> start, StateStore store) {}
+    private record Rebuilt(Optional<StoredSnapshot> start, StateStore store) {}
 
     /** Each round that ends with a damaged checkpoint leaves one checkpoint less to choose from. */
-    private Rebuilt rebuildFromBest(Optional<Snapshot> newest) throws IOException, BootException {
+    private Rebuilt rebuildFromBest(Optional<StoredSnapshot> newest) throws IOException, BootException {
         List<SnapshotMark> marks = parts.logs().marks(directory.wal());
         while (true) {
-            Optional<Snapshot> source = chooseSource(newest, marks);
+            Optional<StoredSnapshot> source = chooseSource(newest, marks);
             try {
                 return new Rebuilt(source, rebuild(source));
             } catch (DamagedImageException e) {
@@ -275,14 +275,14 @@ public final class Bootstrap {
     }
 
     /** Where a lost backend is rebuilt from: etcd's own database, a checkpoint, or the log alone if it holds all. */
-    private Optional<Snapshot> chooseSource(Optional<Snapshot> newest, List<SnapshotMark> marks)
+    private Optional<StoredSnapshot> chooseSource(Optional<StoredSnapshot> newest, List<SnapshotMark> marks)
             throws IOException, BootException {
         if (received.has(indexOf(newest)) || etcdDatabase.exists()) {
             return newest;
         }
         for (long index : checkpoints.indexes()) {
-            Optional<Snapshot> same = parts.snapshots()
-                    .newest(
+            Optional<StoredSnapshot> same = parts.snapshots()
+                    .newestStored(
                             directory.snap(),
                             marks.stream().filter(mark -> mark.index() == index).toList());
             if (same.isPresent()) {
@@ -299,7 +299,7 @@ public final class Bootstrap {
                         + "snapshot, or, in a cluster, remove this member and add it again with an empty --data-dir");
     }
 
-    private StateStore rebuild(Optional<Snapshot> source) throws IOException, BootException {
+    private StateStore rebuild(Optional<StoredSnapshot> source) throws IOException, BootException {
         parts.backend().discard(directory.snap());
         StateStore store = parts.backend().open(directory.snap());
         try {
@@ -334,8 +334,8 @@ public final class Bootstrap {
         etcdDatabase.setAsideUnneeded();
     }
 
-    private Booted replay(Optional<Snapshot> start, StateStore store) throws IOException, BootException {
-        SnapshotMetadata point = start.map(Snapshot::metadata).orElse(SnapshotMetadata.EMPTY);
+    private Booted replay(Optional<StoredSnapshot> start, StateStore store) throws IOException, BootException {
+        SnapshotMetadata point = start.map(StoredSnapshot::metadata).orElse(SnapshotMetadata.EMPTY);
         V2Store tree = start.isPresent()
                 ? parts.v2stores().recover(start.get().data())
                 : parts.v2stores().create();
@@ -400,7 +400,7 @@ public final class Bootstrap {
         return founding.peers();
     }
 
-    private static long indexOf(Optional<Snapshot> snapshot) {
-        return snapshot.map(Snapshot::index).orElse(0L);
+    private static long indexOf(Optional<StoredSnapshot> snapshot) {
+        return snapshot.map(StoredSnapshot::index).orElse(0L);
     }
 }

@@ -5,10 +5,11 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.StateStore;
+import dev.quoin.api.env.ByteSource;
 import dev.quoin.api.raft.ConfState;
 import dev.quoin.api.raft.Entry;
-import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.raft.SnapshotMetadata;
+import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.wal.DamagedLogException;
 import dev.quoin.api.wal.SalvagedLog;
@@ -64,8 +65,8 @@ final class LogRepair {
     void repair(DamagedLogException damage) throws IOException, BootException {
         LOG.atError().setCause(damage).log("the log is damaged; the member tries to repair it");
         List<SnapshotMark> marks = parts.logs().marks(directory.wal());
-        Optional<Snapshot> start = parts.snapshots().newest(directory.snap(), marks);
-        SnapshotMetadata point = start.map(Snapshot::metadata).orElse(SnapshotMetadata.EMPTY);
+        Optional<StoredSnapshot> start = parts.snapshots().newestStored(directory.snap(), marks);
+        SnapshotMetadata point = start.map(StoredSnapshot::metadata).orElse(SnapshotMetadata.EMPTY);
         SnapshotMark from = new SnapshotMark(point.index(), point.term(), null);
         SalvagedLog found;
         try {
@@ -92,7 +93,7 @@ final class LogRepair {
                     ? parts.v2stores().recover(start.get().data())
                     : parts.v2stores().create();
             members.overlay(tree, point.index(), V2Position.read(store));
-            keep(store, new Snapshot(new SnapshotMetadata(members.confState(), index, mark.term()), tree.save()));
+            keep(store, new SnapshotMetadata(members.confState(), index, mark.term()), tree.snapshot());
             if (owes) {
                 beginOwing(from, mark, found);
             } else {
@@ -136,12 +137,12 @@ final class LogRepair {
     }
 
     /** All that the log is dropped for is durable before: the state, the way to rebuild it, and the snapshot's file. */
-    private void keep(StateStore store, Snapshot snapshot) throws IOException {
+    private void keep(StateStore store, SnapshotMetadata snapshot, ByteSource tree) throws IOException {
         store.commit(Durability.SYNCED);
         try (BackendSnapshot pinned = store.pin()) {
             checkpoints.write(snapshot.index(), pinned);
         }
-        parts.snapshots().save(directory.snap(), snapshot);
+        parts.snapshots().save(directory.snap(), snapshot, tree);
     }
 
     /**

@@ -48,7 +48,7 @@ public final class V2Deprecation {
     }
 
     private static V2Store committed(Booted booted, V2Stores trees) throws IOException {
-        V2Store copy = trees.recover(booted.tree().save());
+        V2Store copy = trees.copy(booted.tree());
         V2Operations.replay(
                 copy,
                 booted.entries().stream()

@@ -24,7 +24,7 @@ public final class ApplyLoop {
      */
     static final int WAITING_MAX = 4_096;
 
-    static final long WAITING_BYTES_MAX = 64L << 20;
+    static final long WAITING_BYTES_MAX = Math.min(64, (Runtime.getRuntime().maxMemory() >> 20) / 8) << 20;
 
     private final SerialExecutor lane;
     private final ReentrantLock applying = new ReentrantLock();

@@ -31,6 +31,8 @@ public final class LogWriter {
     private final AtomicReference<HardState> pending = new AtomicReference<>(HardState.EMPTY);
     private volatile HardState written = HardState.EMPTY;
     private volatile long bytesWritten;
+    private final LogBacklog backlog =
+            new LogBacklog(() -> bytesWritten, Runtime.getRuntime().maxMemory());
 
     /**
      * @param snapshots keeps snapshots from the leader
@@ -48,6 +50,10 @@ public final class LogWriter {
         this.stall = stall;
         this.marksWithConfState = marksWithConfState;
         this.lane = lanes.lane("quoin-wal", () -> {});
+    }
+
+    public LogBacklog backlog() {
+        return backlog;
     }
 
     void start(RaftListener listener) {

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 final class MessageInbox {
 
     private static final int WAITING_MAX = 4_096;
-    private static final long WAITING_BYTES_MAX = 128L << 20;
+    static final long WAITING_BYTES_MAX = Math.min(128, (Runtime.getRuntime().maxMemory() >> 20) / 8) << 20;
 
     private final SerialExecutor lane;
     private final AtomicInteger waiting = new AtomicInteger();
@@ -54,5 +54,17 @@ final class MessageInbox {
             bytes += entry.size();
         }
         return bytes;
+    }
+
+    /**
+     * Whether a message brings entries that there is no room for. Acknowledged, they would be kept until they are applied and
+     * a snapshot covers them. A leader sends them again; a forwarded proposal times out.
+     */
+    static boolean overloads(Message message, ApplyLoop applyLoop, LogBacklog backlog) {
+        return switch (message.type()) {
+            case APP -> !message.entries().isEmpty() && (applyLoop.full() || backlog.full());
+            case PROP -> backlog.full();
+            default -> false;
+        };
     }
 }

@@ -5,7 +5,6 @@ import dev.quoin.api.raft.ConfState;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.HardState;
 import dev.quoin.api.raft.Message;
-import dev.quoin.api.raft.MessageType;
 import dev.quoin.api.raft.ProposalDroppedException;
 import dev.quoin.api.raft.Raft;
 import dev.quoin.api.raft.RaftRole;
@@ -161,13 +160,13 @@ public final class RaftLoop {
         lane.submit(() -> raft.readIndex(context));
     }
 
-    /**
-     * Takes another member's message; false where it was passed over because too much waits. Entries are passed over while
-     * those before them wait to be applied: acknowledged, they would be kept until then, and their leader sends them again.
-     */
+    /** Takes another member's message; false where it was passed over because too much waits. */
     public boolean receive(Message message) {
-        boolean more = message.type() == MessageType.APP && !message.entries().isEmpty();
-        return !(more && applyLoop.full()) && inbox.take(message, this::step);
+        return !MessageInbox.overloads(message, applyLoop, backlog()) && inbox.take(message, this::step);
+    }
+
+    public LogBacklog backlog() {
+        return logWriter.backlog();
     }
 
     private void step(Message message) {

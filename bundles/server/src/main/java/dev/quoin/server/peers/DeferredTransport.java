@@ -1,9 +1,11 @@
 package dev.quoin.server.peers;
 
+import dev.quoin.api.env.StoredBytes;
 import dev.quoin.api.peer.PeerTransport;
 import dev.quoin.api.peer.SnapshotCargo;
 import dev.quoin.api.raft.Message;
 import dev.quoin.server.membership.NoPeers;
+import java.io.IOException;
 import java.util.List;
 
 /** The member's transport before it is open too: until then nobody can be reached. Opened once, before the lanes start. */
@@ -23,6 +25,11 @@ final class DeferredTransport implements PeerTransport {
     @Override
     public void sendSnapshot(Message message, SnapshotCargo cargo) {
         open.sendSnapshot(message, cargo);
+    }
+
+    @Override
+    public void sendSnapshot(Message message, StoredBytes data, SnapshotCargo cargo) throws IOException {
+        open.sendSnapshot(message, data, cargo);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.quoin.server.peers;
 
+import dev.quoin.api.env.StoredBytes;
 import dev.quoin.api.peer.LocalPeer;
 import dev.quoin.api.peer.PeerReceiver;
 import dev.quoin.api.peer.PeerTransport;
@@ -7,12 +8,15 @@ import dev.quoin.api.peer.PeerTransports;
 import dev.quoin.api.peer.SnapshotSink;
 import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.MessageType;
+import dev.quoin.api.raft.Snapshot;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.loop.Transport;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.Membership;
 import dev.quoin.server.snapshot.SnapshotReceiver;
 import dev.quoin.server.snapshot.SnapshotSender;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -134,7 +138,18 @@ public final class Peers implements PeerReceiver, Transport, AutoCloseable {
 
     @Override
     public void snapshotReceived(Message message, Path state, Consumer<@Nullable Throwable> done) {
-        Objects.requireNonNull(receiver, "not connected").receive(message, state, done);
+        Snapshot snapshot = message.snapshot();
+        snapshotReceived(message, StoredBytes.of(snapshot == null ? new byte[0] : snapshot.data()), state, done);
+    }
+
+    @Override
+    public StoredBytes keepSnapshotData(InputStream data) throws IOException {
+        return Objects.requireNonNull(receiver, "not connected").keep(data);
+    }
+
+    @Override
+    public void snapshotReceived(Message message, StoredBytes data, Path state, Consumer<@Nullable Throwable> done) {
+        Objects.requireNonNull(receiver, "not connected").receive(message, data, state, done);
     }
 
     @Override

@@ -24,7 +24,7 @@ import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.etcdserverpb.TxnResponse;
 import dev.quoin.server.apply.Headers;
-import dev.quoin.server.apply.IndexLimit;
+import dev.quoin.server.apply.HeapLimit;
 import dev.quoin.server.apply.Outcome;
 import dev.quoin.server.apply.SlowRequests;
 import dev.quoin.server.apply.TxnApplier;
@@ -171,14 +171,14 @@ public final class KeyValues implements KeyValueRequests {
     /** Every put, delete and writing transaction passes here. */
     private <T extends MessageLite> void write(InternalRaftRequest.Builder request, Class<T> type, Reply<T> reply) {
         Proposals.Completion completion = outcome -> responses.written(outcome, type, reply);
-        IndexLimit indexLimit = request.hasPut() ? null : quota.deletionLimit();
-        if (indexLimit == null) {
+        HeapLimit heapLimit = request.hasPut() ? null : quota.deletionLimit();
+        if (heapLimit == null) {
             proposals.propose(request, completion);
             return;
         }
         workers.read(reply, () -> {
             try {
-                indexLimit.checkDeletions(
+                heapLimit.checkDeletions(
                         request.hasTxn() ? deletions(request.getTxn()).toList() : List.of(request.getDeleteRange()));
             } catch (MemberException e) {
                 reply.failed(e);

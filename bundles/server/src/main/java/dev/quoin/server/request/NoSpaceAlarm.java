@@ -23,9 +23,14 @@ public final class NoSpaceAlarm {
         this.proposals = proposals;
     }
 
+    /** Whether any member has raised it. */
+    boolean raised() {
+        return alarms.raised(AlarmType.NOSPACE);
+    }
+
     /** Raises the alarm where it is not raised yet, and then runs the task. */
     public void raiseThen(Runnable task) {
-        if (alarms.raised(AlarmType.NOSPACE)) {
+        if (raised()) {
             task.run();
             return;
         }

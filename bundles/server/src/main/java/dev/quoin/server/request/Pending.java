@@ -15,18 +15,33 @@ final class Pending {
         /** For a leader that takes it. */
         LEADER,
         /** For entries before it to be applied. */
-        TURN
+        TURN,
+        /** For a snapshot to make room in the log. */
+        SNAPSHOT
     }
 
     final @Nullable InternalRaftRequest request;
     final int bytes;
+
+    /** What it may add to the replicated state, and has reserved. */
+    final long reservedBytes;
+
     final long startNanos;
     final Completion completion;
     private final AtomicReference<Wait> waits = new AtomicReference<>(Wait.ENTRY);
 
-    Pending(@Nullable InternalRaftRequest request, long startNanos, Completion completion) {
+    /** Its entry, while it waits for a snapshot. */
+    volatile byte @Nullable [] held;
+
+    Pending(
+            @Nullable InternalRaftRequest request,
+            int bytes,
+            long reservedBytes,
+            long startNanos,
+            Completion completion) {
         this.request = request;
-        this.bytes = request == null ? 0 : request.getSerializedSize();
+        this.bytes = bytes;
+        this.reservedBytes = reservedBytes;
         this.startNanos = startNanos;
         this.completion = completion;
     }

@@ -40,6 +40,9 @@ public final class Proposals implements Proposed {
     /** Longest such wait. */
     static final long DELAY_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
+    /** Entries up to this size that add nothing to the state, such as deletes, do not wait for room in the log. */
+    private static final int SMALL_ENTRY_BYTES = 1 << 10;
+
     private final RaftLoop loop;
     private final AppliedIndex applied;
     private final RequestIds ids;
@@ -54,6 +57,7 @@ public final class Proposals implements Proposed {
     private final ConcurrentLinkedQueue<Held> held = new ConcurrentLinkedQueue<>();
     private final AtomicInteger delayed = new AtomicInteger();
     private volatile boolean closed;
+    private volatile Admission admission = new Admission() {};
 
     /** A proposal that waits for a leader, and how it is made again. */
     private record Held(long id, Runnable again) {}
@@ -62,6 +66,23 @@ public final class Proposals implements Proposed {
     @FunctionalInterface
     public interface Completion {
         void complete(Outcome outcome);
+    }
+
+    /** Decides whether the replicated state has room for a request. By default it has. */
+    interface Admission {
+        /** The request was refused, and its completion is told so. */
+        long REFUSED = -1;
+
+        /** Returns the bytes that were reserved, or {@link #REFUSED}. */
+        default long reserve(InternalRaftRequest request, Completion completion) {
+            return 0;
+        }
+
+        default long reserve(Request request, Completion completion) {
+            return 0;
+        }
+
+        default void release(long bytes) {}
     }
 
     public Proposals(
@@ -89,6 +110,10 @@ public final class Proposals implements Proposed {
                 "etcd_server_proposals_pending", "The current number of pending proposals to commit.", pending::size);
     }
 
+    void admitBy(Admission check) {
+        admission = check;
+    }
+
     /** Proposes a v3 request; the builder holds everything but the id. */
     public void propose(InternalRaftRequest.Builder builder, Completion completion) {
         if (closed) {
@@ -110,13 +135,27 @@ public final class Proposals implements Proposed {
             completion.complete(failure(EtcdError.NOT_CAPABLE));
             return;
         }
-        Pending waiting = register(id, request, completion);
+        long reserved = admission.reserve(request, completion);
+        if (reserved != Admission.REFUSED) {
+            byte[] data = request.toByteArray();
+            submit(id, register(id, request, data.length, reserved, completion), data);
+        }
+    }
+
+    /** Proposes a client's request, now or when this member can take it. */
+    private void submit(long id, Pending waiting, byte[] data) {
         long due = loop.committed() - APPLY_LAG_MAX;
         // Clients wait for the publication, which therefore waits for nothing.
-        if (applied.get() < due && !request.hasClusterMemberAttrSet()) {
-            delay(id, waiting, due, request.toByteArray());
+        if (waiting.request != null && waiting.request.hasClusterMemberAttrSet()) {
+            propose(id, data);
+        } else if ((waiting.reservedBytes > 0 || data.length > SMALL_ENTRY_BYTES)
+                && loop.backlog().full()) {
+            waiting.held = data;
+            waiting.waitFor(Pending.Wait.SNAPSHOT);
+        } else if (applied.get() < due) {
+            delay(id, waiting, due, data);
         } else {
-            propose(id, request.toByteArray());
+            propose(id, data);
         }
     }
 
@@ -152,7 +191,7 @@ public final class Proposals implements Proposed {
             completion.complete(failure(EtcdError.NOT_CAPABLE));
             return;
         }
-        Pending unused = register(id, request, completion);
+        Pending unused = register(id, request, request.getSerializedSize(), 0, completion);
         loop.proposeAsLeader(request.toByteArray(), () -> answer(id, failure(EtcdError.NOT_LEADER)));
     }
 
@@ -167,11 +206,14 @@ public final class Proposals implements Proposed {
             completion.complete(failure(EtcdError.TOO_MANY_REQUESTS));
             return;
         }
-        Pending waiting = register(id, null, completion);
+        long reserved = admission.reserve(builder.build(), completion);
+        if (reserved == Admission.REFUSED) {
+            return;
+        }
         byte[] data = encode(builder.setID(id));
-        long due = loop.committed() - APPLY_LAG_MAX;
-        if (completion instanceof V2Service.Write && applied.get() < due) {
-            delay(id, waiting, due, data);
+        Pending waiting = register(id, null, data.length, reserved, completion);
+        if (completion instanceof V2Service.Write) {
+            submit(id, waiting, data);
         } else {
             propose(id, data);
         }
@@ -179,7 +221,7 @@ public final class Proposals implements Proposed {
 
     @Override
     public void answerV2(long id, V2Outcome outcome) {
-        Pending waiting = pending.remove(id);
+        Pending waiting = remove(id);
         if (waiting != null && waiting.completion instanceof V2Service.Write write) {
             write.applied(outcome);
         } else if (waiting != null) {
@@ -209,7 +251,7 @@ public final class Proposals implements Proposed {
 
     @Override
     public void answer(long id, Outcome outcome) {
-        Pending waiting = pending.remove(id);
+        Pending waiting = remove(id);
         if (waiting != null) {
             if (waiting.request != null) {
                 durations.observe(waiting.request, outcome.failure() == null, clock.nanos() - waiting.startNanos);
@@ -222,7 +264,7 @@ public final class Proposals implements Proposed {
 
     @Override
     public void answerConfChange(long id, String refusal) {
-        Pending waiting = pending.remove(id);
+        Pending waiting = remove(id);
         if (waiting != null) {
             MemberException failure = refusal.isEmpty() ? null : new MemberException(ConfChangeRules.error(refusal));
             waiting.completion.complete(new Outcome(null, failure, null));
@@ -232,7 +274,7 @@ public final class Proposals implements Proposed {
     /** Proposes a change of membership; its outcome has no response. */
     public void propose(LongFunction<ConfChange> change, Completion completion) {
         long id = ids.next();
-        Pending unused = register(id, null, completion);
+        Pending unused = register(id, null, 0, 0, completion);
         propose(id, change.apply(id));
     }
 
@@ -248,17 +290,28 @@ public final class Proposals implements Proposed {
         }
     }
 
-    /** Gives up on requests whose time is over. */
+    /** Gives up on requests whose time is over, and proposes those that waited for a snapshot. One thread. */
     public void expire() {
         long now = clock.nanos();
         pending.forEach((id, waiting) -> {
             if (now - waiting.startNanos > DELAY_NANOS_MAX && waiting.end(Pending.Wait.TURN)) {
                 answer(id, failure(EtcdError.TOO_MANY_REQUESTS));
+            } else if (waiting.waitsFor(Pending.Wait.SNAPSHOT)) {
+                resume(id, waiting, now);
             } else if (now - waiting.startNanos > timeoutNanos) {
                 failed.increment();
                 answer(id, outOfTime(waiting));
             }
         });
+    }
+
+    /** Half of a request's time is left for its entry, so that waiting does not make its outcome unknown. */
+    private void resume(long id, Pending waiting, long now) {
+        if (now - waiting.startNanos > timeoutNanos / 2) {
+            answer(id, failure(EtcdError.TOO_MANY_REQUESTS));
+        } else if (!loop.backlog().full() && waiting.end(Pending.Wait.SNAPSHOT)) {
+            propose(id, Objects.requireNonNull(waiting.held));
+        }
     }
 
     private Outcome outOfTime(Pending request) {
@@ -296,11 +349,20 @@ public final class Proposals implements Proposed {
         }
     }
 
-    private Pending register(long id, @Nullable InternalRaftRequest request, Completion completion) {
-        Pending waiting = new Pending(request, clock.nanos(), completion);
+    private Pending register(
+            long id, @Nullable InternalRaftRequest request, int bytes, long reserved, Completion completion) {
+        Pending waiting = new Pending(request, bytes, reserved, clock.nanos(), completion);
         pending.add(id, waiting);
         if (closed) {
             answer(id, failure(EtcdError.STOPPED));
+        }
+        return waiting;
+    }
+
+    private @Nullable Pending remove(long id) {
+        Pending waiting = pending.remove(id);
+        if (waiting != null) {
+            admission.release(waiting.reservedBytes);
         }
         return waiting;
     }

@@ -5,7 +5,7 @@ import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
-import dev.quoin.server.apply.IndexLimit;
+import dev.quoin.server.apply.HeapLimit;
 import dev.quoin.server.apply.Quota;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +20,14 @@ public final class QuotaCheck {
         this.alarm = alarm;
     }
 
+    /** Has all that is proposed checked against the limit for the heap. Call it before the first proposal. */
+    public void guard(Proposals proposals) {
+        HeapLimit limit = quota.heapLimit();
+        if (limit != null) {
+            proposals.admitBy(new HeapAdmission(limit, alarm));
+        }
+    }
+
     boolean refused(PutRequest request, Reply<?> reply) {
         return refused(quota.admits(request), reply);
     }
@@ -30,7 +38,7 @@ public final class QuotaCheck {
 
     /** As {@link Quota#deletionLimit}. */
     @Nullable
-    IndexLimit deletionLimit() {
+    HeapLimit deletionLimit() {
         return quota.deletionLimit();
     }
 

@@ -140,6 +140,11 @@ public final class V2Service implements V2Requests {
     }
 
     @Override
+    public long treeGrowth(Request request) {
+        return V2Operations.growth(tree.get(), request).bytes();
+    }
+
+    @Override
     public byte[] storeStatistics() {
         return tree.get().statistics();
     }

@@ -28,7 +28,7 @@ public final class ReceivedDatabases {
     private static final byte[] FIRST = {};
     private static final String DATABASE = ".snap.db";
     private static final String STORE = ".snap.store";
-    private static final String UNFINISHED = "tmp";
+    static final String UNFINISHED = "tmp";
     private static final int INDEX_DIGITS = 16;
 
     private final DataDirectory directory;

@@ -37,18 +37,23 @@ public final class SnapshotInstall implements AutoCloseable {
     private final MemberParts parts;
     private final MvccOptions options;
     private final ReceivedDatabases databases;
+    private final SnapshotTrees trees;
     private final Checkpoints checkpoints;
     private final CurrentState current;
     private final AuthStore auth;
     private final MemberExecutors.Timer timer;
     private volatile boolean underWay;
-    private final List<State> former = new ArrayList<>();
+    private final List<Replaced> former = new ArrayList<>();
+
+    /** What has to be closed of a state that was replaced. Its v2 tree is garbage as soon as nobody reads it. */
+    private record Replaced(StateStore store, MvccStore keyValues) {}
 
     public SnapshotInstall(
             DataDirectory directory,
             MemberParts parts,
             MvccOptions options,
             ReceivedDatabases databases,
+            SnapshotTrees trees,
             Checkpoints checkpoints,
             CurrentState current,
             AuthStore auth) {
@@ -57,6 +62,7 @@ public final class SnapshotInstall implements AutoCloseable {
         this.parts = parts;
         this.options = options;
         this.databases = databases;
+        this.trees = trees;
         this.checkpoints = checkpoints;
         this.current = current;
         this.timer = parts.lanes().timer("quoin-former-state");
@@ -73,7 +79,7 @@ public final class SnapshotInstall implements AutoCloseable {
         LOG.atInfo()
                 .addKeyValue("incoming-leader-snapshot-index", snapshot.index())
                 .log("applying snapshot");
-        State next = open(snapshot.index(), parts.v2stores().recover(snapshot.data()));
+        State next = open(snapshot.index(), parts.v2stores().recover(trees.of(snapshot)));
         try {
             // First, so that the new keys are never read with the old permissions.
             auth.reload(next.store());
@@ -85,6 +91,7 @@ public final class SnapshotInstall implements AutoCloseable {
         }
         retire(current.replace(next));
         databases.taken(snapshot.index(), checkpoints);
+        trees.discardUpTo(snapshot.index());
         LOG.atInfo()
                 .addKeyValue("incoming-leader-snapshot-index", snapshot.index())
                 .addKeyValue("incoming-leader-snapshot-term", snapshot.term())
@@ -131,18 +138,18 @@ public final class SnapshotInstall implements AutoCloseable {
 
     private void retire(State replaced) {
         synchronized (former) {
-            former.add(replaced);
+            former.add(new Replaced(replaced.store(), replaced.keyValues()));
         }
         timer.after(READERS_MILLIS, this::closeFormer);
     }
 
     private void closeFormer() {
-        List<State> all;
+        List<Replaced> all;
         synchronized (former) {
             all = List.copyOf(former);
             former.clear();
         }
-        for (State one : all) {
+        for (Replaced one : all) {
             one.keyValues().close();
             try {
                 one.store().close();

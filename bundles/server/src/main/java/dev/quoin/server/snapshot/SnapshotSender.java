@@ -3,18 +3,22 @@ package dev.quoin.server.snapshot;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreFiles;
+import dev.quoin.api.env.StoredBytes;
 import dev.quoin.api.peer.PeerTransport;
 import dev.quoin.api.peer.SnapshotCargo;
 import dev.quoin.api.raft.Message;
+import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.server.loop.MemberExecutors;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.membership.MemberIds;
 import java.io.IOException;
+import java.nio.channels.WritableByteChannel;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +48,7 @@ public final class SnapshotSender implements AutoCloseable {
     private final DatabaseImages images;
     private final Supplier<StateStore> store;
     private final StoreFormats formats;
+    private final SnapshotTrees trees;
     private final MemberExecutors.Pool pool;
     private final MemberExecutors.Timer timer;
     private final Set<Long> receivers = new HashSet<>();
@@ -65,11 +70,13 @@ public final class SnapshotSender implements AutoCloseable {
             DatabaseImages images,
             Supplier<StateStore> store,
             StoreFormats formats,
+            SnapshotTrees trees,
             MemberExecutors lanes) {
         this.transport = transport;
         this.images = images;
         this.store = store;
         this.formats = formats;
+        this.trees = trees;
         this.pool = lanes.pool("quoin-send-snapshot", UNDER_WAY_MAX, UNDER_WAY_MAX);
         this.timer = lanes.timer("quoin-keep-log");
     }
@@ -143,29 +150,57 @@ public final class SnapshotSender implements AutoCloseable {
         }
     }
 
+    /** The tree goes to a file first: a slow follower must not keep on the heap what the tree has dropped since. */
     private void prepare(Message message, PinnedState state, Optional<String> format) {
-        SnapshotCargo cargo;
+        StoredBytes tree = null;
         try {
-            cargo = cargo(state, format);
+            tree = trees.spool(state.tree());
+            SnapshotCargo cargo = new WithTree(cargo(state, format), tree);
+            LOG.atInfo()
+                    .addKeyValue("snapshot-index", state.point().index())
+                    .addKeyValue("remote-peer-id", MemberIds.hex(message.to()))
+                    .addKeyValue("bytes", cargo.size())
+                    .addKeyValue("form", cargo.mediaType())
+                    .log("sending merged snapshot");
+            transport.sendSnapshot(message.withSnapshot(new Snapshot(state.point(), new byte[0])), tree, cargo);
         } catch (IOException | RuntimeException e) {
+            if (tree != null) {
+                tree.discard();
+            }
             state.pinned().close();
             failed(message, e);
-            return;
         }
-        LOG.atInfo()
-                .addKeyValue("snapshot-index", state.snapshot().index())
-                .addKeyValue("remote-peer-id", MemberIds.hex(message.to()))
-                .addKeyValue("bytes", cargo.size())
-                .addKeyValue("form", cargo.mediaType())
-                .log("sending merged snapshot");
-        transport.sendSnapshot(message.withSnapshot(state.snapshot()), cargo);
+    }
+
+    /** A cargo whose end is also that of the tree's file. */
+    private record WithTree(SnapshotCargo cargo, StoredBytes tree) implements SnapshotCargo {
+        @Override
+        public String mediaType() {
+            return cargo.mediaType();
+        }
+
+        @Override
+        public long size() {
+            return cargo.size();
+        }
+
+        @Override
+        public void writeTo(WritableByteChannel target, LongConsumer progress) throws IOException {
+            cargo.writeTo(target, progress);
+        }
+
+        @Override
+        public void close() {
+            tree.discard();
+            cargo.close();
+        }
     }
 
     private SnapshotCargo cargo(PinnedState state, Optional<String> format) throws IOException {
         BackendSnapshot pinned = state.pinned();
         StoreFiles files = format.isPresent() ? pinned.files() : null;
         return files != null && files.format().equals(format.get())
-                ? new StorePayload(files, state)
+                ? new StorePayload(files, pinned, state.index())
                 : new DatabasePayload(images.prepare(pinned), pinned);
     }
 

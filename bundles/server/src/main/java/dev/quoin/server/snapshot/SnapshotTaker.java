@@ -5,6 +5,8 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StateStore.Checkpoint.Watcher;
+import dev.quoin.api.env.ByteSource;
+import dev.quoin.api.env.StoredBytes;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.raft.ConfState;
 import dev.quoin.api.raft.Snapshot;
@@ -15,6 +17,7 @@ import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.config.MemberParts;
 import dev.quoin.server.config.SnapshotSettings;
+import dev.quoin.server.loop.LogBacklog;
 import dev.quoin.server.loop.LogWriter;
 import dev.quoin.server.loop.MemberExecutors;
 import dev.quoin.server.loop.RaftLoop;
@@ -23,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -55,6 +59,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     private final Supplier<MvccStore> keyValues;
     private final Checkpoints checkpoints;
     private final LogWriter log;
+    private final LogBacklog backlog;
     private final Consumer<Throwable> failed;
     private final BooleanSupplier keepsLog;
     private final MemberExecutors.Pool worker;
@@ -62,9 +67,6 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     private final LogWindow window;
     private final CheckpointRule checkpointRule;
     private long snapshotIndex;
-
-    /** Log bytes when the last snapshot was triggered; the apply lane's. */
-    private long snapshotAtLogBytes;
 
     /** No entry after this index is missing in the log; the apply lane's. */
     private long logCompleteFrom;
@@ -76,11 +78,11 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     private boolean cutRequested;
 
     private volatile @Nullable Snapshot latest;
-    private volatile boolean busy;
     private volatile boolean closed;
 
     /**
      * @param start the snapshot that the member started from
+     * @param startLogBytes the size of the entries after it
      * @param keepsLog whether somebody who gets a snapshot still needs the entries after it
      * @param failed told when a snapshot cannot be made durable; the member cannot go on
      */
@@ -93,6 +95,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
             Checkpoints checkpoints,
             LogWriter log,
             SnapshotMetadata start,
+            long startLogBytes,
             BooleanSupplier keepsLog,
             Consumer<Throwable> failed)
             throws IOException {
@@ -103,6 +106,8 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         this.keyValues = keyValues;
         this.checkpoints = checkpoints;
         this.log = log;
+        this.backlog = log.backlog();
+        backlog.startedWith(startLogBytes);
         this.snapshotIndex = start.index();
         this.logCompleteFrom = start.index();
         this.applied = start;
@@ -126,7 +131,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     /** Takes a snapshot at the applied index if it is time. The apply lane, between two groups of entries. */
     public void applied(long index, long term, ConfState confState, RaftLoop loop) {
         applied = new SnapshotMetadata(confState, index, term);
-        if (busy || !due(index)) {
+        if (backlog.saving() || !due(index)) {
             return;
         }
         LOG.atInfo()
@@ -134,9 +139,10 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
                 .addKeyValue("local-member-snapshot-index", snapshotIndex)
                 .addKeyValue("local-member-snapshot-count", settings.snapshotCount())
                 .log("triggering snapshot");
-        busy = true;
+        backlog.saving(true);
         began(index);
-        Snapshot snapshot = new Snapshot(applied, tree.get().save());
+        SnapshotMetadata snapshot = applied;
+        AtomicReference<ByteSource> json = new AtomicReference<>(tree.get().snapshot());
         boolean cut = cutRequested;
         cutRequested = false;
         BackendSnapshot pinned;
@@ -148,11 +154,11 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         }
         worker.execute(() -> {
             try (pinned) {
-                save(snapshot, pinned, loop);
+                save(snapshot, json, pinned, loop);
                 if (cut && !keepsLog.getAsBoolean()) {
                     loop.compact(index);
                 }
-                busy = false;
+                backlog.saving(false);
             } catch (IOException | RuntimeException e) {
                 saveFailed(snapshot, e);
             }
@@ -167,20 +173,20 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     private boolean due(long index) {
         return (cutRequested && index > snapshotIndex)
                 || index - snapshotIndex > settings.snapshotCount()
-                || (index > snapshotIndex && log.bytesWritten() - snapshotAtLogBytes > LogWindow.BYTES_MAX);
+                || (index > snapshotIndex && backlog.sinceBegun() > LogWindow.BYTES_MAX);
     }
 
     private void began(long index) {
         snapshotIndex = index;
-        snapshotAtLogBytes = log.bytesWritten();
+        backlog.begun();
     }
 
     /** A snapshot from the leader may have replaced the store that was being read; then nothing is lost. */
-    private void saveFailed(Snapshot snapshot, Exception e) {
+    private void saveFailed(SnapshotMetadata snapshot, Exception e) {
         Snapshot newest = latest;
         if (newest != null && newest.index() > snapshot.index()) {
             LOG.atWarn().setCause(e).log("abandoned a local snapshot: the leader sent a newer one");
-            busy = false;
+            backlog.saving(false);
         } else {
             failed.accept(e);
         }
@@ -195,12 +201,13 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
             return null;
         }
         return new PinnedState(
-                new Snapshot(point, tree.get().save()), pinned, keyValues.get().indexImage(pinned));
+                point, tree.get().snapshot(), pinned, keyValues.get().indexImage(pinned));
     }
 
     /** Goes on from a snapshot that a leader sent and that is installed. The apply lane. */
     public void installed(Snapshot snapshot, RaftLoop loop) throws IOException {
         began(snapshot.index());
+        backlog.saved();
         logCompleteFrom = snapshot.index();
         applied = snapshot.metadata();
         latest = new Snapshot(snapshot.metadata(), NO_TREE);
@@ -297,11 +304,11 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         SnapshotMetadata point = applied;
         PinnedState state = null;
         try {
-            if (!busy && hasYoungCheckpoint()) {
+            if (!backlog.saving() && hasYoungCheckpoint()) {
                 outcome.complete(true);
                 return;
             }
-            state = busy || point.index() == 0 ? null : pin();
+            state = backlog.saving() || point.index() == 0 ? null : pin();
         } catch (IOException e) {
             outcome.completeExceptionally(e);
             return;
@@ -310,23 +317,24 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
             outcome.complete(false);
             return;
         }
-        busy = true;
+        backlog.saving(true);
         Snapshot newest = latest;
         boolean named = newest != null && newest.index() == point.index();
         began(point.index());
-        PinnedState pinned = state;
+        BackendSnapshot pinned = state.pinned();
+        AtomicReference<ByteSource> json = new AtomicReference<>(state.tree());
         worker.execute(() -> {
-            try (BackendSnapshot store = pinned.pinned()) {
+            try (pinned) {
                 if (named) {
-                    saveCheckpoint(point.index(), store);
+                    saveCheckpoint(point.index(), pinned);
                 } else {
-                    save(pinned.snapshot(), store, loop);
+                    save(point, json, pinned, loop);
                 }
                 outcome.complete(true);
             } catch (IOException | RuntimeException e) {
                 outcome.completeExceptionally(e);
             } finally {
-                busy = false;
+                backlog.saving(false);
             }
         });
     }
@@ -344,16 +352,23 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         checkpoints.deleteBefore(index);
     }
 
-    private void save(Snapshot snapshot, @Nullable BackendSnapshot pinned, RaftLoop loop) throws IOException {
+    /** @param json emptied once it is written: it holds what the tree has dropped since, and a checkpoint takes long */
+    private void save(
+            SnapshotMetadata snapshot,
+            AtomicReference<ByteSource> json,
+            @Nullable BackendSnapshot pinned,
+            RaftLoop loop)
+            throws IOException {
         store.get().commit(Durability.SYNCED);
-        parts.snapshots().save(settings.directory().snap(), snapshot);
-        ConfState confState = settings.markWithConfState() ? snapshot.metadata().confState() : null;
+        parts.snapshots().save(settings.directory().snap(), snapshot, json.getAndSet(StoredBytes.of(NO_TREE)));
+        ConfState confState = settings.markWithConfState() ? snapshot.confState() : null;
         log.saveMark(new SnapshotMark(snapshot.index(), snapshot.term(), confState));
         Snapshot newest = latest;
         if (newest != null && newest.index() > snapshot.index()) {
             return;
         }
-        latest = new Snapshot(snapshot.metadata(), NO_TREE);
+        latest = new Snapshot(snapshot, NO_TREE);
+        backlog.saved();
         LOG.atInfo().addKeyValue("snapshot-index", snapshot.index()).log("saved snapshot");
         long unneeded = window.advance(snapshot.index(), log.bytesWritten(), keepsLog.getAsBoolean());
         if (unneeded > 0) {

@@ -1,13 +1,15 @@
 package dev.quoin.server.snapshot;
 
+import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.StoreFiles;
+import dev.quoin.api.mvcc.IndexImage;
 import dev.quoin.api.peer.SnapshotCargo;
 import java.io.IOException;
 import java.nio.channels.WritableByteChannel;
 import java.util.function.LongConsumer;
 
 /** The files of a pinned state as they are, and its key index: for a member whose store has the same format. */
-record StorePayload(StoreFiles files, PinnedState state) implements SnapshotCargo {
+record StorePayload(StoreFiles files, BackendSnapshot pinned, IndexImage index) implements SnapshotCargo {
 
     @Override
     public String mediaType() {
@@ -21,11 +23,11 @@ record StorePayload(StoreFiles files, PinnedState state) implements SnapshotCarg
 
     @Override
     public void writeTo(WritableByteChannel target, LongConsumer progress) throws IOException {
-        StoreArchive.write(files, state.index(), target, progress);
+        StoreArchive.write(files, index, target, progress);
     }
 
     @Override
     public void close() {
-        state.pinned().close();
+        pinned.close();
     }
 }

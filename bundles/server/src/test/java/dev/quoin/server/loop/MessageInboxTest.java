@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class MessageInboxTest {
     private static final int WAITING_MAX = 4_096;
-    private static final int MEBIBYTES_MAX = 128;
+    private static final int MEBIBYTES_MAX = (int) (MessageInbox.WAITING_BYTES_MAX >> 20);
     private static final Message BEAT = Message.of(MessageType.HEARTBEAT, 1, 2, 5);
     private static final Message VOTE = Message.of(MessageType.VOTE, 1, 2, 5);
     /** All of them share the array. */

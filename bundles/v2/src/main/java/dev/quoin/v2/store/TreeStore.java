@@ -1,6 +1,7 @@
 package dev.quoin.v2.store;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.V2Reply;
 import dev.quoin.api.server.V2Requests;
@@ -14,13 +15,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The member's v2 tree, with the limits that keep it within the heap. They apply before a write is proposed. */
+/** The member's v2 tree, with its quota, which applies before a write is proposed. The member guards its heap itself. */
 public final class TreeStore implements KeyStore {
 
     /** Names in a path. Every node holds its whole path, so memory grows with the square of the depth. */
     static final int DEPTH_MAX = 1000;
 
-    private static final int NODE_BYTES = 200;
+    private static final String NO_SPACE_HELP =
+            "; delete keys, or raise QUOIN_HEAP on all members, then disarm the NOSPACE alarm if it is raised";
 
     private final V2Requests member;
     private final long quotaBytes;
@@ -46,22 +48,16 @@ public final class TreeStore implements KeyStore {
             return CompletableFuture.failedFuture(new V2Exception(
                     209, "Invalid field", "the key has " + depth + " levels, the limit is " + DEPTH_MAX, 0));
         }
-        long bytes = Math.max(1, depth) * (NODE_BYTES + 2L * path.size())
-                + request.getValBytes().size();
-        if (member.treeBytes() + proposedBytes.addAndGet(bytes) > quotaBytes && !replacesAsMuch(request)) {
+        // A write that adds nothing passes, so that locks and heartbeats keep working in a full tree.
+        long bytes = Math.max(0, member.treeGrowth(request));
+        if (bytes > 0 && proposedBytes.addAndGet(bytes) + member.treeBytes() > quotaBytes) {
             proposedBytes.addAndGet(-bytes);
             return CompletableFuture.failedFuture(new HttpError(
                     413,
-                    "v2 store quota of " + quotaBytes + " bytes exceeded; delete keys, or raise --v2-quota-bytes"
-                            + " and QUOIN_HEAP on all members"));
+                    "v2 store quota of " + quotaBytes
+                            + " bytes exceeded; delete keys, or raise --v2-quota-bytes on all members"));
         }
         return run(request, bytes);
-    }
-
-    /** Locks and heartbeats keep working in a full tree. */
-    private boolean replacesAsMuch(Request request) {
-        String present = request.getMethod().equals("PUT") ? member.value(request.getPath()) : null;
-        return present != null && present.length() >= request.getVal().length();
     }
 
     /** Levels below the root directory of the keys. */
@@ -91,7 +87,8 @@ public final class TreeStore implements KeyStore {
             @Override
             public void failed(MemberException failure) {
                 proposedBytes.addAndGet(-bytes);
-                result.completeExceptionally(failure);
+                boolean full = failure.text().equals(EtcdError.NO_SPACE.text());
+                result.completeExceptionally(full ? new HttpError(413, failure.text() + NO_SPACE_HELP) : failure);
             }
         });
         return result;

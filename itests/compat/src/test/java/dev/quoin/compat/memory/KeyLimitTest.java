@@ -58,7 +58,7 @@ class KeyLimitTest {
                     : 0;
             keys = fill(client, keyBytes, lease);
             assertThat(keys).isGreaterThan(Seeds.full() ? fullKeys : 5_000);
-            assertThat(server.log()).contains("the key index has reached its memory limit");
+            assertThat(server.log()).contains("the replicated state has reached its memory limit");
             if (leased) {
                 LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder()
                         .setID(lease)

@@ -4,22 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.api.auth.AuthState;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
+import dev.quoin.api.v2store.V2Store;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.server.auth.AbsentAuthStore;
 import dev.quoin.server.fixture.KeyValueState;
 import dev.quoin.server.fixture.ManualClock;
+import dev.quoin.v2store.ReplicatedTrees;
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-class IndexLimitTest {
+class HeapLimitTest {
     /** Its limit is 150,000 bytes. */
     private static final long HEAP_BYTES = 1_000_000;
 
     private static final PutRequest PUT = PutRequest.getDefaultInstance();
 
+    private final V2Store tree = new ReplicatedTrees(new ManualClock()).create();
     private long engineBytes;
 
     @Test
@@ -47,7 +53,7 @@ class IndexLimitTest {
             for (int i = 0; i < 3_000; i++) {
                 state.put("k" + i, "v");
             }
-            IndexLimit limit = Objects.requireNonNull(quota(state).deletionLimit());
+            HeapLimit limit = Objects.requireNonNull(quota(state).deletionLimit());
             limit.checkDeletions(List.of(deletion("k90", "k95")));
             assertThatThrownBy(() -> limit.checkDeletions(List.of(deletion("k", "l"))))
                     .isInstanceOfSatisfying(
@@ -57,8 +63,31 @@ class IndexLimitTest {
         }
     }
 
-    private Quota quota(KeyValueState state) {
-        return new Quota(-1, () -> true, () -> 0, new IndexLimit(() -> state.keyValues, () -> engineBytes, HEAP_BYTES));
+    @Test
+    void countsTheV2TreeAndSaysWhenAppliedWritesHaveTakenItBeyondTheLimit() throws Exception {
+        try (KeyValueState state = new KeyValueState(new ManualClock())) {
+            HeapLimit limit = limit(state);
+            tree.set("/1/a", false, "x".repeat(20_000), 0, false);
+            assertThat(limit.outgrown()).isFalse();
+            tree.set("/1/b", false, "x".repeat(40_000), 0, false);
+            assertThat(limit.outgrown()).isTrue();
+            assertThat(limit.outgrown())
+                    .as("an alarm that is disarmed stays so until the state grows")
+                    .isFalse();
+            assertThat(quota(state).admits(PUT)).isFalse();
+        }
+    }
+
+    private Quota quota(KeyValueState state) throws IOException {
+        return new Quota(-1, () -> true, () -> 0, limit(state));
+    }
+
+    private HeapLimit limit(KeyValueState state) throws IOException {
+        AuthState accounts = AbsentAuthStore.open(state.store).state();
+        return new HeapLimit(
+                new HeapLimit.Parts(
+                        () -> state.keyValues, () -> engineBytes, () -> tree, () -> accounts, new Alarms(() -> true)),
+                HEAP_BYTES);
     }
 
     private static DeleteRangeRequest deletion(String key, String end) {

@@ -1,0 +1,112 @@
+package dev.quoin.server.apply;
+
+import dev.quoin.api.env.HeapSizes;
+import dev.quoin.rpc.etcdserverpb.AlarmRequest;
+import dev.quoin.rpc.etcdserverpb.AlarmType;
+import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.etcdserverpb.Request;
+import dev.quoin.rpc.etcdserverpb.RequestOp;
+import dev.quoin.rpc.etcdserverpb.TxnRequest;
+import java.util.List;
+
+/** What a request would add to the state that {@link HeapLimit} counts, at most. It is 0 for one that always passes. Any thread. */
+public final class HeapCosts {
+
+    /** As the key-value store counts a new key with the reserve for deleting it, beside 3.5 times its length. */
+    private static final int KEY_BYTES = 416;
+
+    private static final int LEASE_BYTES = 400;
+    private static final int ATTACHMENT_BYTES = 136;
+
+    /** A user, a role, a grant or a permission, beside its names and keys. */
+    private static final int ACCOUNT_BYTES = 640;
+
+    /** A name is held as bytes and as a string of up to two bytes a character. */
+    private static final int NAME_COPIES = 3;
+
+    /** More than a bcrypt hash takes in Base64, so that a password can always be changed. */
+    private static final int PASSWORD_BYTES_MAX = 256;
+
+    /** More than the members of a cluster raise by themselves. */
+    private static final int FREE_ALARMS = 1_000;
+
+    private final HeapLimit.Parts parts;
+
+    HeapCosts(HeapLimit.Parts parts) {
+        this.parts = parts;
+    }
+
+    /** What the request adds to keys and leases. */
+    public long ofKeys(InternalRaftRequest request) {
+        if (request.hasPut()) {
+            return of(request.getPut());
+        }
+        if (request.hasTxn()) {
+            return of(request.getTxn());
+        }
+        return request.hasLeaseGrant() ? LEASE_BYTES : 0;
+    }
+
+    /** What the request adds to users, roles and alarms. */
+    public long ofOthers(InternalRaftRequest request) {
+        if (request.hasAuthUserAdd() || request.hasAuthRoleAdd() || request.hasAuthUserGrantRole()) {
+            return HeapLimit.COPIES * (ACCOUNT_BYTES + NAME_COPIES * HeapSizes.array(request.getSerializedSize()));
+        }
+        if (request.hasAuthRoleGrantPermission()) {
+            var permission = request.getAuthRoleGrantPermission().getPerm();
+            return HeapLimit.COPIES
+                    * (ACCOUNT_BYTES
+                            + HeapSizes.array(permission.getKey().size())
+                            + HeapSizes.array(permission.getRangeEnd().size()));
+        }
+        if (request.hasAuthUserChangePassword()) {
+            int hash = request.getAuthUserChangePassword().getHashedPassword().length();
+            return hash > PASSWORD_BYTES_MAX ? HeapLimit.COPIES * HeapSizes.array(hash) : 0;
+        }
+        return request.hasAlarm() ? of(request.getAlarm()) : 0;
+    }
+
+    /** What a v2 request adds. The cluster's own writes always pass. */
+    public long of(Request request) {
+        return V2Operations.isInternal(request)
+                ? 0
+                : HeapLimit.COPIES
+                        * Math.max(
+                                0,
+                                V2Operations.growth(parts.tree().get(), request).heapBytes());
+    }
+
+    /** The NOSPACE alarm that a refusal raises must not be refused itself. */
+    private long of(AlarmRequest request) {
+        boolean free = request.getAction() != AlarmRequest.AlarmAction.ACTIVATE
+                || parts.alarms().get(AlarmType.NONE).size() < FREE_ALARMS
+                || (request.getAlarm() == AlarmType.NOSPACE && !parts.alarms().raised(AlarmType.NOSPACE));
+        return free ? 0 : HeapLimit.ALARM_BYTES;
+    }
+
+    private long of(PutRequest put) {
+        long key = put.getKey().size();
+        boolean valuesOnHeap = parts.engineBytes().getAsLong() > 0;
+        return KEY_BYTES
+                + key * 7 / 2
+                + (put.getLease() == 0 ? 0 : ATTACHMENT_BYTES + key)
+                + (valuesOnHeap ? key + put.getValue().size() : 0);
+    }
+
+    private long of(TxnRequest txn) {
+        return Math.max(of(txn.getSuccessList()), of(txn.getFailureList()));
+    }
+
+    private long of(List<RequestOp> branch) {
+        long sum = 0;
+        for (RequestOp op : branch) {
+            if (op.hasRequestPut()) {
+                sum += of(op.getRequestPut());
+            } else if (op.hasRequestTxn()) {
+                sum += of(op.getRequestTxn());
+            }
+        }
+        return sum;
+    }
+}

@@ -1,0 +1,192 @@
+package dev.quoin.server.apply;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.api.auth.AuthState;
+import dev.quoin.api.metrics.Meters;
+import dev.quoin.api.mvcc.MvccStore;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.api.v2store.V2Store;
+import dev.quoin.rpc.etcdserverpb.AlarmType;
+import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The share of the heap that replicated state may take: the key index, leases, the v2 tree and its history, users, roles and
+ * alarms. It includes what it would take to delete all keys in one request, so that a member can always get rid of what it
+ * accepted. Apply never depends on it, since members with different heaps must not diverge. Any thread.
+ */
+public final class HeapLimit {
+    private static final Logger LOG = LoggerFactory.getLogger(HeapLimit.class);
+
+    /** Heap that a member needs whatever it stores: code, caches, write batches. */
+    private static final long BASE_BYTES = 48 << 20;
+
+    /** Of the rest, the log in memory, requests and responses get the remainder. */
+    private static final int PERCENT = 60;
+
+    /**
+     * The v2 tree and the accounts are there twice while a snapshot from the leader replaces them, and up to twice while one of
+     * their own is written. For keys, the reserve for deleting them covers that.
+     */
+    static final int COPIES = 2;
+
+    static final int ALARM_BYTES = 64;
+
+    private final Parts parts;
+    private final long heapBytes;
+    private final long limitBytes;
+    private final AtomicLong proposedBytes = new AtomicLong();
+    private volatile boolean reached;
+
+    /** What {@link #outgrown} saw last; the apply thread's. */
+    private long lastOtherBytes;
+
+    /**
+     * The replicated state as it is now.
+     *
+     * @param engineBytes what the storage engine keeps on the heap: the data itself, where it is the engine {@code memory}
+     */
+    public record Parts(
+            Supplier<MvccStore> keyValues,
+            LongSupplier engineBytes,
+            Supplier<V2Store> tree,
+            Supplier<AuthState> accounts,
+            Alarms alarms) {}
+
+    /** Whether a write may be proposed. */
+    public enum Verdict {
+        /** It may, and its bytes are reserved. */
+        FITS,
+        /** It may not, because of the writes in flight or because it is very large; others may still fit. */
+        DOES_NOT_FIT,
+        /** It may not, and the state is at its limit. */
+        FULL
+    }
+
+    public HeapLimit(Parts parts, long heapBytes) {
+        this.parts = parts;
+        this.heapBytes = heapBytes;
+        this.limitBytes = Math.max(heapBytes - BASE_BYTES, heapBytes / 4) / 100 * PERCENT;
+        this.lastOtherBytes = otherBytes();
+    }
+
+    /** Publishes the limit and how much of it is used. */
+    public void observe(Meters meters) {
+        meters.gauge(
+                "quoin_key_index_bytes",
+                "Estimated heap for the key index, leases, the v2 store, users and roles, with their reserves.",
+                this::usedBytes);
+        meters.gauge(
+                "quoin_key_index_limit_bytes",
+                "The value of quoin_key_index_bytes at which writes raise the NOSPACE alarm.",
+                () -> limitBytes);
+    }
+
+    /** What requests would add. */
+    public HeapCosts costs() {
+        return new HeapCosts(parts);
+    }
+
+    private long usedBytes() {
+        return heldBytes() + parts.keyValues().get().deletionHeapBytes(ByteString.EMPTY, ByteString.EMPTY);
+    }
+
+    private long heldBytes() {
+        return parts.keyValues().get().heapBytes()
+                + parts.engineBytes().getAsLong()
+                + otherBytes()
+                + parts.tree().get().historyHeapBytes();
+    }
+
+    /** What the v2 tree, the accounts and the alarms count: the state that grows even while NOSPACE is raised. */
+    public long otherBytes() {
+        return COPIES * (parts.tree().get().heapBytes() + parts.accounts().get().heapBytes())
+                + (long) ALARM_BYTES * parts.alarms().get(AlarmType.NONE).size();
+    }
+
+    /** Reserves bytes for a write that is about to be proposed, if they fit beside those of the writes in flight. */
+    public Verdict reserve(long bytes) {
+        // In this order, a write that is applied meanwhile counts twice rather than not at all.
+        long proposed = proposedBytes.addAndGet(bytes);
+        long used = usedBytes();
+        if (used + proposed <= limitBytes) {
+            return Verdict.FITS;
+        }
+        release(bytes);
+        if (used + Math.min(bytes, limitBytes / 8) <= limitBytes) {
+            return Verdict.DOES_NOT_FIT;
+        }
+        warnOnce(used);
+        return Verdict.FULL;
+    }
+
+    /** A write has been applied, or given up. */
+    public void release(long bytes) {
+        proposedBytes.addAndGet(-bytes);
+    }
+
+    /** Whether the state is below its limit. */
+    public boolean hasRoom() {
+        long used = usedBytes();
+        if (used >= limitBytes) {
+            warnOnce(used);
+        } else if (reached && used < limitBytes - limitBytes / 8) {
+            reached = false;
+        }
+        return used < limitBytes;
+    }
+
+    /**
+     * Whether the v2 tree, the accounts or the alarms have grown since the last call and the state is at its limit, as happens
+     * where other members take the writes. The apply thread.
+     */
+    boolean outgrown() {
+        long before = lastOtherBytes;
+        lastOtherBytes = otherBytes();
+        return lastOtherBytes > before && !hasRoom();
+    }
+
+    private void warnOnce(long used) {
+        if (!reached) {
+            reached = true;
+            LOG.atWarn()
+                    .addKeyValue("used-bytes", used)
+                    .addKeyValue("v2-bytes", COPIES * parts.tree().get().heapBytes())
+                    .addKeyValue("auth-bytes", COPIES * parts.accounts().get().heapBytes())
+                    .addKeyValue("limit-bytes", limitBytes)
+                    .addKeyValue("heap-bytes", heapBytes)
+                    .log(
+                            "the replicated state has reached its memory limit; delete keys and compact, delete v2 keys,"
+                                    + " users or roles, or restart with more memory (QUOIN_HEAP), then disarm the NOSPACE alarm");
+        }
+    }
+
+    /**
+     * Whether deleting any range is sure to fit. It is not where the data was written by a member with more memory. Writes that
+     * were under way when the limit was reached may have passed it a little.
+     */
+    public boolean coversEveryDeletion() {
+        return usedBytes() < limitBytes + limitBytes / 8;
+    }
+
+    /** Refuses deletions that do not fit into the heap together. Walks their ranges in the index. */
+    public void checkDeletions(List<DeleteRangeRequest> deletions) throws MemberException {
+        long needed = 0;
+        for (DeleteRangeRequest deletion : deletions) {
+            needed +=
+                    parts.keyValues().get().deletionHeapBytes(deletion.getKey(), KeyRanges.end(deletion.getRangeEnd()));
+        }
+        // Small deletions always pass: they are the way out.
+        long free = Math.max(limitBytes + limitBytes / 8 - heldBytes(), heapBytes / 32);
+        if (needed > free) {
+            throw MemberException.exhausted(
+                    "deleting these keys at once needs about " + (needed >> 20) + " MiB of heap, and " + (free >> 20)
+                            + " MiB are free; delete smaller ranges and compact in between");
+        }
+    }
+}

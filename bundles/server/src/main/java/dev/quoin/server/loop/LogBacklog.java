@@ -1,0 +1,57 @@
+package dev.quoin.server.loop;
+
+import java.util.function.LongSupplier;
+
+/**
+ * The log since the last snapshot that was saved. All of it is on the heap, and a start reads all of it, so while the next
+ * snapshot is being saved it may grow only so far; then writes wait. Any thread.
+ */
+public final class LogBacklog {
+
+    private final LongSupplier logBytes;
+    private final long bytesMax;
+    private volatile long logBytesAtSaved;
+    private volatile long logBytesAtBegun;
+    private volatile boolean saving;
+
+    /** @param logBytes what this member has written to its log */
+    LogBacklog(LongSupplier logBytes, long heapBytes) {
+        this.logBytes = logBytes;
+        this.bytesMax = heapBytes / 6;
+    }
+
+    /** Counts the entries that the member read at its start. Before the lanes start. */
+    public void startedWith(long bytes) {
+        logBytesAtSaved = -bytes;
+        logBytesAtBegun = -bytes;
+    }
+
+    /** Bytes since the last snapshot was begun. */
+    public long sinceBegun() {
+        return logBytes.getAsLong() - logBytesAtBegun;
+    }
+
+    /** A snapshot is begun at the present end of the log. */
+    public void begun() {
+        logBytesAtBegun = logBytes.getAsLong();
+    }
+
+    /** The snapshot that was begun last is durable. */
+    public void saved() {
+        logBytesAtSaved = logBytesAtBegun;
+    }
+
+    /** Whether a snapshot or its checkpoint is being written, so that no other can begin. */
+    public boolean saving() {
+        return saving;
+    }
+
+    public void saving(boolean now) {
+        saving = now;
+    }
+
+    /** Whether writes have to wait. Never while nothing is being saved: only an applied entry begins a snapshot. */
+    public boolean full() {
+        return saving && logBytes.getAsLong() - logBytesAtSaved > bytesMax;
+    }
+}
