@@ -31,6 +31,8 @@ class HeapUseTest {
     @ParameterizedTest
     @CsvSource({"/1/k%d, x, 1", "/1/_hidden%d/a/b, x, 10", "/1/中%d, xxxxxxxxx中, 30", "/1/k%d, <, 500"})
     void theEstimateIsCloseAboveWhatTheCollectorFinds(String path, String text, int times) throws V2Exception {
+        // First what the JVM loads once.
+        small.create().set(path.formatted(0), false, text, Long.MAX_VALUE, false);
         long before = usedBytes();
         V2Store tree = small.create();
         for (int i = 0; i < 30_000; i++) {

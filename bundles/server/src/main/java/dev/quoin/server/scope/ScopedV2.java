@@ -62,6 +62,11 @@ public final class ScopedV2 implements V2Requests {
     }
 
     @Override
+    public long treeGrowth(Request request) {
+        return v2.treeGrowth(request);
+    }
+
+    @Override
     public byte[] storeStatistics() {
         return v2.storeStatistics();
     }

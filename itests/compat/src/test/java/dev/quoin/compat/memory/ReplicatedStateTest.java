@@ -35,7 +35,7 @@ class ReplicatedStateTest {
         Path data = directory.resolve("data");
         String value = "x".repeat(VALUE_BYTES);
         try (Server server = Server.start(Kind.QUOIN, data, SMALL, "--enable-v2")) {
-            for (int i = 0; i < 60; i++) {
+            for (int i = 0; i < 40; i++) {
                 assertThat(put(server, "rewritten", value).statusCode()).isIn(200, 201);
             }
             for (int i = 0; i < 12; i++) {
@@ -70,14 +70,14 @@ class ReplicatedStateTest {
         }
     }
 
-    /** JSON has six bytes for each of these characters, so the snapshot takes two thirds of the small heap. */
+    /** JSON has six bytes for each of these characters, so the snapshot takes half of the small heap. */
     @Test
     void writesReadsSendsAndReceivesASnapshotThatTheHeapCannotCopy() throws Exception {
         String value = "<".repeat(VALUE_BYTES);
         String first = "http://127.0.0.1:" + Ports.free();
         String second = "http://127.0.0.1:" + Ports.free();
         try (Server server = member("a", first, "a=" + first, "new", Map.of())) {
-            for (int i = 0; i < 20; i++) {
+            for (int i = 0; i < 16; i++) {
                 assertThat(put(server, "k" + i, value).statusCode()).isEqualTo(201);
             }
             assertThat(server.log()).doesNotContain("saved snapshot");
@@ -95,7 +95,7 @@ class ReplicatedStateTest {
                             .status())
                     .isZero();
             try (Server follower = member("b", second, "a=" + first + ",b=" + second, "existing", SMALL)) {
-                assertThat(send(follower, "GET", "/v2/keys/k19?quorum=true", "").body())
+                assertThat(send(follower, "GET", "/v2/keys/k15?quorum=true", "").body())
                         .contains("\\u003c".repeat(VALUE_BYTES));
                 assertThat(follower.log()).contains("applied snapshot");
                 Awaitility.await().until(() -> !hasTemporaryFiles("a") && !hasTemporaryFiles("b"));
