@@ -57,7 +57,7 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
             ServerMethodDefinition<Q, R> method, CallScope scope, @Nullable ReadinessGate gate) {
         ServerCallHandler<Q, R> service = method.getServerCallHandler();
         return method.withServerCallHandler((call, headers) -> {
-            ScopedCall<Q, R> scoped = new ScopedCall<>(call, scope);
+            ScopedCall<Q, R> scoped = new ScopedCall<>(LoginCall.wrap(call), scope);
             if (!scope.enter(scoped)) {
                 scoped.close(STOPPED);
             } else if (gate != null && gate.closed()) {

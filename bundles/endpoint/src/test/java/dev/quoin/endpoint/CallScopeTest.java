@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.calls.CallScope;
+import dev.quoin.rpc.etcdserverpb.AuthenticateRequest;
+import dev.quoin.rpc.etcdserverpb.AuthenticateResponse;
+import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
 import dev.quoin.rpc.grpc.health.HealthGrpc;
 import dev.quoin.rpc.health.HealthCheckRequest;
 import dev.quoin.rpc.health.HealthCheckResponse;
+import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -78,12 +82,34 @@ final class CallScopeTest {
     }
 
     @Test
+    void aLoginIsNotRefusedWithTheTextOnWhichGoClientsCancelTheirWatches() {
+        endpoint.services.add(new StoppedLogins(), scope);
+        var stub = AuthGrpc.newBlockingStub(clients.channel);
+        String retriable = "UNAVAILABLE: etcdserver: server stopped: try again, or use another member";
+
+        assertThatThrownBy(() -> stub.authenticate(AuthenticateRequest.getDefaultInstance()))
+                .hasMessage(retriable);
+        scope.close();
+        assertThatThrownBy(() -> stub.authenticate(AuthenticateRequest.getDefaultInstance()))
+                .hasMessage(retriable);
+    }
+
+    @Test
     void aLinkageErrorEndsItsCallAndNoOther() {
         var stub = HealthGrpc.newBlockingStub(clients.channel);
         stub.watch(REQUEST).next();
         assertThatThrownBy(() -> stub.check(REQUEST)).hasMessage("UNKNOWN: the service failed; see the member's log");
         assertThat(stub.watch(REQUEST).next()).isNotNull();
         assertThat(events).isEmpty();
+    }
+
+    private static final class StoppedLogins extends AuthGrpc.AuthImplBase {
+        @Override
+        public void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> response) {
+            response.onError(Status.UNAVAILABLE
+                    .withDescription("etcdserver: server stopped")
+                    .asException());
+        }
     }
 
     private final class Service extends HealthGrpc.HealthImplBase {
