@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 /** How much is tried: what CI has time for, or all of it with {@code -Dfull}. */
-final class Extent {
+public final class Extent {
     private static final boolean FULL = !System.getProperty("full", "no").equals("no");
 
     private Extent() {}
@@ -24,7 +24,7 @@ final class Extent {
         return FULL ? Map.of("QUOIN_JAVA_OPTS", "") : Map.of("QUOIN_HEAP", "300m");
     }
 
-    static int of(int few, int many) {
+    public static int of(int few, int many) {
         return FULL ? many : few;
     }
 }

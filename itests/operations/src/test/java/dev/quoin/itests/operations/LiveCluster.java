@@ -10,13 +10,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Three members, each in a process of its own. */
-final class LiveCluster implements AutoCloseable {
+public final class LiveCluster implements AutoCloseable {
     private static final int MEMBERS = 3;
     private static final int ELECTION_MILLIS = 500;
 
@@ -31,9 +33,16 @@ final class LiveCluster implements AutoCloseable {
 
     /** As {@link #start(Path)}, with another election time-out. */
     static LiveCluster start(Path directory, int electionMillis) throws IOException {
+        return start(
+                directory, List.of("--heartbeat-interval=50", "--election-timeout=" + electionMillis), i -> Map.of());
+    }
+
+    /** As {@link #start(Path)}, with options for all members and environment variables for each. */
+    public static LiveCluster start(Path directory, List<String> options, IntFunction<Map<String, String>> environment)
+            throws IOException {
         LiveCluster cluster = new LiveCluster();
         try {
-            cluster.launch(directory, electionMillis);
+            cluster.launch(directory, options, environment);
             for (LiveMember member : cluster.members) {
                 member.awaitReady();
             }
@@ -44,25 +53,21 @@ final class LiveCluster implements AutoCloseable {
         return cluster;
     }
 
-    private void launch(Path directory, int electionMillis) throws IOException {
+    private void launch(Path directory, List<String> options, IntFunction<Map<String, String>> environment)
+            throws IOException {
         List<Integer> ports =
                 IntStream.range(0, MEMBERS).mapToObj(i -> Ports.free()).toList();
         String initial = IntStream.range(0, MEMBERS)
                 .mapToObj(i -> "m" + i + "=http://127.0.0.1:" + ports.get(i))
                 .collect(Collectors.joining(","));
         for (int i = 0; i < MEMBERS; i++) {
-            members.add(LiveMember.launched(
-                    directory.resolve("data" + i),
-                    ports.get(i),
-                    List.of(
-                            "--name=m" + i,
-                            "--initial-cluster=" + initial,
-                            "--heartbeat-interval=50",
-                            "--election-timeout=" + electionMillis)));
+            List<String> all = new ArrayList<>(List.of("--name=m" + i, "--initial-cluster=" + initial));
+            all.addAll(options);
+            members.add(LiveMember.launched(directory.resolve("data" + i), ports.get(i), all, environment.apply(i)));
         }
     }
 
-    List<LiveMember> members() {
+    public List<LiveMember> members() {
         return members;
     }
 

@@ -10,28 +10,32 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** A member in a process of its own, and the commands that are run beside it. */
-final class LiveMember implements AutoCloseable {
-    static final Path HOME = Path.of(System.getProperty("quoin.home")).normalize();
+public final class LiveMember implements AutoCloseable {
+    public static final Path HOME = Path.of(System.getProperty("quoin.home")).normalize();
 
     private static final String SERVES = "ready to serve client requests";
 
     /** What a command printed, and how it ended. */
-    record Output(int status, String text) {}
+    public record Output(int status, String text) {}
 
     private final Path data;
+    private final int clientPort = Ports.free();
     private final int peerPort;
     private final List<String> options;
     private EtcdProcess process;
 
-    private LiveMember(Path data, int peerPort, List<String> options) throws IOException {
+    private LiveMember(Path data, int peerPort, List<String> options, Map<String, String> environment)
+            throws IOException {
         this.data = data;
         this.peerPort = peerPort;
         this.options = options;
-        this.process = launch();
+        this.process = launch(environment);
     }
 
     /** One member alone; it serves when this returns. */
@@ -48,15 +52,23 @@ final class LiveMember implements AutoCloseable {
 
     /** A member that may have to wait for others. */
     static LiveMember launched(Path data, int peerPort, List<String> options) throws IOException {
-        return new LiveMember(data, peerPort, options);
+        return launched(data, peerPort, options, Map.of());
     }
 
-    private EtcdProcess launch() throws IOException {
-        return EtcdProcess.launch(HOME.resolve("bin/etcd"), data, peerPort, Extent.environment(), options);
+    /** The same, with further environment variables. */
+    static LiveMember launched(Path data, int peerPort, List<String> options, Map<String, String> environment)
+            throws IOException {
+        return new LiveMember(data, peerPort, options, environment);
+    }
+
+    private EtcdProcess launch(Map<String, String> environment) throws IOException {
+        Map<String, String> all = new HashMap<>(Extent.environment());
+        all.putAll(environment);
+        return EtcdProcess.launch(HOME.resolve("bin/etcd"), data, clientPort, peerPort, all, options);
     }
 
     /** Waits until it serves clients, says so, and takes commands: it does so one after the other. */
-    void awaitReady() throws IOException {
+    public void awaitReady() throws IOException {
         process.awaitAnswer("/health", "\"health\":\"true\"");
         Patience.await("the member says that it serves, and takes commands")
                 .until(() -> log().contains(SERVES) && takesCommands());
@@ -76,24 +88,29 @@ final class LiveMember implements AutoCloseable {
     }
 
     /** Ends the process with SIGTERM; its exit status. */
-    int stop() throws IOException {
+    public int stop() throws IOException {
         return process.stop();
     }
 
     /** Ends the process with SIGKILL. */
-    void kill() throws IOException {
+    public void kill() throws IOException {
         process.kill();
     }
 
     /** Stops the process and starts it anew on the same directory. */
     void restart() throws IOException {
-        process.close();
-        process = launch();
+        relaunch(Map.of());
         awaitReady();
     }
 
+    /** Starts a new process on the same directory and ports, with a new log, and does not wait for it. */
+    public void relaunch(Map<String, String> environment) throws IOException {
+        process.close();
+        process = launch(environment);
+    }
+
     /** Runs a command of {@code bin/quoin} in this process, which saves a JVM's start; both outputs together. */
-    Output quoin(String... arguments) {
+    public Output quoin(String... arguments) {
         List<String> words = new ArrayList<>(List.of("--data-dir=" + data));
         words.addAll(List.of(arguments));
         return QuoinCommands.run(words);
@@ -152,19 +169,19 @@ final class LiveMember implements AutoCloseable {
         }
     }
 
-    boolean isAlive() {
+    public boolean isAlive() {
         return process.process().isAlive();
     }
 
-    long pid() {
+    public long pid() {
         return process.process().pid();
     }
 
-    int port() {
-        return process.clientPort();
+    public int port() {
+        return clientPort;
     }
 
-    String log() throws IOException {
+    public String log() throws IOException {
         return process.log();
     }
 

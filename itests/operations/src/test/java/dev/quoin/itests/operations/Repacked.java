@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Other versions of the distribution's bundles: the same classes under another manifest. */
-final class Repacked {
+public final class Repacked {
     /** An interface that no bundle offers. */
     static final String ABSENT = "com.example.Absent";
 
@@ -32,7 +32,7 @@ final class Repacked {
     private Repacked() {}
 
     /** Every bundle of the product. */
-    static List<String> ours() throws IOException {
+    public static List<String> ours() throws IOException {
         Path ours = LiveMember.HOME.resolve("system/dev/quoin");
         try (Stream<Path> files = Files.walk(ours)) {
             return files.filter(file -> file.toString().endsWith(".jar"))
@@ -52,7 +52,7 @@ final class Repacked {
     }
 
     /** The artifact under another version, as a file of its own in a directory. */
-    static Path version(String artifact, String version, Path directory) throws IOException {
+    public static Path version(String artifact, String version, Path directory) throws IOException {
         return changed(artifact, directory.resolve(artifact + "-" + version + ".jar"), attributes -> {
             attributes.putValue("Bundle-Version", version);
         });

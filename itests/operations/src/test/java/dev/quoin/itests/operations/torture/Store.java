@@ -1,0 +1,39 @@
+package dev.quoin.itests.operations.torture;
+
+import dev.quoin.history.Answer;
+import dev.quoin.history.Operation;
+import dev.quoin.history.WatchLog;
+import java.util.function.Consumer;
+
+/** What clients do with one member, over any of the three protocols. One thread. Any unchecked exception is a violation. */
+interface Store {
+    /** Much longer than a restart takes. */
+    int TTL_SECONDS = 120;
+
+    /** Runs after each success of a call that goes on until it fails. */
+    @FunctionalInterface
+    interface Beat {
+        void run() throws InterruptedException;
+    }
+
+    /** A linearizable operation. */
+    Answer execute(Operation operation) throws Retry, InterruptedException;
+
+    /** The revision, or the v2 index, of a serializable read. */
+    long localRevision() throws Retry, InterruptedException;
+
+    /** Delivers the events from a revision on. Returns or throws when the watch has to be created again. */
+    void watch(long revision, Consumer<WatchLog.Event> events) throws Retry, InterruptedException;
+
+    /** Creates a lease, or a v2 key with a TTL; returns its id. */
+    long grant() throws Retry, InterruptedException;
+
+    /** Renews a lease again and again. Returns when it has expired. */
+    void keepAlive(long lease, Beat renewed) throws Retry, InterruptedException;
+
+    /** Returns with the lock held. {@link #unlock} follows in any case. */
+    void lock() throws Retry, InterruptedException;
+
+    /** Gives up the lock, or the attempt to get it. May be repeated. */
+    void unlock() throws Retry, InterruptedException;
+}

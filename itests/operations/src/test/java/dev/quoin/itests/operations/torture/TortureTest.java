@@ -1,0 +1,149 @@
+package dev.quoin.itests.operations.torture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.env.fixture.EtcdProcess;
+import dev.quoin.itests.operations.LiveCluster;
+import dev.quoin.itests.operations.LiveMember;
+import dev.quoin.rpc.etcdserverpb.StatusResponse;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Three members under load of every kind, while they are killed, restarted and updated. See the module's README. */
+final class TortureTest {
+    @TempDir
+    Path directory;
+
+    private final Findings findings = new Findings();
+    private final List<Node> nodes = new ArrayList<>();
+    private final Map<Node, Session> sessions = new LinkedHashMap<>();
+
+    static List<Plan> plans() {
+        return Plan.all();
+    }
+
+    @ParameterizedTest
+    @MethodSource("plans")
+    void clientsSeeNothingWrongWhileMembersStartStopAndAreUpdated(Plan plan) throws IOException {
+        EtcdProcess.assumeInstalled();
+        Journal journal = new Journal(plan.seed());
+        Path logs = Files.createTempDirectory(
+                Files.createDirectories(Path.of("target", "torture").toAbsolutePath()), plan.seed() + "-");
+        try (LiveCluster cluster = LiveCluster.start(directory, options(plan), i -> Node.environment(i > 0));
+                Connections connections = new Connections()) {
+            for (LiveMember member : cluster.members()) {
+                Node node = new Node("m" + nodes.size(), member);
+                nodes.add(node);
+                sessions.put(node, connections.session(node, "root"));
+            }
+            try {
+                run(plan, connections, journal, logs);
+            } finally {
+                for (Node node : nodes) {
+                    node.saveLog(logs);
+                }
+            }
+        } catch (IOException | RuntimeException | AssertionError e) {
+            throw new AssertionError(findings.describe(e) + "\n" + journal.report(logs), e);
+        }
+        for (Node node : nodes) {
+            Files.delete(logs.resolve(node + ".log"));
+        }
+        Files.delete(logs);
+    }
+
+    /** With a long batch interval, a crash leaves a store that is seconds older than what the member has served. */
+    private List<String> options(Plan plan) throws IOException {
+        List<String> options = new ArrayList<>(List.of(
+                "--enable-v2",
+                "--bcrypt-cost=4",
+                "--strict-reconfig-check=false",
+                "--backend-batch-interval=5s",
+                "--snapshot-count=2000"));
+        if (plan.jwt()) {
+            Path key = Files.writeString(directory.resolve("jwt.key"), "a key for the tokens of this test alone");
+            options.add("--auth-token=jwt,sign-method=HS256,ttl=1h,priv-key=" + key);
+        }
+        return options;
+    }
+
+    private void run(Plan plan, Connections connections, Journal journal, Path logs) throws IOException {
+        Journal.show(plan.toString());
+        requireClassArchive();
+        Schedule schedule = new Schedule(
+                plan.seed(),
+                nodes.get(0).list("bundles", "bundles", "--all").stream()
+                        .map(bundle -> bundle.get("name").getAsString())
+                        .toList());
+        Administrator administrator = new Administrator(connections, nodes.get(0));
+        administrator.addUsers();
+        try (Workload workload = new Workload(nodes, connections, administrator, findings);
+                GoLock lock = new GoLock(administrator, findings)) {
+            Injector injector = new Injector(nodes, workload, connections, directory, logs);
+            Instant end = Instant.now().plus(plan.duration());
+            workload.start(plan.seed());
+
+            // The first fault follows at once, before the members have written the change to their stores.
+            Fault crash = schedule.next();
+            Node first = aim(crash);
+            journal.begin(crash, first);
+            administrator.enableAuth();
+            injector.inject(crash, first);
+            workload.startGoClients();
+
+            workload.awaitProgress();
+
+            while (journal.faults() < plan.faultsMin(schedule) || Instant.now().isBefore(end)) {
+                Fault fault = schedule.next();
+                Node node = aim(fault);
+                lock.enqueue(node);
+                journal.begin(fault, node);
+                if (fault.endsProcess()) {
+                    workload.awaitVersion(administrator.advance());
+                }
+                injector.inject(fault, node);
+                workload.awaitProgress();
+                lock.handOver();
+            }
+            workload.finish();
+            journal.showCoverage(schedule.bundles());
+            assertThat(lock.handOvers()).as("hand-overs of etcdctl lock").isPositive();
+            Journal.show("successes: " + workload.successes() + ", etcdctl lock=" + lock.handOvers());
+        }
+    }
+
+    private void requireClassArchive() {
+        if (!nodes.get(1).usesClassArchive()) {
+            String advice = "the distribution has no class archive: run its bin/share-classes";
+            assertThat(Plan.FULL).as(advice).isFalse();
+            Journal.show(advice);
+        }
+    }
+
+    /** Returns the member that the fault hits, and tells each member which election the fault explains. */
+    private Node aim(Fault fault) {
+        Map<Node, StatusResponse> statuses = new LinkedHashMap<>();
+        sessions.forEach((node, session) -> statuses.put(node, Administrator.status(session)));
+        Map.Entry<Node, StatusResponse> leader = statuses.entrySet().stream()
+                .max(Comparator.comparing(each -> each.getValue().getLeader()
+                        == each.getValue().getHeader().getMemberId()))
+                .orElseThrow();
+        Node target = fault.member() == Fault.LEADER ? leader.getKey() : nodes.get(fault.member());
+        for (Node node : nodes) {
+            boolean ownElection =
+                    fault.kind() == Fault.Kind.KILL_ALL || (node.equals(target) && node.equals(leader.getKey()));
+            node.expectTerm(leader.getValue().getRaftTerm() + (ownElection ? 1 : 0));
+        }
+        return target;
+    }
+}
