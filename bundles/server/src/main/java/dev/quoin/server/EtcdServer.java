@@ -3,6 +3,7 @@ package dev.quoin.server;
 import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.peer.PeerTransport;
 import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.api.server.Member;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.server.RequestPath.PeerAccess;
 import dev.quoin.server.apply.AuthApplier;
@@ -213,7 +214,7 @@ final class EtcdServer implements AutoCloseable {
         if (applied < committed) {
             return "applying the log, at entry " + applied + " of " + committed;
         }
-        return loop().leader() == 0 ? "waiting for a leader" : "catching up with the leader";
+        return loop().leader() == 0 ? Member.WAITING_FOR_LEADER : "catching up with the leader";
     }
 
     Versions versions() {

@@ -38,6 +38,9 @@ public interface Member {
      */
     String IN_OPERATION_FILTER = "(quoin.role=fatal-in-operation)";
 
+    /** The value of {@link #waitingFor} once the member has replayed its log and lacks only a quorum. */
+    String WAITING_FOR_LEADER = "waiting for a leader";
+
     /**
      * Whether requests are served: the log is replayed, and an entry that this member proposed after its start is applied.
      * Before that its state may be older than what it has acknowledged, so it refuses every request.
@@ -47,7 +50,7 @@ public interface Member {
     }
 
     /**
-     * What a starting member waits for, such as {@code waiting for a leader}. The empty string if it serves, has failed or is
+     * What a starting member waits for, such as {@link #WAITING_FOR_LEADER}. The empty string if it serves, has failed or is
      * stopping: requests do not wait for it then.
      */
     default String waitingFor() {

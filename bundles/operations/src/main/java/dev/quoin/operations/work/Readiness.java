@@ -1,5 +1,6 @@
 package dev.quoin.operations.work;
 
+import dev.quoin.api.server.Member;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -94,8 +95,7 @@ public final class Readiness {
             }
             String step = waitingFor.get();
             boolean late = System.nanoTime() - end > 0;
-            // The steps that name the leader are the last ones: they follow the replay of the log.
-            if (goal == Goal.STARTED && (step.contains("leader") || (late && !step.isEmpty()))) {
+            if (goal == Goal.STARTED && (step.equals(Member.WAITING_FOR_LEADER) || (late && !step.isEmpty()))) {
                 return null;
             }
             if (late) {

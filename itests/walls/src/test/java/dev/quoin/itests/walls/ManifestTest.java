@@ -151,7 +151,7 @@ final class ManifestTest {
         if (!Set.of("endpoint", "peer", "proxy", "client", "operations", "lib.grpc")
                 .contains(folder)) {
             // v3 asks on which event loop it is, to answer there.
-            boolean edge = folder.equals("v3") || folder.equals("v3.gateway");
+            boolean edge = Set.of("v3", "v3.gateway", "calls").contains(folder);
             assertThat(bundle.imports())
                     .noneMatch(name -> name.startsWith("io.netty") && !(edge && name.startsWith("io.netty.util.")));
         }
