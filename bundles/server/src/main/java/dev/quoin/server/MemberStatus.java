@@ -1,5 +1,7 @@
 package dev.quoin.server;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.http.Versions;
@@ -68,10 +70,13 @@ final class MemberStatus implements RequestSource {
     /** Empty while the versions are still to be read from the data directory. */
     Optional<Versions> versions() {
         EtcdServer server = running;
-        if (server != null) {
-            return Optional.of(server.versions());
-        }
         String cluster = clusterVersion;
+        if (server != null) {
+            Versions now = server.versions();
+            // A replay from the start of the log passes through earlier cluster versions, and through none.
+            boolean replays = !server.ready() && cluster != null && !cluster.isEmpty();
+            return Optional.of(replays ? new Versions(now.server(), requireNonNull(cluster), now.storage()) : now);
+        }
         if (cluster == null && !step.isEmpty()) {
             return Optional.empty();
         }
@@ -97,7 +102,7 @@ final class MemberStatus implements RequestSource {
     void stopping() {
         EtcdServer server = running;
         if (server != null) {
-            clusterVersion = server.versions().cluster();
+            clusterVersion = versions().orElseThrow().cluster();
             served = server.ready() ? server : null;
             running = null;
         }

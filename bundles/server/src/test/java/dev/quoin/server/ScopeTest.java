@@ -27,6 +27,8 @@ import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.server.fixture.FutureReply;
 import dev.quoin.server.fixture.WiredPeers;
+import dev.quoin.server.http.Versions;
+import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.scope.Scope;
 import dev.quoin.server.scope.ScopedRequests;
 import dev.quoin.server.scope.ScopedV2;
@@ -63,7 +65,9 @@ final class ScopeTest {
     void aMemberThatHasNotAppliedItsOwnEntryServesNoClient() throws Exception {
         String cluster = "a=http://a:1,b=http://b:1";
         WiredMember first = start("a", cluster);
+        status.identified(EtcdRelease.V3_4, "3.4.0");
         status.started(first.member);
+        assertThat(status.versions()).contains(new Versions("3.4.23", "3.4.0", ""));
 
         FutureReply<WatchCreateRequest> watch = new FutureReply<>();
         new ScopedWatches(scope).authorize(Caller.ANONYMOUS, WatchCreateRequest.getDefaultInstance(), watch);
