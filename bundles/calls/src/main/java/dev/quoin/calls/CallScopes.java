@@ -15,6 +15,9 @@ import org.osgi.framework.SynchronousBundleListener;
  * could, and an update has not yet taken its classes away. Bundles are known by id, which keeps no class loader alive.
  */
 public final class CallScopes implements AutoCloseable {
+    /** The absence of every service while the framework stops. */
+    public static final String STOPPING = "the process is stopping";
+
     private final BundleContext context;
     private final Map<Long, CallScope> scopes = new ConcurrentHashMap<>();
     private final SynchronousBundleListener listener = this::changed;
@@ -33,6 +36,9 @@ public final class CallScopes implements AutoCloseable {
     public Supplier<String> absence(ServiceReference<?> service) {
         long id = bundleId(service);
         return () -> {
+            if (context.getBundle(Constants.SYSTEM_BUNDLE_ID).getState() == Bundle.STOPPING) {
+                return STOPPING;
+            }
             Bundle bundle = context.getBundle(id);
             if (bundle == null) {
                 return "";

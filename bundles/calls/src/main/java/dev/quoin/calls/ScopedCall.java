@@ -15,6 +15,7 @@ import io.netty.util.internal.ThreadExecutorMap;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,16 +53,16 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
         this.scope = scope;
     }
 
-    /** @param gate null for a method that answers while the member starts */
+    /** @param waits whether a call has to wait at the gate */
     static <Q, R> ServerMethodDefinition<Q, R> wrap(
-            ServerMethodDefinition<Q, R> method, CallScope scope, @Nullable ReadinessGate gate) {
+            ServerMethodDefinition<Q, R> method, CallScope scope, ReadinessGate gate, BooleanSupplier waits) {
         ServerCallHandler<Q, R> service = method.getServerCallHandler();
         return method.withServerCallHandler((call, headers) -> {
             ScopedCall<Q, R> scoped = new ScopedCall<>(LoginCall.wrap(call), scope);
             if (!scope.enter(scoped)) {
                 scoped.close(STOPPED);
-            } else if (gate != null && gate.closed()) {
-                scoped.hold(gate, service, headers);
+            } else if (waits.getAsBoolean()) {
+                scoped.hold(gate, waits, service, headers);
             } else {
                 scoped.start(service, headers);
             }
@@ -69,12 +70,12 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
         });
     }
 
-    private void hold(ReadinessGate gate, ServerCallHandler<Q, R> service, Metadata headers) {
+    private void hold(ReadinessGate gate, BooleanSupplier waits, ServerCallHandler<Q, R> service, Metadata headers) {
         long bytes = 0;
         for (byte[] nameOrValue : InternalMetadata.serialize(headers)) {
             bytes += nameOrValue.length + Long.SIZE;
         }
-        waiter = gate.hold(loop, bytes, gate::closed, Context.current().wrap(() -> resume(service, headers)));
+        waiter = gate.hold(loop, bytes, waits, Context.current().wrap(() -> resume(service, headers)));
         if (waiter == null) {
             close(Status.UNAVAILABLE.withDescription(ReadinessGate.FULL));
         }

@@ -2,12 +2,15 @@ package dev.quoin.calls;
 
 import io.grpc.BindableService;
 import io.grpc.HandlerRegistry;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +35,12 @@ public final class ServiceTable extends HandlerRegistry {
     private volatile Map<String, ServerMethodDefinition<?, ?>> methods = Map.of();
 
     private volatile List<ServerServiceDefinition> services = List.of();
+
+    /** The methods that have gone and are not back, by full name. */
+    private final Map<String, MethodDescriptor.MethodType> departed = new ConcurrentHashMap<>();
+
+    /** Of calls that wait for such a method. They belong to no bundle yet, so it is never closed. */
+    private final CallScope unassigned = new CallScope();
 
     private final ReadinessGate gate;
     private final Departures departures;
@@ -64,6 +73,10 @@ public final class ServiceTable extends HandlerRegistry {
         for (Entry entry : entries) {
             if (entry.service == service) {
                 departures.left(entry.name(), absence);
+                for (ServerMethodDefinition<?, ?> method : entry.definition.getMethods()) {
+                    MethodDescriptor<?, ?> descriptor = method.getMethodDescriptor();
+                    departed.put(descriptor.getFullMethodName(), descriptor.getType());
+                }
             }
         }
         entries.removeIf(entry -> entry.service == service);
@@ -77,6 +90,27 @@ public final class ServiceTable extends HandlerRegistry {
 
     @Override
     public ServerMethodDefinition<?, ?> lookupMethod(String methodName, @Nullable String authority) {
+        ServerMethodDefinition<?, ?> method = methods.get(methodName);
+        if (method != null) {
+            return method;
+        }
+        MethodDescriptor.MethodType type = departed.get(methodName);
+        if (type == null || methodName.startsWith(HEALTH) || !gate.replacing()) {
+            return presentOrRefusing(methodName);
+        }
+        return ScopedCall.wrap(
+                ReplacedMethod.of(methodName, type, () -> presentOrRefusing(methodName)),
+                unassigned,
+                gate,
+                () -> gate.replacing() && !methods.containsKey(methodName));
+    }
+
+    /** Whether a new call may have to wait: for the member, or for a service that is being replaced. */
+    public boolean holdsCalls() {
+        return gate.closed() || (!departed.isEmpty() && gate.replacing());
+    }
+
+    private ServerMethodDefinition<?, ?> presentOrRefusing(String methodName) {
         ServerMethodDefinition<?, ?> method = methods.get(methodName);
         if (method != null) {
             return method;
@@ -96,15 +130,17 @@ public final class ServiceTable extends HandlerRegistry {
         }
         Map<String, ServerMethodDefinition<?, ?>> next = new HashMap<>();
         for (Entry entry : byName.values()) {
-            ReadinessGate passed = entry.name().equals(HEALTH) ? null : gate;
+            BooleanSupplier waits = entry.name().equals(HEALTH) ? () -> false : gate::closed;
             for (ServerMethodDefinition<?, ?> method : entry.definition.getMethods()) {
                 next.put(
-                        method.getMethodDescriptor().getFullMethodName(), ScopedCall.wrap(method, entry.scope, passed));
+                        method.getMethodDescriptor().getFullMethodName(),
+                        ScopedCall.wrap(method, entry.scope, gate, waits));
             }
         }
         methods = next;
         services = byName.values().stream().map(Entry::definition).toList();
         // Last: who has found no method, nor why there is none, looks for the method again.
         departures.present(byName.keySet());
+        departed.keySet().removeAll(next.keySet());
     }
 }

@@ -61,7 +61,7 @@ final class Endpoint implements AutoCloseable {
         try {
             endpoint.openAll(tls);
             return endpoint;
-        } catch (EndpointException | RuntimeException e) {
+        } catch (EndpointException | RuntimeException | LinkageError e) {
             endpoint.close();
             throw e;
         }

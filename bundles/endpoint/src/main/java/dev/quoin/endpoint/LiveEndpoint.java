@@ -158,7 +158,7 @@ final class LiveEndpoint implements AutoCloseable {
         } catch (EndpointException e) {
             LOG.atError().addKeyValue("error", e.getMessage()).log("failed to open the listeners");
             fail(String.valueOf(e.getMessage()));
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | LinkageError e) {
             LOG.error("failed to open the listeners", e);
             fail(e.toString());
         }

@@ -13,6 +13,7 @@ import dev.quoin.api.endpoint.HttpUpload;
 import dev.quoin.api.endpoint.StreamingHttpHandler;
 import dev.quoin.api.server.Member;
 import dev.quoin.calls.CallScope;
+import dev.quoin.calls.CallScopes;
 import dev.quoin.calls.ReadinessGate;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
@@ -22,6 +23,7 @@ import dev.quoin.rpc.health.HealthCheckRequest;
 import io.grpc.ConnectivityState;
 import io.grpc.stub.StreamObserver;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -45,6 +47,7 @@ final class GateTest {
         served.add(request.path());
         responder.respond(200, Map.of(), request.body());
     };
+    private final Puts puts = new Puts();
     private volatile boolean serving = true;
     private volatile String waitingFor = "";
     private Running endpoint;
@@ -58,7 +61,7 @@ final class GateTest {
                 new Class<?>[] {Member.class},
                 (proxy, method, none) -> method.getName().equals("serving") ? serving : waitingFor);
         endpoint.services.add(new HealthService(), new CallScope());
-        endpoint.services.add(new Puts(), new CallScope());
+        endpoint.services.add(puts, new CallScope());
         endpoint.paths.add(echo, new CallScope(), List.of("/echo"), Set.of("client"));
         endpoint.paths.add(new Probe(), new CallScope(), List.of("/health"), Set.of("client"));
         endpoint.paths.add(new Upload(), new CallScope(), List.of("/upload"), Set.of("client"));
@@ -175,6 +178,33 @@ final class GateTest {
         assertThat(clients.post("/readyz", "").get()).startsWith("503 ");
         endpoint.paths.add(echo, new CallScope(), List.of("/echo"), Set.of("client"));
         assertThat(echoed.get()).isEqualTo("200 plum");
+    }
+
+    @Test
+    void aCallWaitsForAServiceThatIsBeingReplaced() throws Exception {
+        endpoint.absence = Away.REPLACING;
+        endpoint.services.remove(puts, () -> "stopped");
+        Future<PutResponse> put = put("held", 100_000);
+        await().until(() -> endpoint.gate.waitingBytes() > 100_000);
+        Puts successor = new Puts();
+        endpoint.services.add(successor, new CallScope());
+        put.get();
+        assertThat(served).containsExactly("held");
+        await().until(() -> endpoint.gate.waitingBytes() == 0);
+
+        endpoint.services.remove(successor, () -> "stopped");
+        Future<PutResponse> inVain = put("refused", 0);
+        await().until(() -> endpoint.gate.waitingBytes() > 0);
+        endpoint.absence = Away.stopped("dev.quoin.v3");
+        assertThatThrownBy(inVain::get).hasMessageEndingWith("temporarily unavailable: dev.quoin.v3 is not running");
+    }
+
+    @Test
+    void aStoppingProcessClosesTheConnectionAndAnswersProbes() throws Exception {
+        endpoint.paths.add(echo, new CallScope(), List.of("/readyz"), Set.of("client"));
+        endpoint.paths.remove(echo, () -> CallScopes.STOPPING);
+        assertThatThrownBy(clients.post("/echo", "")::get).hasCauseInstanceOf(IOException.class);
+        assertThat(clients.post("/readyz", "").get()).startsWith("503 ").contains(CallScopes.STOPPING);
     }
 
     private void starts() {

@@ -19,6 +19,7 @@ import dev.quoin.operations.work.Launcher;
 import dev.quoin.operations.work.MemberHold;
 import dev.quoin.operations.work.OperationThread;
 import dev.quoin.operations.work.Overrides;
+import dev.quoin.operations.work.Ports;
 import dev.quoin.operations.work.Readiness;
 import dev.quoin.operations.work.RunningOperation;
 import dev.quoin.operations.work.StartStop;
@@ -92,7 +93,7 @@ final class Assembly implements AutoCloseable {
                         .flatMap(bundle -> componentStates.read(bundle).stream())
                         .toList(),
                 questions::later);
-        check = new UpdateCheck(bundles, watched, componentStates, readiness);
+        check = new UpdateCheck(bundles, watched, componentStates, readiness, new Ports(context));
         UnsatisfiedReferences lacks = new UnsatisfiedReferences(bundles, components, tracker::missingEngine);
         missing = new MissingParts(lacks::find, readiness::failure, failedComponents);
         pages = new UnavailableHandler(context, missing);

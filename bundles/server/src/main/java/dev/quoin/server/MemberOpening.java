@@ -52,7 +52,7 @@ record MemberOpening(MemberOptions options, MemberParts parts, MemberEvents.Obse
     private EtcdServer build(Booted booted, Checkpoints checkpoints) throws IOException, BootException {
         try {
             return new EtcdServer(options, parts, booted, release(booted), checkpoints, observer);
-        } catch (IOException | BootException | RuntimeException e) {
+        } catch (IOException | BootException | RuntimeException | LinkageError e) {
             booted.log().close();
             booted.store().close();
             throw e;

@@ -279,7 +279,7 @@ final class MemberSupervisor {
                 step("comparing its data with the other members");
                 opened.checkData();
                 return opened;
-            } catch (IOException | BootException | RuntimeException e) {
+            } catch (IOException | BootException | RuntimeException | LinkageError e) {
                 opened.close();
                 throw e;
             }

@@ -44,7 +44,7 @@ record ReplicatedState(
                 installed == null ? AbsentAuthStore.open(booted.store()) : installed.open(booted.store(), flags);
         try {
             return open(booted, parts.keyValues(), options, auth, flags.clientCertAuth());
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | LinkageError e) {
             auth.close();
             throw e;
         }

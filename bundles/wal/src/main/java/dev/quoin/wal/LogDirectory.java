@@ -79,7 +79,7 @@ final class LogDirectory {
             LogContent content = new LogContent(metadata, HardState.EMPTY, List.of());
             LogEnd end = new LogEnd(SnapshotMark.NONE, 0);
             return new SegmentedLog(context, directory, List.of(new OpenSegment(name, file)), writer, content, end);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | LinkageError e) {
             file.close();
             throw e;
         }

@@ -53,7 +53,7 @@ public final class GrpcListener {
             @Nullable TlsAdmission admission,
             @Nullable HttpPipeline http) {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address)
-                .protocolNegotiator(new OnePort(admission, http, connections, transfers, services.gate()))
+                .protocolNegotiator(new OnePort(admission, http, connections, transfers, services))
                 .channelFactory(channels)
                 .bossEventLoopGroup(loops)
                 .workerEventLoopGroup(loops)

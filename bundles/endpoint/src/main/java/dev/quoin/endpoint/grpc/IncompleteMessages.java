@@ -1,6 +1,7 @@
 package dev.quoin.endpoint.grpc;
 
 import dev.quoin.calls.ReadinessGate;
+import dev.quoin.calls.ServiceTable;
 import dev.quoin.endpoint.connection.Reservation;
 import dev.quoin.endpoint.connection.StallTimer;
 import dev.quoin.endpoint.connection.TransferLimits;
@@ -32,20 +33,20 @@ final class IncompleteMessages extends Http2FrameListenerDecorator {
 
     private final Http2ConnectionHandler handler;
     private final TransferLimits limits;
-    private final ReadinessGate gate;
+    private final ServiceTable services;
     private final Http2Connection.PropertyKey key;
 
-    private IncompleteMessages(Http2ConnectionHandler handler, TransferLimits limits, ReadinessGate gate) {
+    private IncompleteMessages(Http2ConnectionHandler handler, TransferLimits limits, ServiceTable services) {
         super(handler.decoder().frameListener());
-        this.gate = gate;
+        this.services = services;
         this.handler = handler;
         this.limits = limits;
         this.key = handler.connection().newKey();
     }
 
     /** Puts a counter before the handler's listener. */
-    static void install(Http2ConnectionHandler handler, TransferLimits limits, ReadinessGate gate) {
-        IncompleteMessages counter = new IncompleteMessages(handler, limits, gate);
+    static void install(Http2ConnectionHandler handler, TransferLimits limits, ServiceTable services) {
+        IncompleteMessages counter = new IncompleteMessages(handler, limits, services);
         handler.decoder().frameListener(counter);
         handler.connection().addListener(new Http2ConnectionAdapter() {
             @Override
@@ -63,7 +64,7 @@ final class IncompleteMessages extends Http2FrameListenerDecorator {
             throws Http2Exception {
         Http2Stream stream = handler.connection().stream(id);
         Position position = stream.getProperty(key);
-        if (position == null && (!isOneMessage(data) || gate.closed())) {
+        if (position == null && (!isOneMessage(data) || services.holdsCalls())) {
             position = new Position(ctx, stream);
             stream.setProperty(key, position);
         }
@@ -104,7 +105,7 @@ final class IncompleteMessages extends Http2FrameListenerDecorator {
             if (refused) {
                 return false;
             }
-            if (gate.closed() && !waitAtGate(data.readableBytes())) {
+            if (services.holdsCalls() && !waitAtGate(data.readableBytes())) {
                 refuse(Status.Code.UNAVAILABLE, ReadinessGate.FULL);
                 return false;
             }
@@ -137,7 +138,7 @@ final class IncompleteMessages extends Http2FrameListenerDecorator {
         /** Counts bytes until the gate opens; false if there is no room. */
         private boolean waitAtGate(int bytes) {
             if (waiter == null) {
-                waiter = gate.hold(ctx.executor(), 0, gate::closed, () -> waiter = null);
+                waiter = services.gate().hold(ctx.executor(), 0, services::holdsCalls, () -> waiter = null);
             }
             return waiter != null && waiter.grow(bytes + FRAME_OVERHEAD_BYTES);
         }

@@ -1,6 +1,7 @@
 package dev.quoin.endpoint.grpc;
 
 import dev.quoin.calls.ReadinessGate;
+import dev.quoin.calls.ServiceTable;
 import dev.quoin.endpoint.connection.ConnectionLimit;
 import dev.quoin.endpoint.connection.FirstBytes;
 import dev.quoin.endpoint.connection.Protocols;
@@ -30,7 +31,7 @@ final class OnePort implements InternalProtocolNegotiator.ProtocolNegotiator {
     private final @Nullable HttpPipeline http;
     private final ConnectionLimit connections;
     private final TransferLimits limits;
-    private final ReadinessGate gate;
+    private final ServiceTable services;
 
     /** {@code http} is null on a listener that speaks gRPC alone. */
     OnePort(
@@ -38,8 +39,8 @@ final class OnePort implements InternalProtocolNegotiator.ProtocolNegotiator {
             @Nullable HttpPipeline http,
             ConnectionLimit connections,
             TransferLimits limits,
-            ReadinessGate gate) {
-        this.gate = gate;
+            ServiceTable services) {
+        this.services = services;
         this.limits = limits;
         this.admission = admission;
         this.http = http;
@@ -78,12 +79,12 @@ final class OnePort implements InternalProtocolNegotiator.ProtocolNegotiator {
 
         @Override
         public @Nullable ReadinessGate gate() {
-            return gate;
+            return services.gate();
         }
 
         @Override
         public void startHttp2(ChannelHandlerContext ctx, @Nullable SSLSession session) {
-            IncompleteMessages.install(connection, limits, gate);
+            IncompleteMessages.install(connection, limits, services);
             if (http != null) {
                 http.shareHttp2(connection, ctx.channel(), session);
             }

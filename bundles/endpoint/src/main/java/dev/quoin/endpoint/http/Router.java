@@ -4,6 +4,7 @@ import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpUpload;
 import dev.quoin.api.endpoint.StreamingHttpHandler;
 import dev.quoin.calls.CallScope;
+import dev.quoin.calls.CallScopes;
 import dev.quoin.calls.ReadinessGate;
 import dev.quoin.endpoint.tls.ClientCertificates;
 import io.netty.handler.codec.TooLongFrameException;
@@ -85,7 +86,7 @@ final class Router {
         ReadinessGate gate = site.paths().gate();
         PathTable.Entry entry = site.paths().find(site.listener(), request.path());
         if (entry == null) {
-            return gate.replacing() && PROBES.stream().noneMatch(request.path()::startsWith);
+            return gate.replacing() && !isProbe(request);
         }
         try {
             return gate.closed() && entry.handler().waitsForMember(request);
@@ -132,6 +133,10 @@ final class Router {
         }
     }
 
+    private static boolean isProbe(HttpRequest request) {
+        return PROBES.stream().anyMatch(request.path()::startsWith);
+    }
+
     private boolean isPreflight() {
         return site.access() != null && head.method().equals(HttpMethod.OPTIONS);
     }
@@ -157,6 +162,9 @@ final class Router {
             redirect(CleanPath.location(request.path() + "/", head.uri()));
         } else if (reason.isEmpty()) {
             exchange.fail(404, "404 page not found\n");
+        } else if (reason.equals(CallScopes.STOPPING) && !isProbe(request)) {
+            // Clients try another member after a broken connection, but may take a response as final.
+            exchange.abort();
         } else {
             exchange.fail(503, "this path is temporarily unavailable: " + reason + "\n");
         }

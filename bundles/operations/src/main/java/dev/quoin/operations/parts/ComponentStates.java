@@ -1,6 +1,7 @@
 package dev.quoin.operations.parts;
 
 import dev.quoin.operations.parts.ComponentState.Phase;
+import io.grpc.BindableService;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -18,8 +19,8 @@ import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 
 /**
- * Reads the states of a bundle's components from SCR. It adds the two failures that SCR only logs: a component description that
- * is missing, and an implementation class that does not load.
+ * Reads the states of a bundle's components from SCR. It adds the failures that SCR only logs: a component description that
+ * is missing, an implementation class that does not load, and a gRPC service that the endpoint cannot bind.
  */
 public final class ComponentStates {
     private static final int CAUSE_CHARS_MAX = 500;
@@ -102,7 +103,7 @@ public final class ComponentStates {
         return inFragments == null || inFragments.isEmpty();
     }
 
-    private static ComponentState state(
+    private ComponentState state(
             BundleWiring wiring,
             ComponentDescriptionDTO component,
             ComponentConfigurationDTO configuration,
@@ -111,7 +112,10 @@ public final class ComponentStates {
         String cause = "";
         Phase phase = Phase.INACTIVE;
         switch (configuration.state) {
-            case ComponentConfigurationDTO.ACTIVE -> phase = Phase.WORKING;
+            case ComponentConfigurationDTO.ACTIVE -> {
+                phase = Phase.WORKING;
+                cause = bindFailure(wiring.getBundle(), component, configuration.id);
+            }
             case ComponentConfigurationDTO.FAILED_ACTIVATION -> cause = rootCause(configuration.failure);
             case ComponentConfigurationDTO.SATISFIED -> {
                 phase = component.immediate || refused ? Phase.ACTIVATING : Phase.WORKING;
@@ -132,6 +136,27 @@ public final class ComponentStates {
     private static ComponentState state(
             Bundle bundle, ComponentDescriptionDTO component, Phase phase, Set<String> waits, String cause) {
         return new ComponentState(bundle, component.name, phase, List.of(component.serviceInterfaces), waits, cause);
+    }
+
+    /** Builds the definition of an active component's gRPC service, as the endpoint did. */
+    private String bindFailure(Bundle bundle, ComponentDescriptionDTO component, Long id) {
+        ServiceReference<?>[] services = List.of(component.serviceInterfaces).contains(BindableService.class.getName())
+                ? bundle.getRegisteredServices()
+                : null;
+        for (ServiceReference<?> service : services == null ? new ServiceReference<?>[0] : services) {
+            if (id.equals(service.getProperty(ComponentConstants.COMPONENT_ID))) {
+                try {
+                    if (context.getService(service) instanceof BindableService grpc) {
+                        var unused = grpc.bindService();
+                    }
+                } catch (RuntimeException | LinkageError e) {
+                    return rootCause(e.toString());
+                } finally {
+                    context.ungetService(service);
+                }
+            }
+        }
+        return "";
     }
 
     /** Loads and links the class as SCR does, without initializing it. */

@@ -116,33 +116,35 @@ public final class BundleUpdate {
      *
      * @param ran whether the bundle was active
      * @param member whether the member lives on the bundle
+     * @param critical whether a failure of the bundle would end the process: the member or the ports depend on it
      */
-    private record State(boolean ran, boolean member, Baseline baseline) {}
+    private record State(boolean ran, boolean member, boolean critical, Baseline baseline) {}
 
     private State state(Bundle target) {
         boolean ran = target.getState() == Bundle.ACTIVE;
         boolean member = ran && tools.needs.memberLivesOn(target, tools.engine.get());
         List<Bundle> changed = ran ? List.of(target) : List.of();
-        Readiness.Goal goal = member ? tools.readiness.goal() : Readiness.Goal.NONE;
-        return new State(ran, member, tools.check.baseline(changed, changed, goal));
+        boolean critical = member || tools.check.holdsPorts(target);
+        Readiness.Goal goal = critical ? tools.readiness.goal() : Readiness.Goal.NONE;
+        return new State(ran, member, critical, tools.check.baseline(changed, changed, goal));
     }
 
     private String inPlace(RunningOperation operation, Bundle target, @Nullable Path jar, State before)
             throws OperationException {
         Version version = target.getVersion();
-        Takeover takeover = before.member ? Takeover.begin(tools.context, tools.readiness) : null;
+        Takeover takeover = before.critical ? Takeover.begin(tools.context, tools.readiness) : null;
         try {
             turn(operation, target, jar, before);
             tools.check.verify(before.baseline, tools.readiness::failure);
         } catch (OperationException e) {
-            goBack(operation, target, before, e);
+            goBack(operation, target, before, takeover, e);
         } finally {
             if (takeover != null) {
                 takeover.end();
             }
         }
         return version + " was replaced by " + target.getVersion()
-                + switch (before.baseline.member()) {
+                + switch (before.member ? before.baseline.member() : Readiness.Goal.NONE) {
                     case SERVING -> "; the member is serving again";
                     case STARTED ->
                         tools.readiness.isReady() ? "; the member is serving" : "; the member waits for a quorum";
@@ -163,6 +165,9 @@ public final class BundleUpdate {
             if (ran) {
                 StartStop.halt(target);
             }
+            if (before.critical) {
+                tools.readiness.expect();
+            }
             content(target, jar);
             if (ran) {
                 StartStop.start(target, "Build it against the installed versions (quoin bundles --all).");
@@ -178,7 +183,12 @@ public final class BundleUpdate {
         }
     }
 
-    private void goBack(RunningOperation operation, Bundle target, State before, OperationException cause)
+    private void goBack(
+            RunningOperation operation,
+            Bundle target,
+            State before,
+            @Nullable Takeover takeover,
+            OperationException cause)
             throws OperationException {
         operation.now("the update failed (" + cause.reason() + "); rolling back");
         try {
@@ -188,7 +198,9 @@ public final class BundleUpdate {
                 throw new OperationException(failure, "");
             }
         } catch (OperationException e) {
-            if (before.member) {
+            if (takeover != null) {
+                // Otherwise it would take this failure too, and the process would stay up without a member.
+                takeover.end();
                 tools.launcher.giveUp(e.reason());
             }
             throw new OperationException(

@@ -56,12 +56,16 @@ public final class StartStop {
         return (ran ? "already running" : "started") + (lacked ? member(operation) : "");
     }
 
-    private String member(RunningOperation operation) {
+    private String member(RunningOperation operation) throws OperationException {
         if (!missing.missing().isEmpty()) {
             return "; the member is not serving: " + missing.reason();
         }
         operation.now("starting the member");
         String failure = readiness.await(Readiness.Goal.SERVING, readiness::failure);
+        if (failure != null && !readiness.failure().isEmpty()) {
+            throw new OperationException(
+                    "started, but the member fails to start: " + failure, "See the member's log for details.");
+        }
         return failure == null ? "; the member is serving again" : "; " + failure;
     }
 

@@ -12,6 +12,7 @@ import org.osgi.framework.ServiceRegistration;
  */
 final class Takeover {
     private final ServiceRegistration<?> registration;
+    private boolean ended;
 
     private Takeover(ServiceRegistration<?> registration) {
         this.registration = registration;
@@ -30,6 +31,9 @@ final class Takeover {
     }
 
     void end() {
-        registration.unregister();
+        if (!ended) {
+            ended = true;
+            registration.unregister();
+        }
     }
 }

@@ -28,16 +28,23 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
     public static final String ROLE = "update-check";
 
     private static final int SETTLING_SECONDS_MAX = 5;
+    private static final int PORTS_SECONDS_MAX = 30;
     private static final long BETWEEN_LOOKS_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final InstalledBundles bundles;
     private final Predicate<Bundle> watched;
     private final ComponentStates states;
     private final Readiness readiness;
+    private final Ports ports;
 
     /** {@code watched} selects the bundles whose components count, besides those that an update restarts. */
     public UpdateCheck(
-            InstalledBundles bundles, Predicate<Bundle> watched, ComponentStates states, Readiness readiness) {
+            InstalledBundles bundles,
+            Predicate<Bundle> watched,
+            ComponentStates states,
+            Readiness readiness,
+            Ports ports) {
+        this.ports = ports;
         this.bundles = bundles;
         this.watched = watched;
         this.states = states;
@@ -55,6 +62,9 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
         Set<String> broken = new HashSet<>();
         Set<String> awaited = new HashSet<>();
         Set<String> offered = new HashSet<>();
+        if (ports.open()) {
+            offered.add(Ports.ROLE);
+        }
         Set<Long> ids = ids(restarted);
         for (Bundle bundle : scope(ids)) {
             Regressions.registered(bundle).forEach(offered::addAll);
@@ -83,19 +93,44 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
                     "the member fails to start with it: " + reason, "See the member's log for details.");
         }
         settle(before, type -> before.awaited().contains(type) || (!readiness.isReady() && mayComeLater(type, before)));
+        String closed = awaitPorts(before, failure);
+        if (!closed.isEmpty()) {
+            throw new OperationException(
+                    "the ports do not open with it: " + closed, "See the member's log for details.");
+        }
+    }
+
+    /** Whether the ports close and open again with a bundle. */
+    boolean holdsPorts(Bundle bundle) {
+        return ports.belongTo(bundle);
+    }
+
+    /** Why ports that were open before are not open again, or the empty string. */
+    private String awaitPorts(Baseline before, Supplier<String> failure) {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PORTS_SECONDS_MAX);
+        while (before.offered().contains(Ports.ROLE) && !ports.open()) {
+            String reason = System.nanoTime() - end > 0 ? "timed out after " + PORTS_SECONDS_MAX + " s" : failure.get();
+            if (!reason.isEmpty()) {
+                return reason;
+            }
+            LockSupport.parkNanos(BETWEEN_LOOKS_NANOS);
+        }
+        return "";
     }
 
     /** Returns once the components of bundles that were just started work, or wait for a service. */
     void verifyStarted(Collection<Bundle> started) throws OperationException {
         Set<Long> ids = ids(started);
         Baseline none = new Baseline(ids, ids, Map.of(), Set.of(), Set.of(), Set.of(), Readiness.Goal.NONE);
-        new UpdateCheck(bundles, bundle -> false, states, readiness).settle(none, type -> true);
+        new UpdateCheck(bundles, bundle -> false, states, readiness, ports).settle(none, type -> true);
     }
 
     /** Why the member is not back after a rollback, or the empty string. One that waits for its cluster is back. */
     String verifyRollback(Baseline before, Supplier<String> failure) {
         String reason = readiness.await(before.member(), failure);
-        return reason == null || (failure.get().isEmpty() && readiness.isStarting()) ? "" : reason;
+        return reason == null || (failure.get().isEmpty() && readiness.isStarting())
+                ? awaitPorts(before, failure)
+                : reason;
     }
 
     /** For the launcher: takes a {@link Baseline}, with the key {@code rollback} after one; returns what is wrong, or "". */

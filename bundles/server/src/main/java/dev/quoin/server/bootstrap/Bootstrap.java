@@ -162,7 +162,7 @@ public final class Bootstrap {
                     parts.v2stores().create(),
                     LogPosition.START,
                     joined);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | LinkageError e) {
             log.close();
             throw e;
         }
@@ -203,7 +203,7 @@ public final class Bootstrap {
             }
             tidy(newest);
             return replay(start, store);
-        } catch (IOException | BootException | RuntimeException e) {
+        } catch (IOException | BootException | RuntimeException | LinkageError e) {
             store.close();
             throw e;
         }
@@ -319,7 +319,7 @@ public final class Bootstrap {
                 LOG.warn("rebuilding the backend from the log, which reaches back to its first entry");
             }
             return store;
-        } catch (IOException | BootException | RuntimeException e) {
+        } catch (IOException | BootException | RuntimeException | LinkageError e) {
             store.close();
             throw e;
         }

@@ -104,12 +104,23 @@ final class BadUpdateTest {
         assertTakenBack("wal", broken, "the member fails to start with it");
     }
 
+    /** Every component is active. The failure comes on a thread of the bundle's own, with the WAL or a port open. */
+    @ParameterizedTest
+    @CsvSource({
+        "server, MemberPublisher, the member fails to start with it",
+        "endpoint, GrpcListener, GrpcListener"
+    })
+    void aLinkageErrorHalfWayThroughOpeningIsTakenBack(String name, String lost, String cause) throws IOException {
+        assertTakenBack(name, Repacked.without(".*/" + lost + ".class", name, VERSION, directory), cause);
+    }
+
     /** Delayed and immediate components, an engine, one that the launcher refreshes, and the one that runs the command. */
     @ParameterizedTest
     @CsvSource({
         "v2, .*class, ClassNotFoundException: dev.quoin.v2.V2Component",
         "v3.gateway, .*class, ClassNotFoundException",
         "v3, OSGI-INF/.*KvService.xml, its description is not in the jar",
+        "v3, .*/WatchHandler.class, WatchHandler",
         "backend.xodus, .*XodusFactory.class, ClassNotFoundException",
         "client, .*ClientComponent.class, ClassNotFoundException",
         "operations, .*/Assembly.class, dev.quoin.operations.Assembly"

@@ -1,0 +1,36 @@
+package dev.quoin.operations.work;
+
+import java.util.Collection;
+import java.util.function.BooleanSupplier;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceReference;
+
+/** The endpoint's listeners. They open on a thread of their own, after their component is active. */
+public record Ports(BundleContext context) {
+    /** The {@code quoin.role} of the service that tells whether they are open. */
+    static final String ROLE = "ports-open";
+
+    boolean open() {
+        boolean open = false;
+        for (ServiceReference<BooleanSupplier> reference : references()) {
+            BooleanSupplier ports = context.getService(reference);
+            open = ports != null && ports.getAsBoolean();
+            context.ungetService(reference);
+        }
+        return open;
+    }
+
+    boolean belongTo(Bundle bundle) {
+        return references().stream().anyMatch(reference -> bundle.equals(reference.getBundle()));
+    }
+
+    private Collection<ServiceReference<BooleanSupplier>> references() {
+        try {
+            return context.getServiceReferences(BooleanSupplier.class, "(quoin.role=" + ROLE + ")");
+        } catch (InvalidSyntaxException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}
