@@ -49,6 +49,7 @@ final class ScriptedMember implements Member, WatchRequests, WatchStream {
     volatile boolean leader = true;
     volatile boolean fenced;
     volatile boolean permitted = true;
+    volatile EtcdError refusal = EtcdError.PERMISSION_DENIED;
     volatile WatchListener listener;
     volatile Runnable stopped;
 
@@ -131,6 +132,15 @@ final class ScriptedMember implements Member, WatchRequests, WatchStream {
     @Override
     public boolean mayWatch(Caller caller, WatchCreateRequest request) {
         return permitted;
+    }
+
+    @Override
+    public void authorize(Caller caller, WatchCreateRequest request, Reply<WatchCreateRequest> reply) {
+        if (permitted) {
+            reply.done(request);
+        } else {
+            reply.failed(new MemberException(refusal));
+        }
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.quoin.api.mvcc.WatchStream;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
+import dev.quoin.api.server.Reply;
 import dev.quoin.api.server.WatchRequests;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.server.request.Guard.Action;
@@ -48,6 +49,16 @@ public final class Watches implements WatchRequests {
     @Override
     public boolean mayWatch(Caller caller, WatchCreateRequest request) {
         return guard.refusal(caller, Action.ADMINISTER) == null;
+    }
+
+    @Override
+    public void authorize(Caller caller, WatchCreateRequest request, Reply<WatchCreateRequest> reply) {
+        EtcdError refusal = guard.refusal(caller, Action.ADMINISTER);
+        if (refusal == null) {
+            reply.done(request);
+        } else {
+            reply.failed(new MemberException(refusal));
+        }
     }
 
     /** Ends all streams. */

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.mvcc.WatchEvents;
 import dev.quoin.api.mvcc.WatchListener;
+import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
+import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
+import dev.quoin.server.fixture.FutureReply;
 import dev.quoin.server.fixture.KeyValueState;
 import dev.quoin.server.fixture.ManualClock;
 import org.junit.jupiter.api.Test;
@@ -20,6 +23,18 @@ class FencedWatchesTest {
         @Override
         public void compacted(long watchId, long compactRevision) {}
     };
+
+    @Test
+    void aStoppingMemberSaysSoInsteadOfDenyingPermission() throws Exception {
+        try (KeyValueState state = new KeyValueState(new ManualClock())) {
+            Guard guard = new Guard(() -> false, CompatibilityLevel.V3_5);
+            guard.stop();
+            FutureReply<WatchCreateRequest> reply = new FutureReply<>();
+            new Watches(state.keyValues::watch, guard)
+                    .authorize(Caller.ANONYMOUS, WatchCreateRequest.getDefaultInstance(), reply);
+            assertThatThrownBy(reply::get).hasMessageContaining(EtcdError.STOPPED.text());
+        }
+    }
 
     @Test
     void refusesWatchesAsCorruptWhileFencedAndAsStoppedAfterwards() throws Exception {

@@ -111,10 +111,12 @@ final class Session {
         if (end != null) {
             request.setRangeEnd(end);
         }
+        return this.<WatchCreateRequest>ask(reply -> member.watches().authorize(caller, request.build(), reply))
+                .thenCompose(permitted -> events.isDone() ? events : watch(spec, events));
+    }
+
+    private CompletableFuture<List<Event>> watch(WatchSpec spec, CompletableFuture<List<Event>> events) {
         try {
-            if (!member.watches().mayWatch(caller, request.build())) {
-                throw new MemberException(EtcdError.PERMISSION_DENIED);
-            }
             Runnable stopped = () -> events.completeExceptionally(new MemberException(EtcdError.STOPPED));
             WatchStream stream = member.watches().open(new FirstBatch(events), () -> loop.later(stopped));
             var unused = events.whenComplete((batch, failure) -> stream.close());

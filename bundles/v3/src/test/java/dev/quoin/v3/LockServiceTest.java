@@ -1,0 +1,53 @@
+package dev.quoin.v3;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.api.server.EtcdError;
+import dev.quoin.rpc.etcdserverpb.RangeResponse;
+import dev.quoin.rpc.etcdserverpb.ResponseOp;
+import dev.quoin.rpc.etcdserverpb.TxnResponse;
+import dev.quoin.rpc.grpc.v3lockpb.LockGrpc;
+import dev.quoin.rpc.mvccpb.KeyValue;
+import dev.quoin.rpc.v3lockpb.LockRequest;
+import dev.quoin.v3.call.MemberSlot;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class LockServiceTest {
+    private static final RangeResponse HOLDER = RangeResponse.newBuilder()
+            .addKvs(KeyValue.newBuilder()
+                    .setKey(ByteString.copyFromUtf8("lock/1"))
+                    .setCreateRevision(1))
+            .build();
+    private static final TxnResponse QUEUED = TxnResponse.newBuilder()
+            .setHeader(ScriptedMember.HEADER)
+            .setSucceeded(true)
+            .addResponses(ResponseOp.getDefaultInstance())
+            .addResponses(ResponseOp.newBuilder().setResponseRange(HOLDER))
+            .build();
+
+    @Test
+    void aWaiterWhoseMemberStopsIsToldToTryAgain() throws Exception {
+        ScriptedMember member = new ScriptedMember();
+        member.on("txn", (caller, request, reply) -> reply.done(QUEUED));
+        member.on("range", (caller, request, reply) -> reply.done(HOLDER));
+        member.permitted = false;
+        member.refusal = EtcdError.STOPPED;
+        MemberSlot slot = new MemberSlot();
+        slot.set(member);
+        Loopback loopback = new Loopback(new LockService(slot));
+        try {
+            LockRequest request = LockRequest.newBuilder()
+                    .setName(ByteString.copyFromUtf8("lock"))
+                    .setLease(2)
+                    .build();
+            assertThatThrownBy(
+                            () -> LockGrpc.newBlockingStub(loopback.channel()).lock(request))
+                    .hasMessage("UNAVAILABLE: etcdserver: server stopped");
+        } finally {
+            loopback.close();
+        }
+    }
+}
