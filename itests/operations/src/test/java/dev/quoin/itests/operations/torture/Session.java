@@ -13,8 +13,9 @@ import java.util.regex.Pattern;
 final class Session {
     static final String PASSWORD = "secret";
 
-    /** etcd sends these with the code UNKNOWN. */
-    private static final Pattern NOT_COMMITTED = Pattern.compile("raft proposal dropped|context deadline exceeded");
+    /** etcd sends the first two with the code UNKNOWN, and through the Lock service all of them. */
+    private static final Pattern NOT_COMMITTED = Pattern.compile(
+            "raft proposal dropped|context deadline exceeded|request timed out|leader changed|no leader");
 
     private static final Pattern TOKEN_REJECTED = Pattern.compile("invalid auth token|revision of auth store is old");
     private static final Pattern TOKEN_MISSING = Pattern.compile("user name is empty|permission denied");
