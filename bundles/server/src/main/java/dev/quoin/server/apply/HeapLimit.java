@@ -62,7 +62,9 @@ public final class HeapLimit {
     public enum Verdict {
         /** It may, and its bytes are reserved. */
         FITS,
-        /** It may not, because of the writes in flight or because it is very large; others may still fit. */
+        /** It may not now, because of the writes in flight. */
+        BUSY,
+        /** It may not, because it is very large; others may still fit. */
         DOES_NOT_FIT,
         /** It may not, and the state is at its limit. */
         FULL
@@ -118,6 +120,9 @@ public final class HeapLimit {
             return Verdict.FITS;
         }
         release(bytes);
+        if (used + bytes <= limitBytes) {
+            return Verdict.BUSY;
+        }
         if (used + Math.min(bytes, limitBytes / 8) <= limitBytes) {
             return Verdict.DOES_NOT_FIT;
         }

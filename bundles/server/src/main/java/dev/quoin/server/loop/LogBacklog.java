@@ -8,6 +8,9 @@ import java.util.function.LongSupplier;
  */
 public final class LogBacklog {
 
+    /** Entries up to this size, such as deletes and a starting member's own, need not wait for room. */
+    public static final int SMALL_ENTRY_BYTES = 1 << 10;
+
     private final LongSupplier logBytes;
     private final long bytesMax;
     private volatile long logBytesAtSaved;

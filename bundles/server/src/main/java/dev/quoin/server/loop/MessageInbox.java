@@ -58,12 +58,14 @@ final class MessageInbox {
 
     /**
      * Whether a message brings entries that there is no room for. Acknowledged, they would be kept until they are applied and
-     * a snapshot covers them. A leader sends them again; a forwarded proposal times out.
+     * a snapshot covers them. A leader sends them again; a forwarded proposal times out, unless it is small.
      */
     static boolean overloads(Message message, ApplyLoop applyLoop, LogBacklog backlog) {
         return switch (message.type()) {
             case APP -> !message.entries().isEmpty() && (applyLoop.full() || backlog.full());
-            case PROP -> backlog.full();
+            case PROP ->
+                backlog.full()
+                        && message.entries().stream().anyMatch(entry -> entry.size() > LogBacklog.SMALL_ENTRY_BYTES);
             default -> false;
         };
     }

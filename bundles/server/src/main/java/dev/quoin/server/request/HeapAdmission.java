@@ -59,6 +59,8 @@ final class HeapAdmission implements Proposals.Admission {
         }
         if (verdict == HeapLimit.Verdict.FULL) {
             alarm.raiseThen(() -> refuse(completion));
+        } else if (verdict == HeapLimit.Verdict.BUSY) {
+            completion.complete(new Outcome(null, new MemberException(EtcdError.TOO_MANY_REQUESTS), null));
         } else {
             refuse(completion);
         }

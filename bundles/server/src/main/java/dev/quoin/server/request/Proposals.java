@@ -15,6 +15,7 @@ import dev.quoin.server.apply.DurationsByType;
 import dev.quoin.server.apply.Outcome;
 import dev.quoin.server.apply.Proposed;
 import dev.quoin.server.apply.V2Outcome;
+import dev.quoin.server.loop.LogBacklog;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.membership.AllowedEntries;
 import dev.quoin.server.membership.ConfChangeRules;
@@ -39,9 +40,6 @@ public final class Proposals implements Proposed {
 
     /** Longest such wait. */
     static final long DELAY_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
-
-    /** Entries up to this size that add nothing to the state, such as deletes, do not wait for room in the log. */
-    private static final int SMALL_ENTRY_BYTES = 1 << 10;
 
     private final RaftLoop loop;
     private final AppliedIndex applied;
@@ -148,7 +146,7 @@ public final class Proposals implements Proposed {
         // Clients wait for the publication, which therefore waits for nothing.
         if (waiting.request != null && waiting.request.hasClusterMemberAttrSet()) {
             propose(id, data);
-        } else if ((waiting.reservedBytes > 0 || data.length > SMALL_ENTRY_BYTES)
+        } else if ((waiting.reservedBytes > 0 || data.length > LogBacklog.SMALL_ENTRY_BYTES)
                 && loop.backlog().full()) {
             waiting.held = data;
             waiting.waitFor(Pending.Wait.SNAPSHOT);

@@ -66,7 +66,7 @@ class HeapAdmissionTest {
         for (int i = 0; i < 9; i++) {
             grant(1_000_000);
         }
-        assertThat(failures).containsExactly(NO_SPACE, NO_SPACE);
+        assertThat(failures).hasSize(2).containsOnly(EtcdError.TOO_MANY_REQUESTS.text());
         assertThat(scripted.proposed()).hasSize(7).noneMatch(InternalRaftRequest::hasAlarm);
         proposals.answer(scripted.proposed().get(0).getHeader().getID(), Outcome.NOTHING);
         grant(1_000_000);

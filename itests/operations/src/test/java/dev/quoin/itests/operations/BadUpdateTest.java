@@ -106,10 +106,7 @@ final class BadUpdateTest {
 
     /** Every component is active. The failure comes on a thread of the bundle's own, with the WAL or a port open. */
     @ParameterizedTest
-    @CsvSource({
-        "server, MemberPublisher, the member fails to start with it",
-        "endpoint, GrpcListener, GrpcListener"
-    })
+    @CsvSource({"server, MemberPublisher, the member fails to start with it", "endpoint, GrpcListener, GrpcListener"})
     void aLinkageErrorHalfWayThroughOpeningIsTakenBack(String name, String lost, String cause) throws IOException {
         assertTakenBack(name, Repacked.without(".*/" + lost + ".class", name, VERSION, directory), cause);
     }

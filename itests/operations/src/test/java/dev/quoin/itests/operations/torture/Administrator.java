@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import dev.quoin.env.fixture.Ports;
 import dev.quoin.rpc.authpb.Permission;
 import dev.quoin.rpc.etcdserverpb.AuthEnableRequest;
+import dev.quoin.rpc.etcdserverpb.AuthEnableResponse;
 import dev.quoin.rpc.etcdserverpb.AuthRoleAddRequest;
 import dev.quoin.rpc.etcdserverpb.AuthRoleGrantPermissionRequest;
 import dev.quoin.rpc.etcdserverpb.AuthUserAddRequest;
@@ -104,9 +105,17 @@ final class Administrator {
 
     void enableAuth() {
         persist("v2 authentication", () -> v2.send("PUT", "auth/enable", "", 200, 409));
-        persist(
-                "v3 authentication",
-                () -> session.call(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance()));
+        persist("v3 authentication", () -> {
+            try {
+                return session.call(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
+            } catch (Retry e) {
+                // An attempt whose answer was lost has enabled it.
+                if (String.valueOf(e.getMessage()).contains("user name is empty")) {
+                    return AuthEnableResponse.getDefaultInstance();
+                }
+                throw e;
+            }
+        });
         connections.onAuthEnabled();
     }
 

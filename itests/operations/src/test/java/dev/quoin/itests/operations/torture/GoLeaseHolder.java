@@ -48,8 +48,10 @@ final class GoLeaseHolder extends Client {
         return () -> successes() > 0;
     }
 
-    boolean hasRenewedAgain() {
-        return successes() > 1;
+    /** True once it has renewed after this call. */
+    BooleanSupplier renewsAgain() {
+        long before = successes();
+        return () -> successes() > before;
     }
 
     @Override

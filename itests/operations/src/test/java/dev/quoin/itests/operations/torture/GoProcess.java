@@ -7,6 +7,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -14,6 +15,8 @@ import java.util.regex.Pattern;
 final class GoProcess implements AutoCloseable {
     private static final Pattern NOT_COMMITTED =
             Pattern.compile("request timed out|leader changed|raft proposal dropped");
+
+    private static final AtomicLong TIME_OUTS = new AtomicLong();
 
     private final Process process;
     private final BufferedReader output;
@@ -43,7 +46,16 @@ final class GoProcess implements AutoCloseable {
 
     /** Whether it ended because a proposal, such as its login, was slow or lost in an election. It does so with etcd too. */
     static boolean timedOut(String reason) {
-        return NOT_COMMITTED.matcher(reason).find();
+        boolean timedOut = NOT_COMMITTED.matcher(reason).find();
+        if (timedOut) {
+            TIME_OUTS.incrementAndGet();
+        }
+        return timedOut;
+    }
+
+    /** How many processes have ended so. */
+    static long timeOuts() {
+        return TIME_OUTS.get();
     }
 
     /** Sends SIGTERM, and leaves the output open. */

@@ -88,10 +88,17 @@ final class Injector {
             command.add(Repacked.version(bundle.substring(OURS.length()), "9.0." + ++updates, jars)
                     .toString());
         }
-        node.beginBundleChange();
+        // Requests wait for a bundle that is replaced by itself. A refresh may take away the bundle that tells them to.
+        boolean refreshes =
+                !bundle.startsWith(OURS) || bundle.substring(OURS.length()).matches("api|rpc|client|lib\\..*");
+        if (refreshes) {
+            node.beginBundleChange();
+        }
         node.quoin(command.toArray(String[]::new));
         awaitReady(node);
-        node.endBundleChange();
+        if (refreshes) {
+            node.endBundleChange();
+        }
     }
 
     private void stopAndStart(Node node, String bundle) throws IOException {

@@ -111,15 +111,29 @@ final class TortureTest {
                 if (fault.endsProcess()) {
                     workload.awaitVersion(administrator.advance());
                 }
+                long term = term();
+                long timeOuts = GoProcess.timeOuts();
                 injector.inject(fault, node);
                 workload.awaitProgress();
                 lock.handOver();
+                if (fault.kind() == Fault.Kind.UPDATE && GoProcess.timeOuts() > timeOuts) {
+                    assertThat(term())
+                            .as("only an election excuses an etcdctl that ends in an update")
+                            .isGreaterThan(term);
+                }
             }
             workload.finish();
             journal.showCoverage(schedule.bundles());
             assertThat(lock.handOvers()).as("hand-overs of etcdctl lock").isPositive();
             Journal.show("successes: " + workload.successes() + ", etcdctl lock=" + lock.handOvers());
         }
+    }
+
+    private long term() {
+        return sessions.values().stream()
+                .mapToLong(session -> Administrator.status(session).getRaftTerm())
+                .max()
+                .orElseThrow();
     }
 
     private void requireClassArchive() {

@@ -144,9 +144,14 @@ final class Workload implements AutoCloseable {
 
     /** Ends the writers and judges the histories. */
     void finish() {
-        await("did not renew their lease", clients(GoLeaseHolder.class), GoLeaseHolder::hasRenewedAgain);
         List<Writer> writers = clients(Writer.class);
         writers.forEach(Client::stop);
+        List<GoLeaseHolder> holders = clients(GoLeaseHolder.class);
+        var renewed = holders.stream().collect(Collectors.toMap(holder -> holder, GoLeaseHolder::renewsAgain));
+        await(
+                "did not renew their lease after the last fault",
+                holders,
+                holder -> renewed.get(holder).getAsBoolean());
         await(
                 "do not end",
                 writers,
