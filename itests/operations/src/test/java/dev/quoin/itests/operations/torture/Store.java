@@ -22,8 +22,12 @@ interface Store {
     /** The revision, or the v2 index, of a serializable read. */
     long localRevision() throws Retry, InterruptedException;
 
-    /** Delivers the events from a revision on. Returns or throws when the watch has to be created again. */
-    void watch(long revision, Consumer<WatchLog.Event> events) throws Retry, InterruptedException;
+    /**
+     * Delivers the events from a revision on. Returns or throws when the watch has to be created again.
+     *
+     * @return the last revision that the member no longer has, if the watcher fell that far behind; else 0
+     */
+    long watch(long revision, Consumer<WatchLog.Event> events) throws Retry, InterruptedException;
 
     /** Creates a lease, or a v2 key with a TTL; returns its id. */
     long grant() throws Retry, InterruptedException;

@@ -37,7 +37,7 @@ final class V2Http {
 
     /** A long poll, without a time-out. */
     HttpResponse<String> await(String path) throws Retry, InterruptedException {
-        return send(request("GET", path, ""), 200);
+        return send(request("GET", path, ""), 200, 400);
     }
 
     private HttpRequest.Builder request(String method, String path, String json) {

@@ -15,6 +15,7 @@ final class V2Store implements Store {
     /** The watched directory. */
     private static final String DATA = "data/";
 
+    private static final int HISTORY_EVENTS = 1000;
     private static final AtomicLong IDS = new AtomicLong();
 
     private final V2Http http;
@@ -73,13 +74,20 @@ final class V2Store implements Store {
     }
 
     @Override
-    public void watch(long revision, Consumer<WatchLog.Event> events) throws Retry, InterruptedException {
+    public long watch(long revision, Consumer<WatchLog.Event> events) throws Retry, InterruptedException {
         var response = http.await("keys/" + DATA + "?wait=true&recursive=true&waitIndex=" + revision);
-        if (response.body().isBlank()) {
+        if (!succeeded(response)) {
+            long forgotten = index(response) - HISTORY_EVENTS;
+            if (forgotten < revision) {
+                throw new AssertionError("a watch from " + revision + " was answered " + response.body());
+            }
+            return forgotten;
+        } else if (response.body().isBlank()) {
             throw new Retry("the long poll ended without an event", true);
         }
         String key = node(response).get("key").getAsString().substring(DATA.length() + 1);
         events.accept(new WatchLog.Event(modifiedIndex(response), key, value(response)));
+        return 0;
     }
 
     @Override

@@ -97,7 +97,7 @@ final class V3Store implements Store {
     }
 
     @Override
-    public void watch(long revision, Consumer<WatchLog.Event> events) throws Retry, InterruptedException {
+    public long watch(long revision, Consumer<WatchLog.Event> events) throws Retry, InterruptedException {
         try (var stream = session.open(WatchGrpc.getWatchMethod())) {
             stream.send(WatchRequest.newBuilder()
                     .setCreateRequest(WatchCreateRequest.newBuilder()

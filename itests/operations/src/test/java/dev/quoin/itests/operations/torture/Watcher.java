@@ -16,7 +16,10 @@ abstract class Watcher extends Client {
         return new Watcher(store + " watcher on " + node, keys) {
             @Override
             void step() throws Retry, InterruptedException {
-                store.watch(nextRevision(), this::saw);
+                long forgotten = store.watch(nextRevision(), this::saw);
+                if (forgotten > 0) {
+                    keys.watched().skipped(name(), forgotten);
+                }
             }
         };
     }
