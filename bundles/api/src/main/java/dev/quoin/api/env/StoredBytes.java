@@ -9,7 +9,6 @@ import org.osgi.annotation.versioning.ConsumerType;
 
 /** Bytes that can also be read as a stream, any number of times. */
 @ConsumerType
-@FunctionalInterface
 public interface StoredBytes extends ByteSource {
 
     /** A stream from the first byte on, which the caller closes. */
