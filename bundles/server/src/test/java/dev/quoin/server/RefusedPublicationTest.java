@@ -2,7 +2,10 @@ package dev.quoin.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.server.apply.Headers;
 import dev.quoin.server.background.MemberPublisher;
 import dev.quoin.server.fixture.CountedMeters;
@@ -15,6 +18,7 @@ import dev.quoin.server.request.Proposals;
 import dev.quoin.server.request.RequestSizes;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -47,20 +51,30 @@ class RefusedPublicationTest {
     }
 
     @Test
+    void aMemberThatLagsPublishesAtOnceBecauseItsClientsWaitForThat() throws Exception {
+        publication(CompatibilityLevel.V3_6).publish(() -> {});
+        scripted.settle();
+        assertThat(scripted.raft.proposed).hasSize(1);
+    }
+
+    @Test
     @Timeout(60)
-    void aMemberThatLagsTriesAgainWhenItHasCaughtUp() throws Exception {
+    void aPublicationThatFoundNoRoomIsTriedAgainOnce() throws Exception {
         MemberPublisher publication = publication(CompatibilityLevel.V3_6);
+        AtomicBoolean full = new AtomicBoolean();
+        ByteString value = ByteString.copyFrom(new byte[500_000]);
+        while (!full.get()) {
+            proposals.propose(
+                    InternalRaftRequest.newBuilder()
+                            .setPut(PutRequest.newBuilder().setValue(value)),
+                    outcome -> full.set(true));
+        }
         publication.publish(() -> {});
-        refuseWhatWaits();
         publication.publishRefused();
-        refuseWhatWaits();
         scripted.settle();
         assertThat(scripted.raft.proposed).isEmpty();
 
-        scripted.raft.committed = 0;
-        while (scripted.loop.committed() != 0) {
-            scripted.settle();
-        }
+        refuseWhatWaits();
         publication.publishRefused();
         publication.publishRefused();
         scripted.settle();
