@@ -32,7 +32,7 @@ final class InstallTest {
             member.awaitAnswer("/v2/keys/", "404 page not found");
 
             member.kill();
-            assertOnlyFilesAndLinks(data);
+            assertOnlyFilesAndTheSocket(data);
             assertThat(member.quoin("status").text()).contains("is not running");
             Output offline = LiveMember.run(
                     new ProcessBuilder(LiveMember.HOME.resolve("bin/etcdutl").toString(), "hashkv", data.toString()));
@@ -104,12 +104,10 @@ final class InstallTest {
         assertThat(member.done("bundle", "start", ENGINE)).contains("serving again");
     }
 
-    /** Go's {@code os.CopyFS} refuses anything else. */
-    private static void assertOnlyFilesAndLinks(Path data) throws IOException {
+    private static void assertOnlyFilesAndTheSocket(Path data) throws IOException {
         try (Stream<Path> files = Files.walk(data)) {
-            assertThat(files)
-                    .allMatch(
-                            file -> Files.isSymbolicLink(file) || Files.isRegularFile(file) || Files.isDirectory(file));
+            assertThat(files.filter(file -> !Files.isRegularFile(file) && !Files.isDirectory(file)))
+                    .containsExactly(data.resolve("quoin.sock"));
         }
     }
 
