@@ -32,6 +32,10 @@ rules:
 - apiGroups: [""]
   resources: [secrets]
   verbs: [get, create, delete]
+# A restore checks that the new claims fit.
+- apiGroups: [""]
+  resources: [resourcequotas]
+  verbs: [list]
 # The last two rules are not needed with -create-crd=false.
 - apiGroups: [apiextensions.k8s.io]
   resources: [customresourcedefinitions]

@@ -7,6 +7,7 @@ import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.restore.EtcdRestore;
 import dev.quoin.operator.restore.OperatorPod;
 import dev.quoin.operator.restore.RestoreReconciler;
+import dev.quoin.operator.restore.Rollback;
 import dev.quoin.operator.runtime.Events;
 import dev.quoin.operator.runtime.Metrics;
 import dev.quoin.operator.runtime.Scope;
@@ -65,7 +66,10 @@ final class EtcdOperator {
     }
 
     private void registerReconcilers(Operator operator) {
-        register(operator, EtcdCluster.class, new ClusterReconciler(kubernetes, scope, events, metrics));
+        register(
+                operator,
+                EtcdCluster.class,
+                new ClusterReconciler(kubernetes, scope, events, metrics, new Rollback(kubernetes, events)));
     }
 
     private <R extends HasMetadata> void register(Operator operator, Class<R> type, Reconciler<R> reconciler) {

@@ -7,6 +7,7 @@ import dev.quoin.operator.model.InvalidSpecException;
 import dev.quoin.operator.plan.ClusterState;
 import dev.quoin.operator.plan.Planner;
 import dev.quoin.operator.plan.Step;
+import dev.quoin.operator.plan.UnhealthyTimer;
 import dev.quoin.operator.runtime.EtcdConnection;
 import dev.quoin.operator.runtime.Events;
 import dev.quoin.operator.runtime.Scope;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +37,6 @@ final class ClusterController {
     private static final Duration AFTER_STEP = Duration.ofMillis(250);
     private static final Duration WAITING = Duration.ofSeconds(2);
     private static final Duration IDLE = Duration.ofSeconds(8);
-    private static final String OPERATOR_SECRET = "spec.TLS.static.operatorSecret";
 
     /** With "-client" it must be the name of a Service. */
     private static final Pattern NAME = Pattern.compile("[a-z]([a-z0-9-]{0,54}[a-z0-9])?");
@@ -45,7 +46,11 @@ final class ClusterController {
     private final Events events;
     private final ClusterMetrics metrics;
     private final EtcdAdmin.Connector connector;
+    private final Restores restores;
     private final InstantSource clock;
+
+    /** By the cluster's namespace and name. */
+    private final Map<String, UnhealthyTimer> timers = new ConcurrentHashMap<>();
 
     ClusterController(
             KubernetesClient kubernetes,
@@ -53,12 +58,14 @@ final class ClusterController {
             Events events,
             ClusterMetrics metrics,
             EtcdAdmin.Connector connector,
+            Restores restores,
             InstantSource clock) {
         this.kubernetes = kubernetes;
         this.scope = scope;
         this.events = events;
         this.metrics = metrics;
         this.connector = connector;
+        this.restores = restores;
         this.clock = clock;
     }
 
@@ -69,6 +76,7 @@ final class ClusterController {
         EtcdCluster cluster = kubernetes.resource(cached).get();
         if (cluster == null || cluster.isMarkedForDeletion() || !scope.manages(cluster)) {
             metrics.forget(cached);
+            timers.remove(key(cached));
             return Optional.empty();
         }
         Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
@@ -111,7 +119,11 @@ final class ClusterController {
         if (!restore.isEmpty() || !spec.paused()) {
             objects.ensureServices();
         }
+        if (!restore.isEmpty() || spec.paused()) {
+            timers.remove(key(cluster));
+        }
         if (!restore.isEmpty()) {
+            status.reason(restores.attend(cluster));
             return IDLE;
         }
         String tls = status.previous().tls();
@@ -149,15 +161,21 @@ final class ClusterController {
             return connector.connect(urls, null);
         }
         try {
-            return connector.connect(urls, objects.secret(OPERATOR_SECRET, secret, EtcdConnection.SECRET_KEYS));
+            return connector.connect(
+                    urls, objects.secret(ClusterObjects.OPERATOR_SECRET, secret, EtcdConnection.SECRET_KEYS));
         } catch (IOException e) {
-            throw new InvalidSpecException(OPERATOR_SECRET, String.valueOf(e.getMessage()));
+            throw new InvalidSpecException(ClusterObjects.OPERATOR_SECRET, String.valueOf(e.getMessage()));
         }
     }
 
     private Duration step(Observation seen, ClusterObjects objects, EtcdAdmin etcd, StatusDraft status, Instant now)
             throws InvalidSpecException, IOException {
-        ClusterState state = seen.state(status.bootstrapped(), now);
+        ClusterState state = timers.computeIfAbsent(key(seen.cluster()), key -> new UnhealthyTimer())
+                .observe(
+                        seen.state(status.bootstrapped(), now),
+                        seen.term(),
+                        now,
+                        Duration.ofSeconds(seen.spec().unhealthyTimeoutInSecond()));
         Step step = Planner.next(state);
         status.observed(seen, state, step);
         if (seen.spec().paused()) {
@@ -215,13 +233,12 @@ final class ClusterController {
         return true;
     }
 
+    private static String key(EtcdCluster cluster) {
+        return cluster.getMetadata().getNamespace() + "/"
+                + cluster.getMetadata().getName();
+    }
+
     private static void log(EtcdCluster cluster, String key, String value, String message) {
-        LOG.atInfo()
-                .addKeyValue(
-                        "name",
-                        cluster.getMetadata().getNamespace() + "/"
-                                + cluster.getMetadata().getName())
-                .addKeyValue(key, value)
-                .log(message);
+        LOG.atInfo().addKeyValue("name", key(cluster)).addKeyValue(key, value).log(message);
     }
 }

@@ -1,7 +1,9 @@
 package dev.quoin.operator.cluster;
 
+import dev.quoin.operator.model.ClusterSpec;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.model.InvalidSpecException;
+import dev.quoin.operator.runtime.EtcdConnection;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.OwnerReference;
@@ -21,9 +23,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the Kubernetes objects of one cluster, directly at the API server. */
-final class ClusterObjects {
+public final class ClusterObjects {
+    static final String OPERATOR_SECRET = "spec.TLS.static.operatorSecret";
+
     /** Bad Request and Unprocessable Entity. */
     private static final Set<Integer> INVALID = Set.of(400, 422);
 
@@ -32,7 +37,7 @@ final class ClusterObjects {
     private final String name;
     private final String namespace;
 
-    ClusterObjects(KubernetesClient kubernetes, EtcdCluster cluster) {
+    public ClusterObjects(KubernetesClient kubernetes, EtcdCluster cluster) {
         this.kubernetes = kubernetes;
         this.cluster = cluster;
         this.name = cluster.getMetadata().getName();
@@ -115,19 +120,35 @@ final class ClusterObjects {
         try {
             kubernetes.resource(object).dryRun().create();
         } catch (KubernetesClientException e) {
-            if (!INVALID.contains(e.getCode())) {
-                throw e;
-            }
             // Without the random name the message is the same at each attempt.
-            throw new InvalidSpecException(
-                    field, describe(e).replace(object.getMetadata().getName(), name + "-*"));
+            String message = describe(e).replace(object.getMetadata().getName(), name + "-*");
+            if (INVALID.contains(e.getCode())) {
+                throw new InvalidSpecException(field, message);
+            }
+            throw new KubernetesClientException("cannot add a member: " + message, e);
         }
     }
 
-    static String describe(KubernetesClientException e) {
+    public static String describe(KubernetesClientException e) {
         return e.getStatus() != null && e.getStatus().getMessage() != null
                 ? e.getStatus().getMessage()
                 : String.valueOf(e.getMessage());
+    }
+
+    /** Without them a member's pod would be accepted, but never start. */
+    public void requireMemberSecrets(ClusterSpec.Tls tls) throws InvalidSpecException {
+        requireSecret("peer", tls.peerSecret());
+        requireSecret("server", tls.serverSecret());
+        if (tls.operatorSecret() != null) {
+            secret(OPERATOR_SECRET, tls.operatorSecret(), EtcdConnection.SECRET_KEYS);
+        }
+    }
+
+    private void requireSecret(String kind, @Nullable String secretName) throws InvalidSpecException {
+        if (secretName != null) {
+            List<String> keys = List.of(kind + ".crt", kind + ".key", kind + "-ca.crt");
+            secret("spec.TLS.static.member." + kind + "Secret", secretName, keys);
+        }
     }
 
     /** The Secret that a field of the spec names. */

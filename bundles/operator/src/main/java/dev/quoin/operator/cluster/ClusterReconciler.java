@@ -34,9 +34,16 @@ import java.util.concurrent.TimeUnit;
 public final class ClusterReconciler implements Reconciler<EtcdCluster> {
     private final ClusterController controller;
 
-    public ClusterReconciler(KubernetesClient kubernetes, Scope scope, Events events, Metrics metrics) {
+    public ClusterReconciler(
+            KubernetesClient kubernetes, Scope scope, Events events, Metrics metrics, Restores restores) {
         controller = new ClusterController(
-                kubernetes, scope, events, new ClusterMetrics(metrics), GrpcEtcdAdmin::connect, Clock.systemUTC());
+                kubernetes,
+                scope,
+                events,
+                new ClusterMetrics(metrics),
+                GrpcEtcdAdmin::connect,
+                restores,
+                Clock.systemUTC());
     }
 
     @Override

@@ -83,7 +83,7 @@ final class GrpcEtcdAdmin implements EtcdAdmin {
         long id = status.getHeader().getMemberId();
         if (status.getIsLearner()) {
             return CompletableFuture.completedFuture(
-                    new Report(id, status.getLeader(), status.getVersion(), false, List.of()));
+                    new Report(id, status.getLeader(), status.getRaftTerm(), status.getVersion(), false, List.of()));
         }
         CompletableFuture<Boolean> read = status.getLeader() == 0
                 ? CompletableFuture.completedFuture(false)
@@ -92,7 +92,8 @@ final class GrpcEtcdAdmin implements EtcdAdmin {
                         ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())
                 .thenApply(list -> {
                     List<Member> members = list.getMembersList();
-                    return new Report(id, status.getLeader(), status.getVersion(), linearizable, members);
+                    return new Report(
+                            id, status.getLeader(), status.getRaftTerm(), status.getVersion(), linearizable, members);
                 }));
     }
 

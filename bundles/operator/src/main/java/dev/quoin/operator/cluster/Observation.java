@@ -48,7 +48,17 @@ record Observation(
                 .sorted(Comparator.comparing(ClusterState.Member::name))
                 .toList();
         boolean quorum = view.filter(Report::linearizable).isPresent() && !split();
-        return new ClusterState(spec.size(), bootstrapped, quorum, members, podStates, claimStates, features());
+        return new ClusterState(
+                spec.size(), bootstrapped, quorum, members, podStates, claimStates, features(), Set.of());
+    }
+
+    /** The Raft term of the members that have a quorum, or 0. */
+    long term() {
+        return survey.reports().values().stream()
+                .filter(Report::linearizable)
+                .mapToLong(Report::term)
+                .max()
+                .orElse(0);
     }
 
     /**

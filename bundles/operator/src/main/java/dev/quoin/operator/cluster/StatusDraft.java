@@ -36,6 +36,7 @@ final class StatusDraft {
     private final Map<String, Condition> conditions;
     private String phase;
     private @Nullable String reason;
+    private String keptClaims = "";
     private boolean paused;
     private int size;
     private ClusterStatus.@Nullable Members members;
@@ -86,7 +87,7 @@ final class StatusDraft {
     }
 
     void reason(String text) {
-        reason = shorten(text);
+        reason = shorten(text + keptClaims);
     }
 
     /** A cluster that runs keeps its phase. */
@@ -122,6 +123,11 @@ final class StatusDraft {
                 tls = seen.spec().tls().mode();
             }
             progress(seen, state);
+            if (!state.formerClaims().isEmpty() && size < state.size()) {
+                keptClaims =
+                        "; the claims of removed members are kept until the cluster is complete, and can be deleted"
+                                + " if their room is needed: " + String.join(", ", state.formerClaims());
+            }
         }
         members(state);
         versions(seen);

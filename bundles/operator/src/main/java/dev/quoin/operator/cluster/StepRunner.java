@@ -1,6 +1,5 @@
 package dev.quoin.operator.cluster;
 
-import dev.quoin.operator.model.ClusterSpec;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.model.InvalidSpecException;
 import dev.quoin.operator.plan.ClusterState;
@@ -105,22 +104,13 @@ final class StepRunner {
 
     /** Finds out that a pod could not be created or could not start before its member is added. */
     private void validateNewMember() throws InvalidSpecException {
-        ClusterSpec.Tls tls = seen.spec().tls();
-        requireSecret("peer", tls.peerSecret());
-        requireSecret("server", tls.serverSecret());
+        objects.requireMemberSecrets(seen.spec().tls());
         String name = template.newName();
         Optional<PersistentVolumeClaim> claim = template.claim(name);
         if (claim.isPresent()) {
             objects.validate(claim.get(), "spec.pod.persistentVolumeClaimSpec");
         }
         objects.validate(template.joining(name, List.of(), claim.isPresent()), "spec.pod");
-    }
-
-    private void requireSecret(String kind, @Nullable String name) throws InvalidSpecException {
-        if (name != null) {
-            List<String> keys = List.of(kind + ".crt", kind + ".key", kind + "-ca.crt");
-            objects.secret("spec.TLS.static.member." + kind + "Secret", name, keys);
-        }
     }
 
     /** Returns whether the member has a claim. One that an interrupted attempt left is used in any case. */
@@ -153,6 +143,9 @@ final class StepRunner {
     private void remove(Member member, Step.Cause cause) throws IOException {
         etcd.remove(via(), member.id());
         String name = member.name();
+        if (member.pending() && seen.claims().containsKey(name)) {
+            objects.delete(claim(name));
+        }
         if (cause == Step.Cause.DEAD) {
             events.normal(cluster, "Replacing Dead Member", "The dead member " + name + " is being replaced");
         } else if (cause == Step.Cause.OUTDATED) {

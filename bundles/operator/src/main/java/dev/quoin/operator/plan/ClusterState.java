@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param quorum whether a linearizable read succeeded. If so, {@code members} is current; otherwise it may be stale or
  *     empty
  * @param claims without those that are being deleted
+ * @param timedOut the members that have been unhealthy for too long; see {@link UnhealthyTimer}
  */
 public record ClusterState(
         int size,
@@ -22,7 +23,8 @@ public record ClusterState(
         List<Member> members,
         Map<String, Pod> pods,
         Map<String, Claim> claims,
-        Set<Feature> features) {
+        Set<Feature> features,
+        Set<String> timedOut) {
 
     /** What all members support. */
     public enum Feature {
@@ -58,7 +60,7 @@ public record ClusterState(
         PENDING,
         /** The etcd container has exited and waits for its restart. */
         CRASHING,
-        /** Not ready for longer than the unhealthy timeout. */
+        /** Not ready for longer than the unhealthy timeout, with or without a quorum. */
         OVERDUE,
         /** Its image or policy differs from the spec. */
         OUTDATED,
@@ -112,6 +114,23 @@ public record ClusterState(
     public boolean is(Member member, Flag flag) {
         Pod pod = pods.get(member.name());
         return pod != null && pod.is(flag);
+    }
+
+    /** Both the operator and the kubelet have seen it fail for the whole timeout. */
+    boolean overdue(Member member) {
+        return timedOut.contains(member.name()) && is(member, Flag.OVERDUE);
+    }
+
+    /** The claims that belong to no member. Only meaningful with a quorum. */
+    public List<String> formerClaims() {
+        return claims.keySet().stream()
+                .filter(name ->
+                        members.stream().noneMatch(member -> member.name().equals(name)))
+                .toList();
+    }
+
+    ClusterState withTimedOut(Set<String> names) {
+        return new ClusterState(size, bootstrapped, quorum, members, pods, claims, features, names);
     }
 
     public boolean upgrading() {

@@ -20,6 +20,8 @@ import java.util.stream.Collectors;
  *   <li>Membership changes only with a quorum, and only if the healthy voters are still a majority afterwards. The one
  *       exception is the second member of a cluster without learners.
  *   <li>A pod or claim that may hold data is deleted only after its member was removed, as confirmed by a quorum.
+ *       A voter's claim stays until the cluster has its size again and all members are healthy.
+ *   <li>A member that still has its data is given up only after the timeout, which runs only while there is a quorum.
  *   <li>An outdated member is replaced by a new one, which joins first. So an image that does not start harms nothing,
  *       and no image has to read the data directory of another.
  * </ul>
@@ -47,6 +49,7 @@ public final class Planner {
                 .or(planner::repair)
                 .or(planner::join)
                 .or(planner::awaitHealth)
+                .or(planner::releaseClaim)
                 .or(planner::resize)
                 .or(planner::defragment)
                 .orElseGet(Step.Done::new);
@@ -67,13 +70,21 @@ public final class Planner {
                 return Optional.of(new Step.OpenGate(member.name()));
             }
         }
-        return state.claims().keySet().stream()
-                .filter(name -> !names.contains(name))
+        return state.formerClaims().stream()
+                .filter(name ->
+                        !Objects.requireNonNull(state.claims().get(name)).bound())
                 .findFirst()
                 .map(Step.DeleteClaim::new);
     }
 
-    /** A voter with a claim gets one new pod on it. If that fails too, or there is no claim, the voter is replaced. */
+    /** Reached when every member is a healthy voter, and so has caught up. */
+    private Optional<Step> releaseClaim() {
+        return state.active().size() < state.size()
+                ? Optional.empty()
+                : state.formerClaims().stream().findFirst().map(Step.DeleteClaim::new);
+    }
+
+    /** A voter with a claim gets new pods on it until its time is up. One that has lost its data is replaced at once. */
     private Optional<Step> repair() {
         for (Member member : state.active()) {
             Pod pod = state.pods().get(member.name());
@@ -81,14 +92,16 @@ public final class Planner {
             if (pod == null && claim) {
                 return Optional.of(new Step.RestartMember(member.name()));
             }
-            if (pod != null && claim && pod.is(Flag.FAILED) && !pod.is(Flag.TERMINATING) && !pod.is(Flag.RESTARTED)) {
-                return Optional.of(new Step.DeletePod(member.name()));
-            }
-            boolean dead = pod == null
-                    || (pod.is(Flag.TERMINATING) ? !claim : pod.is(Flag.FAILED))
-                    || (!member.healthy() && pod.is(Flag.OVERDUE));
-            if (dead && mayRemove(member)) {
+            boolean failed = pod != null && pod.is(Flag.FAILED) && !pod.is(Flag.TERMINATING);
+            boolean keepsFailing = failed
+                    && state.is(member, Flag.RESTARTED)
+                    && state.timedOut().contains(member.name());
+            boolean lost = !claim && (pod == null || !pod.alive());
+            if ((lost || keepsFailing || (!failed && state.overdue(member))) && mayRemove(member)) {
                 return Optional.of(new Step.RemoveMember(member, Cause.DEAD));
+            }
+            if (failed && claim) {
+                return Optional.of(new Step.DeletePod(member.name()));
             }
         }
         return Optional.empty();
@@ -114,10 +127,12 @@ public final class Planner {
             return new Step.Wait("waiting for member " + member.name() + " to join");
         }
         // With one node for each member there is no room for another, so the outdated member has to leave first.
-        boolean full = active == state.size() && active >= SHRINK_FIRST_SIZE_MIN && state.is(member, Flag.OVERDUE);
-        return full && awaitHealth().isEmpty()
-                ? retire()
-                : new Step.Wait("waiting for pod " + member.name() + " to be scheduled");
+        boolean full = active == state.size() && active >= SHRINK_FIRST_SIZE_MIN && state.overdue(member);
+        if (full && awaitHealth().isEmpty()) {
+            return retire();
+        }
+        return new Step.Wait(
+                "waiting for pod " + member.name() + " to be scheduled; make room for it, or change spec.pod");
     }
 
     /** There is no time limit for a member that runs: it may be receiving a large snapshot. */
@@ -129,7 +144,10 @@ public final class Planner {
         // etcd refuses to join if --initial-cluster differs from the member list.
         boolean stalePeers =
                 !member.started() && !member.healthy() && !pod.peers().equals(names);
-        return pod.alive() && !stalePeers && !pod.is(Flag.OUTDATED) && !(pod.is(Flag.CRASHING) && pod.is(Flag.OVERDUE));
+        return pod.alive()
+                && !stalePeers
+                && !pod.is(Flag.OUTDATED)
+                && !(pod.is(Flag.CRASHING) && state.overdue(member));
     }
 
     private Optional<Step> awaitHealth() {

@@ -39,7 +39,10 @@ public sealed interface Step {
 
     record MoveLeader(Member to) implements Step {}
 
-    /** Removes a member from etcd's list. Its pod and claim follow with {@link DeletePod} and {@link DeleteClaim}. */
+    /**
+     * Removes a member from etcd's list. Its pod and claim follow with {@link DeletePod} and {@link DeleteClaim}. The claim
+     * of a member that never voted is deleted at once, so that failed attempts to join do not fill the storage.
+     */
     record RemoveMember(Member member, Cause cause) implements Step {}
 
     record DeletePod(String name) implements Step {}

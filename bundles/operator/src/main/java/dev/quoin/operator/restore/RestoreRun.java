@@ -1,5 +1,6 @@
 package dev.quoin.operator.restore;
 
+import dev.quoin.operator.cluster.ClusterObjects;
 import dev.quoin.operator.cluster.MemberPods;
 import dev.quoin.operator.model.ClusterSpec;
 import dev.quoin.operator.model.EtcdCluster;
@@ -14,7 +15,9 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
@@ -167,11 +170,11 @@ final class RestoreRun {
         }
         if (!target.claimedBy().equals(id)) {
             if (RestoreStatus.RESTORING.equals(restore.getStatus().phase())) {
-                throw new IOException(
-                        "the annotation " + EtcdCluster.RESTORE_ANNOTATION + " was removed from the EtcdCluster");
+                throw new IOException("the annotation " + EtcdCluster.RESTORE_ANNOTATION
+                        + " was removed from the EtcdCluster, or changed");
             }
             refuseSecondRestore(target);
-            offer(planned, RestoreStatus.VERIFIED);
+            prepare(planned, cluster, RestoreStatus.VERIFIED);
             target.claim(id);
         }
         if (!target.acknowledged(id)) {
@@ -183,6 +186,11 @@ final class RestoreRun {
         } catch (InvalidSpecException | IOException e) {
             write(RestoreStatus.RESTORING, "will retry: " + Transfer.describe(e));
             return Optional.of(RETRY);
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
+                write(RestoreStatus.RESTORING, "will retry: " + ClusterObjects.describe(e));
+            }
+            throw e;
         }
     }
 
@@ -198,18 +206,19 @@ final class RestoreRun {
             finish(null);
             return Optional.empty();
         }
-        // All that can fail without Kubernetes comes before the first deletion.
-        ClusterSpec spec = specOf(target.cluster());
-        Pod wanted = SeedPod.pod(
-                target.cluster(), spec, planned, id, services.operator().image());
+        // All that can fail comes before the first deletion.
+        Pod wanted = prepare(planned, target.cluster(), RestoreStatus.RESTORING);
         publish(SeedPod.secret(restore, planned, offer(planned, RestoreStatus.RESTORING)));
         if (pod == null) {
-            List<String> retained = target.removeMembersExcept(planned.member());
+            target.recordPreviousClaims();
+            List<String> retained = target.removeMembersExcept(List.of(planned.member()));
             if (!retained.isEmpty()) {
                 services.events()
                         .normal(restore, "VolumesRetained", "Kept the old claims " + String.join(", ", retained));
             }
-            new MemberPods(target.cluster(), spec).claim(planned.member()).ifPresent(this::createIfAbsent);
+            new MemberPods(target.cluster(), specOf(target.cluster()))
+                    .claim(planned.member())
+                    .ifPresent(this::createIfAbsent);
             kubernetes.resource(wanted).create();
             services.events().normal(target.cluster(), "Restoring", "Replaced all members by " + planned.member());
         } else if (SeedPod.ended(pod)) {
@@ -220,6 +229,15 @@ final class RestoreRun {
                 RestoreStatus.RESTORING,
                 "waiting for pod " + planned.member() + (problem.isEmpty() ? "" : ": " + problem));
         return Optional.of(POLL);
+    }
+
+    /** Offers the backup, and returns the first member's pod if the API server would accept all that it needs. */
+    private Pod prepare(RestoreStatus.Plan planned, EtcdCluster cluster, String phase)
+            throws InvalidSpecException, IOException {
+        ClusterSpec spec = specOf(cluster);
+        Pod pod = SeedPod.pod(cluster, spec, planned, id, services.operator().image());
+        new DryRun(kubernetes, cluster, spec).check(pod, SeedPod.secret(restore, planned, offer(planned, phase)));
+        return pod;
     }
 
     /** A new operator process downloads the backup again, and accepts only the same bytes. */

@@ -15,6 +15,7 @@ import java.net.HttpURLConnection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The EtcdCluster that is restored. An annotation claims it for one restore; once the cluster's reconciler has
@@ -29,6 +30,9 @@ record RestoreTarget(KubernetesClient kubernetes, EtcdCluster cluster) {
 
     /** Label of a claim that belonged to the named cluster before a restore. */
     static final String RETAINED_FROM = EtcdCluster.GROUP + "/retained-from";
+
+    /** The names of the cluster's claims before an unfinished restore; absent until that deletes the first pod. */
+    static final String PREVIOUS_CLAIMS = EtcdCluster.GROUP + "/previous-claims";
 
     /** The UID of the restore that controls the cluster, or empty. */
     String claimedBy() {
@@ -50,8 +54,55 @@ record RestoreTarget(KubernetesClient kubernetes, EtcdCluster cluster) {
 
     void claim(String id) {
         ObjectNode metadata = unchanged();
-        metadata.putObject("annotations").put(EtcdCluster.RESTORE_ANNOTATION, id);
+        ObjectNode annotations = metadata.putObject("annotations").put(EtcdCluster.RESTORE_ANNOTATION, id);
+        // A restore that takes over from an unfinished one has the same way back.
+        if (claimedBy().isEmpty() && !claims().isEmpty()) {
+            annotations.putNull(PREVIOUS_CLAIMS);
+        }
         patch(cluster, metadata);
+    }
+
+    /** Empty if no restore has touched the members. */
+    Optional<List<String>> previousClaims() {
+        return Optional.ofNullable(cluster.getMetadata().getAnnotations())
+                .map(annotations -> annotations.get(PREVIOUS_CLAIMS))
+                .map(names -> names.isEmpty() ? List.of() : List.of(names.split(",")));
+    }
+
+    /** Fails if the cluster has changed since it was read, so that a restore that was cancelled deletes nothing. */
+    void recordPreviousClaims() {
+        List<String> names = previousClaims()
+                .orElseGet(() -> claims().stream()
+                        .map(claim -> claim.getMetadata().getName())
+                        .toList());
+        ObjectNode metadata = unchanged();
+        metadata.putObject("annotations").put(PREVIOUS_CLAIMS, String.join(",", names));
+        patch(cluster, metadata);
+    }
+
+    /** Makes a retained claim a member's again. The cluster's reconciler then adopts it. */
+    void reattach(PersistentVolumeClaim claim) {
+        ObjectNode metadata = JsonNodeFactory.instance.objectNode();
+        Labels.of(cluster).forEach(metadata.putObject("labels").putNull(RETAINED_FROM)::put);
+        patch(claim, metadata);
+    }
+
+    /** Hands the cluster back to its reconciler without a restore. */
+    void abandon() {
+        ObjectNode metadata = unchanged();
+        metadata.putObject("annotations")
+                .putNull(EtcdCluster.RESTORE_ANNOTATION)
+                .putNull(PREVIOUS_CLAIMS);
+        patch(cluster, metadata);
+    }
+
+    private List<PersistentVolumeClaim> claims() {
+        return kubernetes
+                .persistentVolumeClaims()
+                .inNamespace(cluster.getMetadata().getNamespace())
+                .withLabels(Labels.of(cluster))
+                .list()
+                .getItems();
     }
 
     /** Hands the cluster back to its reconciler, which adds the other members. */
@@ -60,6 +111,7 @@ record RestoreTarget(KubernetesClient kubernetes, EtcdCluster cluster) {
         metadata.putObject("annotations")
                 .put(RESTORED_BY, id)
                 .put(RESTORED_REVISION, Long.toString(revision))
+                .putNull(PREVIOUS_CLAIMS)
                 .putNull(EtcdCluster.RESTORE_ANNOTATION);
         patch(cluster, metadata);
     }
@@ -70,7 +122,7 @@ record RestoreTarget(KubernetesClient kubernetes, EtcdCluster cluster) {
      *
      * @return the names of those claims
      */
-    List<String> removeMembersExcept(String member) {
+    List<String> removeMembersExcept(List<String> members) {
         String namespace = cluster.getMetadata().getNamespace();
         Map<String, String> labels = Labels.of(cluster);
         for (Pod pod : kubernetes
@@ -79,20 +131,15 @@ record RestoreTarget(KubernetesClient kubernetes, EtcdCluster cluster) {
                 .withLabels(labels)
                 .list()
                 .getItems()) {
-            if (!pod.getMetadata().getName().equals(member)) {
+            if (!members.contains(pod.getMetadata().getName())) {
                 kubernetes.resource(pod).delete();
                 // On a lost node the pod stays Terminating; it must not count as a member meanwhile.
                 detach(pod, JsonNodeFactory.instance.objectNode());
             }
         }
         List<String> retained = new ArrayList<>();
-        for (PersistentVolumeClaim claim : kubernetes
-                .persistentVolumeClaims()
-                .inNamespace(namespace)
-                .withLabels(labels)
-                .list()
-                .getItems()) {
-            if (!claim.getMetadata().getName().equals(member)) {
+        for (PersistentVolumeClaim claim : claims()) {
+            if (!members.contains(claim.getMetadata().getName())) {
                 ObjectNode metadata = JsonNodeFactory.instance.objectNode().putNull("ownerReferences");
                 metadata.putObject("labels")
                         .put(RETAINED_FROM, cluster.getMetadata().getName());

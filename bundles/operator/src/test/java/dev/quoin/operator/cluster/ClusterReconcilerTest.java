@@ -195,6 +195,7 @@ final class ClusterReconcilerTest {
     @Test
     void replacesAMemberAfterTheTimeoutAndScalesDown() {
         String dead = running(SPEC + "size: 3, unhealthyTimeoutInSecond: 3600").get(0);
+        cluster.restarts = false;
         cluster.etcd.down.add(dead);
         cluster.settle();
         assertThat(cluster.etcd.calls).isEmpty();
@@ -208,6 +209,34 @@ final class ClusterReconcilerTest {
         String leader = cluster.etcd.leader;
         assertThat(running(SPEC + "size: 1, disruptionBudget: false")).containsExactly(leader);
         assertThat(cluster.all(PodDisruptionBudget.class)).isEmpty();
+    }
+
+    @Test
+    void givesALateMemberTheWholeTimeoutAndKeepsItsClaimForItsSuccessor() {
+        List<String> members = running(SPEC + "size: 3, unhealthyTimeoutInSecond: 3600, " + CLAIMS);
+        String late = members.get(0);
+        for (PersistentVolumeClaim claim : cluster.all(PersistentVolumeClaim.class)) {
+            claim.getSpec().setVolumeName("volume");
+            client.resource(claim).update();
+        }
+        cluster.restarts = false;
+        cluster.etcd.down.addAll(members);
+        cluster.settle();
+        cluster.clockOffset = Duration.ofHours(2);
+        cluster.etcd.down.retainAll(List.of(late));
+        cluster.settle();
+        assertThat(cluster.etcd.calls).isEmpty();
+
+        cluster.clockOffset = Duration.ofHours(4);
+        cluster.etcd.refusal = "etcdserver: unhealthy cluster";
+        cluster.settle();
+        assertThat(cluster.etcd.calls).containsExactly("remove " + late);
+        assertThat(cluster.names(PersistentVolumeClaim.class)).isEqualTo(members);
+        assertThat(cluster.status().reason()).contains(cluster.etcd.refusal, "are kept", late);
+
+        cluster.etcd.refusal = "";
+        cluster.settle();
+        assertThat(cluster.names(PersistentVolumeClaim.class)).hasSize(3).doesNotContain(late);
     }
 
     @Test
@@ -264,6 +293,7 @@ final class ClusterReconcilerTest {
         cluster.edit(it -> it.getMetadata().setAnnotations(Map.of(EtcdCluster.RESTORE_ANNOTATION, "r1")));
         cluster.settle();
         assertThat(cluster.status().restore()).isEqualTo("r1");
+        assertThat(cluster.status().reason()).isEqualTo("waiting for the restore");
         assertThat(cluster.etcd.calls).isEmpty();
 
         cluster.edit(it -> it.getMetadata().setAnnotations(Map.of()));

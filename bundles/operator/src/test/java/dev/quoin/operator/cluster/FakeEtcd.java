@@ -20,6 +20,7 @@ final class FakeEtcd implements EtcdAdmin, EtcdAdmin.Connector {
     String refusal = "";
     private Map<String, String> urls = Map.of();
     private long ids;
+    private long term;
 
     @Override
     public EtcdAdmin connect(Map<String, String> running, Secret tls) {
@@ -54,6 +55,7 @@ final class FakeEtcd implements EtcdAdmin, EtcdAdmin.Connector {
                 .toList();
         boolean quorum = voters.stream().filter(up::contains).count() > voters.size() / 2;
         if (quorum && !up.contains(leader)) {
+            term++;
             leader = voters.stream().filter(up::contains).findFirst().orElseThrow();
         }
         Survey survey = new Survey(new TreeMap<>(), new TreeMap<>());
@@ -61,7 +63,8 @@ final class FakeEtcd implements EtcdAdmin, EtcdAdmin.Connector {
             boolean voter = voters.contains(name);
             long leaderId = quorum ? members.get(leader).getID() : 0;
             List<Member> list = voter ? List.copyOf(members.values()) : List.of();
-            survey.reports().put(name, new Report(members.get(name).getID(), leaderId, version, quorum && voter, list));
+            survey.reports()
+                    .put(name, new Report(members.get(name).getID(), leaderId, term, version, quorum && voter, list));
         }
         return survey;
     }

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** One EtcdCluster in a namespace of a mock API server. Each pass has a new controller, as after a kill. */
+/** One EtcdCluster in a namespace of a mock API server. */
 final class MockCluster {
     private static final int PASSES_MAX = 100;
 
@@ -27,9 +27,13 @@ final class MockCluster {
     Duration clockOffset = Duration.ZERO;
     boolean clusterWide;
 
+    /** Whether each pass has a new controller, as after a kill. */
+    boolean restarts = true;
+
     private final KubernetesClient client;
     private final ClusterMetrics clusterMetrics = new ClusterMetrics(metrics);
     private final EtcdCluster template = new EtcdCluster();
+    private ClusterController controller;
 
     MockCluster(KubernetesClient client, String namespace) {
         this.client = client;
@@ -97,15 +101,17 @@ final class MockCluster {
                 client.resource(pod).updateStatus();
             }
         }
-        Scope scope = new Scope(namespace, "operator", clusterWide);
-        return new ClusterController(
-                        client,
-                        scope,
-                        new Events(client, "operator"),
-                        clusterMetrics,
-                        etcd,
-                        () -> Instant.now().plus(clockOffset))
-                .reconcile(template);
+        if (controller == null || restarts) {
+            controller = new ClusterController(
+                    client,
+                    new Scope(namespace, "operator", clusterWide),
+                    new Events(client, "operator"),
+                    clusterMetrics,
+                    etcd,
+                    cluster -> "waiting for the restore",
+                    () -> Instant.now().plus(clockOffset));
+        }
+        return controller.reconcile(template);
     }
 
     /** Reconciles until a pass changes nothing. */

@@ -11,7 +11,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * Seeded histories of spec changes, faults and kills of the operator. {@link SimulatedCluster} checks each step; once
+ * Seeded histories of spec changes, faults, outages with late nodes, refusals and restarts of the operator.
+ * {@link SimulatedCluster} checks each step; once
  * the faults end, the cluster must reach its spec unless a majority has lost its data.
  */
 final class PlannerPropertyTest {
@@ -87,8 +88,16 @@ final class PlannerPropertyTest {
             if (random.nextInt(calm) == 0) {
                 disturb(cluster, i + 1);
             }
-            pass(cluster, random.nextInt(8) == 0, random.nextInt(4) == 0);
+            if (random.nextInt(20) == 0) {
+                // The API server or etcd refuses the step.
+                cluster.tick();
+                Planner.next(cluster.observe(false));
+            } else {
+                pass(cluster, random.nextInt(8) == 0, random.nextInt(4) == 0);
+            }
         }
+        cluster.quota = Integer.MAX_VALUE;
+        cluster.pods.values().forEach(pod -> pod.returnsAt = 0);
         cluster.spec = Math.abs(cluster.spec);
         cluster.pods.values().forEach(pod -> pod.hung = false);
         if (cluster.bootstrapped && !cluster.majorityHasData()) {
@@ -105,7 +114,7 @@ final class PlannerPropertyTest {
         Random random = cluster.random;
         List<String> pods = List.copyOf(cluster.pods.keySet());
         String victim = pods.isEmpty() ? "" : pods.get(random.nextInt(pods.size()));
-        switch (random.nextInt(pods.isEmpty() ? 4 : 9)) {
+        switch (random.nextInt(pods.isEmpty() ? 4 : 13)) {
             case 0 -> cluster.size = 1 + random.nextInt(7);
             case 1 -> cluster.spec = generation;
             case 2 -> cluster.spec = -generation;
@@ -114,7 +123,20 @@ final class PlannerPropertyTest {
             case 5 -> cluster.end(victim, Flag.TERMINATING);
             case 6 -> cluster.pods.remove(victim);
             case 7 -> cluster.pods.get(victim).hung ^= true;
+            case 8 -> cluster.timer = new UnhealthyTimer();
+            case 9 -> cluster.quota = cluster.claims.size() + random.nextInt(3);
+            case 10, 11 -> outage(cluster);
             default -> cluster.pods.values().forEach(pod -> pod.due = true);
+        }
+    }
+
+    /** All nodes go down for longer than the timeout, and return one by one. The operator may see none of it. */
+    private static void outage(SimulatedCluster cluster) {
+        int length = 2 * SimulatedCluster.TIMEOUT;
+        cluster.pods.values().forEach(pod -> pod.returnsAt = cluster.time + length + cluster.random.nextInt(length));
+        int unobserved = cluster.random.nextInt(2 * length);
+        for (int i = 0; i < unobserved; i++) {
+            cluster.tick();
         }
     }
 

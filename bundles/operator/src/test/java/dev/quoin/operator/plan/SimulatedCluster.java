@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.operator.plan.ClusterState.Feature;
 import dev.quoin.operator.plan.ClusterState.Flag;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -17,6 +18,9 @@ import java.util.stream.Stream;
 
 /** A model of Kubernetes and etcd that executes steps and checks their safety against what is really stored. */
 final class SimulatedCluster {
+    /** In ticks. */
+    static final int TIMEOUT = 10;
+
     /** A data directory. It holds all writes up to its index, or nothing at index 0. */
     static final class Disk {
         long index;
@@ -25,6 +29,7 @@ final class SimulatedCluster {
     static final class Member {
         boolean learner;
         boolean started;
+        long seenHealthy;
     }
 
     static final class Pod {
@@ -35,6 +40,10 @@ final class SimulatedCluster {
         boolean running;
         boolean hung;
         boolean due;
+        long readyAt;
+
+        /** Its node is down until then. */
+        long returnsAt;
     }
 
     record Claim(Disk disk, int spec, boolean seed) {}
@@ -53,10 +62,18 @@ final class SimulatedCluster {
     /** Each pod needs a node of its own. */
     int nodes = Integer.MAX_VALUE;
 
+    /** The most claims that the API server accepts. */
+    int quota = Integer.MAX_VALUE;
+
+    long time;
+    UnhealthyTimer timer = new UnhealthyTimer();
     boolean bootstrapped;
     long committed;
     private String leader = "";
     private int names;
+    private long term;
+    private long lastWithoutQuorum;
+    private final Set<String> formerVoters = new TreeSet<>();
 
     SimulatedCluster(Random random, Set<Feature> features) {
         this.random = random;
@@ -65,7 +82,7 @@ final class SimulatedCluster {
 
     private boolean up(String name) {
         Pod pod = pods.get(name);
-        return pod != null && pod.running && !pod.hung && members.containsKey(name);
+        return pod != null && pod.running && !pod.hung && time >= pod.returnsAt && members.containsKey(name);
     }
 
     private List<String> voters() {
@@ -101,21 +118,26 @@ final class SimulatedCluster {
 
     /** Lets some time pass: pods start and end, a leader is elected, a write commits. */
     void tick() {
+        time++;
         pods.values().removeIf(pod -> pod.flags.contains(Flag.TERMINATING) && random.nextBoolean());
         pods.forEach((name, pod) -> {
             if (!pod.running && alive(pod) && random.nextBoolean()) {
                 start(name, pod);
             }
             if (up(name) && quorum() && !pod.flags.contains(Flag.GATED)) {
+                pod.readyAt = time;
                 pod.flags.remove(Flag.OVERDUE);
-            } else if (random.nextInt(10) == 0) {
+            } else if (time > pod.readyAt + TIMEOUT) {
                 pod.flags.add(Flag.OVERDUE);
             }
         });
         if (!quorum()) {
+            lastWithoutQuorum = time;
+            leader = "";
             return;
         }
         if (!up(leader)) {
+            term++;
             List<String> candidates = voters().stream().filter(this::up).toList();
             leader = candidates.get(random.nextInt(candidates.size()));
         }
@@ -187,8 +209,12 @@ final class SimulatedCluster {
         claims.forEach((name, claim) -> claimStates.put(
                 name, new ClusterState.Claim(claim.seed(), claim.disk().index > 0, claim.spec() != spec)));
         boolean quorum = listed && quorum() && up(leader);
-        return new ClusterState(
-                size, bootstrapped, quorum, listed ? list : List.of(), podStates, claimStates, features);
+        if (quorum) {
+            answering.forEach(name -> members.get(name).seenHealthy = time);
+        }
+        ClusterState state = new ClusterState(
+                size, bootstrapped, quorum, listed ? list : List.of(), podStates, claimStates, features, Set.of());
+        return timer.observe(state, term, Instant.ofEpochSecond(time), Duration.ofSeconds(TIMEOUT));
     }
 
     /** Executes a step. If the operator is killed meanwhile, only the first of two requests takes effect. */
@@ -196,7 +222,12 @@ final class SimulatedCluster {
         boolean hadQuorum = quorum();
         boolean hadData = latestWriteIsStored();
         boolean secondVoter = step.equals(new Step.AddMember(false)) && members.size() == 1;
-        if (!applyToEtcd(step)) {
+        boolean needsClaim = step instanceof Step.AddMember
+                || (step instanceof Step.StartMember start && !claims.containsKey(start.name()));
+        if (volumes && needsClaim && claims.size() >= quota) {
+            return;
+        }
+        if (!applyToEtcd(step, killed)) {
             applyToKubernetes(step, killed);
         }
         if (hadQuorum && !secondVoter) {
@@ -210,7 +241,7 @@ final class SimulatedCluster {
                 .hasSizeLessThan(2);
     }
 
-    private boolean applyToEtcd(Step step) {
+    private boolean applyToEtcd(Step step, boolean killed) {
         if (step instanceof Step.AddMember add) {
             assertThat(add.learner()).isEqualTo(features.contains(Feature.LEARNERS));
             assertThat(members.keySet()).as("members before one is added").allMatch(this::up);
@@ -224,9 +255,15 @@ final class SimulatedCluster {
         } else if (step instanceof Step.MoveLeader move) {
             assertThat(features).contains(Feature.LEADER_TRANSFER);
             leader = move.to().name();
+            term++;
         } else if (step instanceof Step.RemoveMember remove) {
             checkRemoval(remove.member().name(), remove.cause());
             members.remove(remove.member().name());
+            if (!remove.member().pending()) {
+                formerVoters.add(remove.member().name());
+            } else if (!killed) {
+                claims.remove(remove.member().name());
+            }
         } else if (step instanceof Step.Defragment defragment) {
             assertThat(members.keySet()).as("members before a defragmentation").allMatch(this::up);
             pods.get(defragment.name()).due = false;
@@ -238,6 +275,12 @@ final class SimulatedCluster {
 
     private void checkRemoval(String name, Step.Cause cause) {
         assertThat(quorum()).as("quorum before a removal").isTrue();
+        if (cause == Step.Cause.DEAD
+                && (claims.containsKey(name) || (pods.containsKey(name) && alive(pods.get(name))))) {
+            assertThat(time - Math.max(lastWithoutQuorum, members.get(name).seenHealthy))
+                    .as("the time that %s had to return to a quorum", name)
+                    .isGreaterThan(TIMEOUT);
+        }
         if (cause == Step.Cause.OUTDATED && name.equals(leader)) {
             assertThat(features).as("the leader hands over first").doesNotContain(Feature.LEADER_TRANSFER);
             assertThat(voters())
@@ -268,6 +311,12 @@ final class SimulatedCluster {
             if (committed > 0) {
                 assertThat(members).as("members when a claim is deleted").doesNotContainKey(delete.name());
             }
+            if (formerVoters.contains(delete.name())
+                    && claims.get(delete.name()).disk().index > 0) {
+                assertThat(voters().stream().filter(name -> up(name) && pods.get(name).disk.index == committed))
+                        .as("voters that have caught up when a former voter's claim is deleted")
+                        .hasSizeGreaterThanOrEqualTo(size);
+            }
             claims.remove(delete.name());
         }
     }
@@ -287,6 +336,7 @@ final class SimulatedCluster {
         Pod pod = new Pod();
         pod.flags.add(flag);
         pod.spec = podSpec;
+        pod.readyAt = time;
         pod.disk = disk;
         pod.peers = new TreeSet<>(members.keySet());
         pods.put(name, pod);

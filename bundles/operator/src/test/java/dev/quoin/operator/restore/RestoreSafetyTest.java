@@ -1,0 +1,144 @@
+package dev.quoin.operator.restore;
+
+import static dev.quoin.operator.fixture.MockApiServer.NAMESPACE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.operator.model.EtcdCluster;
+import dev.quoin.operator.runtime.Events;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A restore does not start what it cannot finish, and there is a way back from one that stopped. */
+final class RestoreSafetyTest extends RestoreFixture {
+    @ParameterizedTest
+    @ValueSource(strings = {"pods", "persistentvolumeclaims", "secrets"})
+    void refusedObjectFailsTheRestoreBeforeAnyChange(String plural) throws IOException {
+        API.forbid(plural);
+        assertThat(reconcile("r")).isEmpty();
+        assertFailedWithoutChange("r", "would be refused: exceeded quota");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"persistentvolumeclaims, 3, 4, 2", "requests.storage, 3Gi, 4Gi, 2048Mi"})
+    void quotaMustHaveRoomForTheClaimsOfAllMembers(String resource, String small, String enough, String used)
+            throws IOException {
+        String quota = "status: {hard: {%1$s: '%2$s'}, used: {%1$s: '%3$s'}}";
+        API.apply("ResourceQuota", "q", quota.formatted(resource, small, used));
+        reconcile("r");
+        assertFailedWithoutChange("r", "ResourceQuota q has no room for 2 new claims");
+
+        API.apply("ResourceQuota", "q", quota.formatted(resource, enough, used));
+        API.apply("EtcdRestore", "r", "spec: {revisionBump: 5}");
+        runToEnd("r");
+        assertRestored("r");
+    }
+
+    @Test
+    void missingTlsSecretFailsTheRestoreBeforeAnyChange() throws IOException {
+        API.apply("EtcdCluster", "c", "spec: {TLS: {static: {member: {peerSecret: gone}}}}");
+        reconcile("r");
+        assertFailedWithoutChange("r", "Secret gone does not exist");
+    }
+
+    @Test
+    void refusalAfterTheClusterWasClaimedIsWaitedOutBeforeAnyDeletion() throws IOException {
+        reconcile("r");
+        acknowledge();
+        API.forbid("persistentvolumeclaims");
+        assertThat(reconcile("r")).isPresent();
+        assertThat(status("r").path("message").asText()).contains("will retry", "exceeded quota");
+        assertThat(API.names("pods")).containsAll(OLD);
+
+        API.forbid("");
+        runToEnd("r");
+        assertRestored("r");
+    }
+
+    @Test
+    void rollsBackFromEveryWriteOfARestore() throws IOException {
+        boolean cut = true;
+        for (int writes = 1; cut; writes++) {
+            createCluster();
+            reconcile("r");
+            acknowledge();
+            API.cutOffAfter(writes);
+            try {
+                reconcile("r");
+                cut = false;
+            } catch (KubernetesClientException e) {
+                assertThat(e.getCode()).isEqualTo(503);
+            }
+            API.cutOffAfter(Integer.MAX_VALUE);
+            requestRollback();
+            assertThat(attend()).startsWith("waiting for EtcdRestore r");
+            assertThat(reconcile("r")).isEmpty();
+            attend();
+            assertRolledBack();
+        }
+    }
+
+    @Test
+    void rollsBackOverTwoDeletedRestoresAndAKillAtEveryWrite() throws IOException {
+        boolean cut = true;
+        for (int writes = 1; cut; writes++) {
+            createCluster();
+            startSeed("r");
+            API.remove("etcdrestores/r");
+            createRestore("second");
+            startSeed("second");
+            API.remove("etcdrestores/second");
+            assertThat(attend())
+                    .endsWith("kubectl annotate -n team etcd/c --overwrite etcd.database.coreos.com/restore=roll-back");
+            requestRollback();
+            API.cutOffAfter(writes);
+            try {
+                attend();
+                cut = false;
+            } catch (KubernetesClientException e) {
+                API.cutOffAfter(Integer.MAX_VALUE);
+                attend();
+            }
+            assertRolledBack();
+            assertThat(API.names("persistentvolumeclaims")).hasSize(4);
+        }
+    }
+
+    @Test
+    void keepsTheRestoredMemberIfThereIsNothingToGoBackTo() throws IOException {
+        startSeed("r");
+        String member = seed("r");
+        API.remove("etcdrestores/r");
+        OLD.forEach(claim -> API.remove("persistentvolumeclaims/" + claim));
+        requestRollback();
+        assertThat(attend()).contains("no claims to go back to");
+        assertThat(API.names("pods")).contains(member);
+    }
+
+    private static void requestRollback() {
+        API.apply("EtcdCluster", "c", "metadata: {annotations: {" + EtcdCluster.RESTORE_ANNOTATION + ": roll-back}}");
+    }
+
+    private static String attend() {
+        EtcdCluster cluster = API.client()
+                .resources(EtcdCluster.class)
+                .inNamespace(NAMESPACE)
+                .withName("c")
+                .require();
+        return new Rollback(API.client(), new Events(API.client(), "operator")).attend(cluster);
+    }
+
+    private static void assertRolledBack() {
+        assertThat(API.get("etcdclusters/c").at("/metadata/annotations")).isEmpty();
+        assertThat(API.names("pods")).isSubsetOf("operator", "c-old1", "c-old2");
+        assertThat(API.names("persistentvolumeclaims"))
+                .filteredOn(name -> API.get("persistentvolumeclaims/" + name)
+                        .at("/metadata/labels")
+                        .has("etcd_cluster"))
+                .isEqualTo(OLD);
+        assertThat(API.get("persistentvolumeclaims/c-old1").toString()).doesNotContain(RestoreTarget.RETAINED_FROM);
+    }
+}
