@@ -255,6 +255,10 @@
             <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
             <NO_GCE_CHECK>true</NO_GCE_CHECK>
           </environmentVariables>
+          <systemPropertyVariables>
+            <!-- Otherwise each response of a mock waits 40 ms for a delayed ACK. -->
+            <sun.net.httpserver.nodelay>true</sun.net.httpserver.nodelay>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>

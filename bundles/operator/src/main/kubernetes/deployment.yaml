@@ -44,9 +44,4 @@ spec:
           limits: {memory: 512Mi}
         securityContext:
           allowPrivilegeEscalation: false
-          readOnlyRootFilesystem: true
           capabilities: {drop: [ALL]}
-        volumeMounts:
-        - {name: tmp, mountPath: /tmp}
-      volumes:
-      - {name: tmp, emptyDir: {}}

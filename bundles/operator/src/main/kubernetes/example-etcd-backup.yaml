@@ -4,7 +4,8 @@ metadata:
   name: example-hourly
 spec:
   etcdEndpoints:
-  - http://example-client.default.svc:2379
+  # As the operator's pod resolves it. For a cluster in another namespace: http://example-client.NAMESPACE.svc:2379
+  - http://example-client:2379
   backupPolicy:
     # Leave both out for a single backup.
     backupIntervalInSecond: 3600

@@ -58,8 +58,11 @@ spec:
                 description: Whether a PodDisruptionBudget protects the quorum. Default true.
                 type: boolean
               unhealthyTimeoutInSecond:
-                description: How long a member may be unhealthy before it is replaced. Default 120.
+                description: How long a member may be unhealthy while there is a quorum, before it is replaced. Default 120.
                 type: integer
+              clientAuthSecret:
+                description: For a cluster with authentication, a Secret with the username and password of a user with the root role.
+                type: string
               defragmentation:
                 description: Defragments one member at a time. Set one of the two fields.
                 type: object
@@ -133,15 +136,15 @@ spec:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   securityContext:
-                    description: Of the pod. Default fsGroup 1000 if there is a claim.
+                    description: Of the pod. It is merged with defaults that meet the Pod Security level restricted.
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   containerSecurityContext: {type: object, x-kubernetes-preserve-unknown-fields: true}
                   busyboxImage:
-                    description: The image of the init container that waits for DNS. Default busybox:1.28.0-glibc.
+                    description: If set, an init container with this image waits for the DNS name of the pod.
                     type: string
                   DNSTimeoutInSecond:
-                    description: How long that container waits; 0 is forever.
+                    description: How long that container waits; 0 is forever. Above 0 it adds the container, by default with busybox:1.28.0-glibc.
                     type: integer
           status:
             type: object

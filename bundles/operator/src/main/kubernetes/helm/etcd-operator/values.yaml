@@ -20,6 +20,16 @@ backupVolume:
 # Whether backups and restores that name no Secret use the AWS or Google identity of the service account.
 ambientCredentials: false
 
+monitoring:
+  # A ServiceMonitor for the operator and a PodMonitor for the members. Needs the Prometheus Operator.
+  serviceMonitor: false
+  # A PrometheusRule with monitoring/alerts.yaml. Needs the Prometheus Operator.
+  alerts: false
+  # A ConfigMap with monitoring/dashboard.json, labelled for Grafana's sidecar.
+  dashboard: false
+  # The labels by which your Prometheus selects monitors and rules.
+  labels: {}
+
 rbac:
   create: true
 serviceAccount:
@@ -30,6 +40,9 @@ serviceAccount:
 
 extraArgs: []
 extraEnv: []
+# As in a pod, such as for a trust store. A mount at /tmp gives snapshots in transit a volume of their own.
+extraVolumes: []
+extraVolumeMounts: []
 podLabels: {}
 podAnnotations: {}
 nodeSelector: {}
@@ -44,5 +57,6 @@ podSecurityContext:
   seccompProfile: {type: RuntimeDefault}
 securityContext:
   allowPrivilegeEscalation: false
-  readOnlyRootFilesystem: true
+  # true mounts an emptyDir at /tmp, for which "kubectl drain" needs --delete-emptydir-data.
+  readOnlyRootFilesystem: false
   capabilities: {drop: [ALL]}

@@ -7,18 +7,22 @@ import com.sun.net.httpserver.HttpServer;
 import dev.quoin.operator.runtime.Metrics;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.concurrent.Executors;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Serves {@code /readyz} and {@code /metrics}. */
+/** Serves {@code /readyz} and {@code /metrics}. A request beyond the limits has its connection closed. */
 final class StatusServer {
-    private static final int THREADS = 4;
+    static final int THREADS = 4;
+    static final int WAITING_REQUESTS_MAX = 32;
 
     private StatusServer() {}
 
-    static void start(InetSocketAddress address, Metrics metrics, BooleanSupplier ready) throws IOException {
+    static HttpServer start(InetSocketAddress address, Metrics metrics, BooleanSupplier ready) throws IOException {
         HttpServer server = HttpServer.create(address, 0);
-        server.setExecutor(Executors.newFixedThreadPool(THREADS));
+        server.setExecutor(new ThreadPoolExecutor(
+                THREADS, THREADS, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_REQUESTS_MAX)));
         server.createContext("/", exchange -> {
             switch (exchange.getRequestURI().getPath()) {
                 case "/metrics" -> reply(exchange, 200, metrics.text());
@@ -30,6 +34,7 @@ final class StatusServer {
             }
         });
         server.start();
+        return server;
     }
 
     private static void reply(HttpExchange exchange, int code, String text) throws IOException {

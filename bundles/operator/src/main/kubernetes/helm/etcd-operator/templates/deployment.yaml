@@ -8,7 +8,7 @@ spec:
   replicas: {{ .Values.replicas }}
   {{- if .Values.backupVolume.existingClaim }}
   # A new pod on another node could not mount a ReadWriteOnce claim beside the old one.
-  strategy: {type: Recreate}
+  strategy: {type: RollingUpdate, rollingUpdate: {maxSurge: 0, maxUnavailable: 1}}
   {{- end }}
   selector:
     matchLabels: {{- include "etcd-operator.selector" . | nindent 6 }}
@@ -60,13 +60,27 @@ spec:
           periodSeconds: 5
         resources: {{- toYaml .Values.resources | nindent 10 }}
         securityContext: {{- toYaml .Values.securityContext | nindent 10 }}
+        {{- $tmp := (.Values.securityContext | default dict).readOnlyRootFilesystem }}
+        {{- range .Values.extraVolumeMounts }}
+        {{- if eq .mountPath "/tmp" }}{{ $tmp = false }}{{ end }}
+        {{- end }}
         volumeMounts:
+        {{- if $tmp }}
         - {name: tmp, mountPath: /tmp}
+        {{- end }}
         {{- if .Values.backupVolume.existingClaim }}
         - {name: backups, mountPath: /var/lib/etcd-operator/backups}
         {{- end }}
+        {{- with .Values.extraVolumeMounts }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       volumes:
+      {{- if $tmp }}
       - {name: tmp, emptyDir: {}}
+      {{- end }}
       {{- with .Values.backupVolume.existingClaim }}
       - {name: backups, persistentVolumeClaim: {claimName: {{ quote . }}}}
+      {{- end }}
+      {{- with .Values.extraVolumes }}
+      {{- toYaml . | nindent 6 }}
       {{- end }}

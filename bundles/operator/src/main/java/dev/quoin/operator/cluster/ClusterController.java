@@ -11,6 +11,7 @@ import dev.quoin.operator.plan.UnhealthyTimer;
 import dev.quoin.operator.runtime.EtcdConnection;
 import dev.quoin.operator.runtime.Events;
 import dev.quoin.operator.runtime.Scope;
+import dev.quoin.operator.runtime.SecretData;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -137,7 +139,8 @@ final class ClusterController {
                 && labeled.stream()
                         .anyMatch(pod -> ClusterObjects.isMember(pod)
                                 && !pods.containsKey(pod.getMetadata().getName()))) {
-            status.reason("waiting for the pods of a previous cluster of this name to be deleted");
+            status.reason(
+                    "waiting for the pods of a previous cluster of this name to be deleted; delete those on lost nodes with --force");
             return WAITING;
         }
         Map<String, PersistentVolumeClaim> claims = objects.owned(objects.labeled(PersistentVolumeClaim.class));
@@ -156,16 +159,28 @@ final class ClusterController {
                 urls.put(name, template.clientUrl(name));
             }
         });
+        EtcdAdmin.Login login = login(spec, objects);
         String secret = spec.tls().operatorSecret();
         if (secret == null) {
-            return connector.connect(urls, null);
+            return connector.connect(urls, null, login);
         }
         try {
             return connector.connect(
-                    urls, objects.secret(ClusterObjects.OPERATOR_SECRET, secret, EtcdConnection.SECRET_KEYS));
+                    urls, objects.secret(ClusterObjects.OPERATOR_SECRET, secret, EtcdConnection.SECRET_KEYS), login);
         } catch (IOException e) {
             throw new InvalidSpecException(ClusterObjects.OPERATOR_SECRET, String.valueOf(e.getMessage()));
         }
+    }
+
+    private static EtcdAdmin.@Nullable Login login(ClusterSpec spec, ClusterObjects objects)
+            throws InvalidSpecException {
+        if (spec.authSecret() == null) {
+            return null;
+        }
+        String field = "spec.clientAuthSecret";
+        SecretData user =
+                new SecretData(objects.secret(field, spec.authSecret(), List.of("username", "password")), field);
+        return new EtcdAdmin.Login(user.optional("username"), user.optional("password"));
     }
 
     private Duration step(Observation seen, ClusterObjects objects, EtcdAdmin etcd, StatusDraft status, Instant now)

@@ -12,7 +12,15 @@ interface EtcdAdmin extends AutoCloseable {
     /** Opens the connections of a pass. */
     interface Connector {
         /** Takes the client URLs by member name, and the client's certificate if they use TLS. */
-        EtcdAdmin connect(Map<String, String> urls, @Nullable Secret tls) throws IOException;
+        EtcdAdmin connect(Map<String, String> urls, @Nullable Secret tls, @Nullable Login login) throws IOException;
+    }
+
+    /** A user with the root role. It is not used while authentication is off. */
+    record Login(String user, String password) {
+        @Override
+        public String toString() {
+            return user;
+        }
     }
 
     /**

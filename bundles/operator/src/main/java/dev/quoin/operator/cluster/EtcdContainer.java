@@ -56,7 +56,7 @@ final class EtcdContainer {
                 .withEnv(variables)
                 .withVolumeMounts(mounts)
                 .withResources(spec.pod().resources())
-                .withSecurityContext(spec.pod().containerSecurityContext())
+                .withSecurityContext(new SecurityContexts(spec.pod()).container())
                 .withTerminationMessagePolicy("FallbackToLogsOnError")
                 .withReadinessProbe(readiness(metricsPort));
         addPort(container, "server", PEER_PORT);

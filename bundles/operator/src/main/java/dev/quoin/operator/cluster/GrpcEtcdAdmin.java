@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.quoin.client.Client;
 import dev.quoin.client.ClientBuilder;
 import dev.quoin.operator.runtime.EtcdConnection;
+import dev.quoin.rpc.etcdserverpb.AuthenticateRequest;
 import dev.quoin.rpc.etcdserverpb.DefragmentRequest;
 import dev.quoin.rpc.etcdserverpb.Member;
 import dev.quoin.rpc.etcdserverpb.MemberAddRequest;
@@ -14,14 +15,18 @@ import dev.quoin.rpc.etcdserverpb.MoveLeaderRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.StatusRequest;
 import dev.quoin.rpc.etcdserverpb.StatusResponse;
+import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.ClusterGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.grpc.CallOptions;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,26 +42,31 @@ final class GrpcEtcdAdmin implements EtcdAdmin {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration DEFRAGMENT_TIMEOUT = Duration.ofMinutes(10);
+    private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
     private static final RangeRequest HEALTH =
             RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("health")).build();
 
     private final @Nullable EtcdConnection connection;
     private final Map<String, Client> clients = new TreeMap<>();
+    private final @Nullable Login login;
+    private final Metadata headers = new Metadata();
+    private @Nullable String loginFailure;
 
-    private GrpcEtcdAdmin(@Nullable EtcdConnection connection) {
+    private GrpcEtcdAdmin(@Nullable EtcdConnection connection, @Nullable Login login) {
         this.connection = connection;
+        this.login = login;
     }
 
-    static EtcdAdmin connect(Map<String, String> urls, @Nullable Secret tls) throws IOException {
+    static EtcdAdmin connect(Map<String, String> urls, @Nullable Secret tls, @Nullable Login login) throws IOException {
         if (urls.isEmpty()) {
-            return new GrpcEtcdAdmin(null);
+            return new GrpcEtcdAdmin(null, null);
         }
         ClientBuilder builder = Client.builder()
                 .endpoints(List.copyOf(urls.values()))
                 .failoverTimeout(CONNECT_TIMEOUT)
                 .requestTimeout(PROBE_TIMEOUT);
         EtcdConnection connection = EtcdConnection.open(builder, tls);
-        GrpcEtcdAdmin admin = new GrpcEtcdAdmin(connection);
+        GrpcEtcdAdmin admin = new GrpcEtcdAdmin(connection, login);
         urls.forEach((name, url) -> admin.clients.put(name, connection.client().forEndpoint(url)));
         return admin;
     }
@@ -64,19 +74,68 @@ final class GrpcEtcdAdmin implements EtcdAdmin {
     @Override
     public Survey survey() {
         Map<String, CompletableFuture<Report>> calls = new TreeMap<>();
-        clients.forEach((name, client) -> calls.put(
-                name,
-                client.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
-                        .thenCompose(status -> report(client, status))));
+        if (login != null) {
+            logIn(login);
+        }
+        for (String name : clients.keySet()) {
+            Client client = member(name);
+            calls.put(
+                    name,
+                    client.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
+                            .thenCompose(status -> report(client, status)));
+        }
         Survey survey = new Survey(new TreeMap<>(), new TreeMap<>());
         calls.forEach((name, call) -> {
             try {
                 survey.reports().put(name, await(call));
             } catch (IOException e) {
-                survey.errors().put(name, String.valueOf(e.getMessage()));
+                survey.errors().put(name, explain(e));
             }
         });
         return survey;
+    }
+
+    /** One token serves for all members: a learner accepts it, but gives none. The first voter that answers gives it. */
+    private void logIn(Login user) {
+        AuthenticateRequest request = AuthenticateRequest.newBuilder()
+                .setName(user.user())
+                .setPassword(user.password())
+                .build();
+        CompletableFuture<String> token = new CompletableFuture<>();
+        List<CompletableFuture<?>> calls = new ArrayList<>();
+        for (Client client : clients.values()) {
+            calls.add(client.call(AuthGrpc.getAuthenticateMethod(), request).whenComplete((response, failure) -> {
+                if (failure == null) {
+                    token.complete(response.getToken());
+                } else if (Status.fromThrowable(failure).getCode() == Status.Code.INVALID_ARGUMENT) {
+                    token.completeExceptionally(failure);
+                } else if (String.valueOf(failure.getMessage()).contains("authentication is not enabled")) {
+                    token.complete("");
+                }
+            }));
+        }
+        try {
+            await(CompletableFuture.anyOf(token, CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))));
+            if (!token.getNow("").isEmpty()) {
+                headers.put(TOKEN, token.join());
+            }
+        } catch (IOException e) {
+            loginFailure = "cannot log in with spec.clientAuthSecret: " + e.getMessage();
+        }
+    }
+
+    private Client member(String name) {
+        return Objects.requireNonNull(clients.get(name), name)
+                .intercept(MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    private String explain(IOException failure) {
+        String message = String.valueOf(failure.getMessage());
+        if (!message.contains("user name is empty") && !message.contains("etcdserver: permission denied")) {
+            return message;
+        }
+        return Objects.requireNonNullElse(
+                loginFailure, message + "; set spec.clientAuthSecret to a Secret of a user with the root role");
     }
 
     private static CompletableFuture<Report> report(Client client, StatusResponse status) {
@@ -142,9 +201,9 @@ final class GrpcEtcdAdmin implements EtcdAdmin {
             throws IOException {
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
         try {
-            await(Objects.requireNonNull(clients.get(via), via).call(method, request, options));
+            await(member(via).call(method, request, options));
         } catch (IOException e) {
-            throw new IOException(method.getBareMethodName() + " failed: " + e.getMessage(), e);
+            throw new IOException(method.getBareMethodName() + " failed: " + explain(e), e);
         }
     }
 

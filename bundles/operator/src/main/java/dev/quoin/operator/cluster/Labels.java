@@ -29,6 +29,9 @@ public final class Labels {
     /** On a pod that was created on an existing claim. */
     static final String RESTARTED = EtcdCluster.GROUP + "/restarted";
 
+    /** On a claim whose data is written as the user of {@link SecurityContexts}. Without it, as the image's own user. */
+    static final String DEFAULT_USER = EtcdCluster.GROUP + "/default-user";
+
     static final String DEFRAGMENTED = EtcdCluster.GROUP + "/defragmented";
 
     /** The readiness gate that keeps learners out of the client service and the disruption budget. */

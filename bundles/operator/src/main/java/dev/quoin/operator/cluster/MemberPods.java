@@ -18,8 +18,6 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodReadinessGate;
-import io.fabric8.kubernetes.api.model.PodSecurityContext;
-import io.fabric8.kubernetes.api.model.PodSecurityContextBuilder;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
@@ -43,7 +41,8 @@ public final class MemberPods {
     public static final String DATA_MOUNT = "/var/etcd";
     public static final String DATA_DIR = DATA_MOUNT + "/data";
 
-    private static final long IMAGE_GROUP = 1000;
+    static final String CHECK_DNS_CONTAINER = "check-dns";
+
     private static final String OPERATOR_TLS = "/etc/etcdtls/operator/etcd-tls";
     private static final String NAME_CHARACTERS = "bcdfghjklmnpqrstvwxz2456789";
     private static final int SUFFIX_LENGTH = 10;
@@ -51,10 +50,21 @@ public final class MemberPods {
     private static final ObjectMapper SORTED =
             new ObjectMapper().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
 
-    /** Its arguments are the name to resolve and the time limit in seconds, 0 for none. */
+    /**
+     * Its arguments are the name to resolve and the time limit in seconds, 0 for none. The nslookup of newer busybox
+     * versions ignores the search list.
+     */
     private static final String CHECK_DNS = """
             start=$(date +%s)
-            until nslookup "$1"; do
+            resolves() {
+              nslookup "$1" && return
+              while read -r key domains; do
+                [ "$key" = search ] || continue
+                for domain in $domains; do nslookup "$1.$domain" && return; done
+              done </etc/resolv.conf
+              return 1
+            }
+            until resolves "$1"; do
               if [ "$2" -gt 0 ] && [ $(($(date +%s) - start)) -ge "$2" ]; then
                 echo "timed out waiting for the DNS entry of $1"
                 exit 1
@@ -66,11 +76,17 @@ public final class MemberPods {
     private final EtcdCluster cluster;
     private final ClusterSpec spec;
     private final PodPolicy policy;
+    private final SecurityContexts security;
 
     /** What a member runs. A member that restarts on its claim keeps what it was created with. */
-    private record Build(String image, String version, String template) {
+    private record Build(String image, String version, String template, boolean imageUser) {
         Map<String, String> annotations() {
-            return Map.of(Labels.IMAGE, image, Labels.VERSION, version, Labels.TEMPLATE, template);
+            Map<String, String> all =
+                    new HashMap<>(Map.of(Labels.IMAGE, image, Labels.VERSION, version, Labels.TEMPLATE, template));
+            if (!imageUser) {
+                all.put(Labels.DEFAULT_USER, "true");
+            }
+            return all;
         }
     }
 
@@ -78,6 +94,7 @@ public final class MemberPods {
         this.cluster = cluster;
         this.spec = spec;
         this.policy = spec.pod();
+        this.security = new SecurityContexts(policy);
     }
 
     /** A new member's name, which is also that of its pod and claim. */
@@ -135,9 +152,14 @@ public final class MemberPods {
     Pod restarted(PersistentVolumeClaim claim, Collection<String> members) {
         String name = claim.getMetadata().getName();
         String image = Labels.annotation(claim, Labels.IMAGE);
+        boolean imageUser = Labels.annotation(claim, Labels.DEFAULT_USER).isEmpty();
         Build build = image.isEmpty()
-                ? current()
-                : new Build(image, Labels.annotation(claim, Labels.VERSION), Labels.annotation(claim, Labels.TEMPLATE));
+                ? new Build(spec.image(), spec.version(), template(), imageUser)
+                : new Build(
+                        image,
+                        Labels.annotation(claim, Labels.VERSION),
+                        Labels.annotation(claim, Labels.TEMPLATE),
+                        imageUser);
         Pod pod = pod(name, build, existing(name, members), true);
         pod.getMetadata().getAnnotations().put(Labels.RESTARTED, "true");
         return pod;
@@ -167,7 +189,7 @@ public final class MemberPods {
     }
 
     private Build current() {
-        return new Build(spec.image(), spec.version(), template());
+        return new Build(spec.image(), spec.version(), template(), false);
     }
 
     private String template() {
@@ -207,12 +229,10 @@ public final class MemberPods {
                         : data.withNewEmptyDir().endEmptyDir())
                 .build());
         mounts.add(mount(DATA_VOLUME, DATA_MOUNT));
-        volumes.add(new VolumeBuilder()
-                .withName("tmp")
-                .withNewEmptyDir()
-                .endEmptyDir()
-                .build());
-        mounts.add(mount("tmp", "/tmp"));
+        if (security.readOnlyRoot()) {
+            // Not an emptyDir, for which "kubectl drain" wants a flag.
+            mounts.add(mount(DATA_VOLUME, "/tmp").edit().withSubPath("tmp").build());
+        }
         addSecret("member-peer-tls", spec.tls().peerSecret(), EtcdContainer.PEER_TLS, volumes, mounts);
         addSecret("member-server-tls", spec.tls().serverSecret(), EtcdContainer.SERVER_TLS, volumes, mounts);
         addSecret("etcd-client-tls", spec.tls().operatorSecret(), OPERATOR_TLS, volumes, mounts);
@@ -239,7 +259,7 @@ public final class MemberPods {
                 .withAutomountServiceAccountToken(false)
                 // A service named "etcd" or "quoin" would add variables that the server takes for settings.
                 .withEnableServiceLinks(false)
-                .withSecurityContext(securityContext(claim))
+                .withSecurityContext(security.pod(claim, build.imageUser()))
                 .withAffinity(affinity())
                 .withNodeSelector(policy.nodeSelector())
                 .withTolerations(policy.tolerations())
@@ -267,27 +287,21 @@ public final class MemberPods {
         return new VolumeMountBuilder().withName(volume).withMountPath(path).build();
     }
 
-    private Container checkDns(String name) {
-        String image = policy.busyboxImage();
+    /** Only on request, since it needs a second image. A member waits for its name, or is restarted until it exists. */
+    private List<Container> checkDns(String name) {
+        String image = Objects.requireNonNullElse(policy.busyboxImage(), "");
         long timeout = Objects.requireNonNullElse(policy.dnsTimeoutInSecond(), 0L);
-        return new ContainerBuilder()
-                .withName("check-dns")
-                .withImage(image == null || image.isEmpty() ? "busybox:1.28.0-glibc" : image)
-                .withCommand("/bin/sh", "-c", CHECK_DNS, "check-dns", host(name), Long.toString(timeout))
-                .withResources(policy.resources())
-                .withSecurityContext(policy.containerSecurityContext())
-                .build();
-    }
-
-    /** An image that does not run as root cannot write to a new volume without a group. */
-    private @Nullable PodSecurityContext securityContext(boolean claim) {
-        if (policy.securityContext() != null || !claim) {
-            return policy.securityContext();
+        if (image.isEmpty() && timeout == 0) {
+            return List.of();
         }
-        return new PodSecurityContextBuilder()
-                .withFsGroup(IMAGE_GROUP)
-                .withFsGroupChangePolicy("OnRootMismatch")
-                .build();
+        return List.of(new ContainerBuilder()
+                .withName(CHECK_DNS_CONTAINER)
+                .withImage(image.isEmpty() ? "busybox:1.28.0-glibc" : image)
+                .withCommand("/bin/sh", "-c", CHECK_DNS, CHECK_DNS_CONTAINER, host(name), Long.toString(timeout))
+                .withResources(policy.resources())
+                .withSecurityContext(security.container())
+                .withTerminationMessagePolicy("FallbackToLogsOnError")
+                .build());
     }
 
     private @Nullable Affinity affinity() {

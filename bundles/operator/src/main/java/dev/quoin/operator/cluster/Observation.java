@@ -147,10 +147,11 @@ record Observation(
         }
     }
 
-    /** The first known reason why a pod does not serve. */
-    Optional<String> problem() {
+    /** The first known reason why a pod does not serve. A pod that the given text names comes first. */
+    Optional<String> problem(String about) {
         return pods.entrySet().stream()
-                .flatMap(pod -> PodStates.problem(pod.getValue())
+                .sorted(Comparator.comparing(pod -> !about.contains(pod.getKey())))
+                .flatMap(pod -> PodProblems.describe(pod.getValue())
                         .or(() -> Optional.ofNullable(survey.errors().get(pod.getKey())))
                         .map(problem -> "pod " + pod.getKey() + ": " + problem)
                         .stream())

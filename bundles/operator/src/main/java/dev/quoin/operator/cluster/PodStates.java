@@ -74,18 +74,6 @@ final class PodStates {
         return recorded.isEmpty() ? etcd(pod).map(Container::getImage).orElse("") : recorded;
     }
 
-    /** Why a container of the pod does not run, such as {@code ImagePullBackOff}. */
-    static Optional<String> problem(Pod pod) {
-        return Stream.concat(
-                        status(pod).getInitContainerStatuses().stream(), status(pod).getContainerStatuses().stream())
-                .filter(it -> it.getState() != null && it.getState().getWaiting() != null)
-                .filter(it -> !Set.of("PodInitializing", "ContainerCreating", "null")
-                        .contains(String.valueOf(it.getState().getWaiting().getReason())))
-                .map(it -> "container " + it.getName() + ": "
-                        + it.getState().getWaiting().getReason())
-                .findFirst();
-    }
-
     private static Optional<Container> etcd(Pod pod) {
         return pod.getSpec().getContainers().stream()
                 .filter(container -> EtcdContainer.NAME.equals(container.getName()))

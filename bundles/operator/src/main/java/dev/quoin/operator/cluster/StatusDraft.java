@@ -132,9 +132,13 @@ final class StatusDraft {
         members(state);
         versions(seen);
         availability(state, step);
-        if (step instanceof Step.Wait wait) {
+        if (paused && !(step instanceof Step.Done) && !(step instanceof Step.QuorumLost)) {
+            reason("the cluster does not match its spec, but is paused: set spec.paused to false");
+        } else if (step instanceof Step.Wait wait) {
             reason(wait.reason()
-                    + seen.problem().map(problem -> " (" + problem + ")").orElse(""));
+                    + seen.problem(wait.reason())
+                            .map(problem -> " (" + problem + ")")
+                            .orElse(""));
         }
     }
 

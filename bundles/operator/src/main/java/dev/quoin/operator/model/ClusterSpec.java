@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param version without a leading {@code v}
  * @param unhealthyTimeoutInSecond how long a member may be unhealthy before it is replaced
+ * @param authSecret the Secret with the operator's user name and password
  */
 public record ClusterSpec(
         int size,
@@ -18,7 +19,8 @@ public record ClusterSpec(
         PodPolicy pod,
         boolean disruptionBudget,
         long unhealthyTimeoutInSecond,
-        @Nullable Schedule defragmentation) {
+        @Nullable Schedule defragmentation,
+        @Nullable String authSecret) {
 
     /** Names of the Secrets for static TLS; null where a connection is not encrypted. */
     public record Tls(

@@ -54,7 +54,8 @@ final class SpecParser {
             @Nullable PodPolicy pod,
             @Nullable Boolean disruptionBudget,
             @Nullable Long unhealthyTimeoutInSecond,
-            @Nullable Defragmentation defragmentation) {}
+            @Nullable Defragmentation defragmentation,
+            @Nullable String clientAuthSecret) {}
 
     record TlsPolicy(@JsonProperty("static") @Nullable StaticTls secrets) {}
 
@@ -97,7 +98,8 @@ final class SpecParser {
                 pod,
                 !Objects.equals(spec.disruptionBudget(), false),
                 seconds("spec.unhealthyTimeoutInSecond", timeout, 1),
-                schedule(spec.defragmentation()));
+                schedule(spec.defragmentation()),
+                secret("spec.clientAuthSecret", spec.clientAuthSecret()));
     }
 
     private static <T> T bind(JsonNode json, Class<T> type) throws InvalidSpecException {

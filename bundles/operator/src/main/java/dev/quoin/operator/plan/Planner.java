@@ -154,7 +154,10 @@ public final class Planner {
         return state.active().stream()
                 .filter(member -> !member.healthy())
                 .findFirst()
-                .map(member -> new Step.Wait("waiting for member " + member.name() + " to become healthy"));
+                .map(
+                        member -> new Step.Wait(
+                                "waiting for member " + member.name()
+                                        + " to become healthy; it is replaced if its pod stays unready for spec.unhealthyTimeoutInSecond"));
     }
 
     private Optional<Step> resize() {
@@ -190,7 +193,8 @@ public final class Planner {
     private Step remove(Member member, Cause cause) {
         return mayRemove(member)
                 ? new Step.RemoveMember(member, cause)
-                : new Step.Wait("too few members are healthy to remove member " + member.name());
+                : new Step.Wait("too few members are healthy to remove member " + member.name()
+                        + "; bring the others back first");
     }
 
     private boolean mayRemove(Member member) {

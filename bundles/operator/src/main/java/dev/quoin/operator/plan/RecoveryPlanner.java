@@ -4,6 +4,8 @@ import dev.quoin.operator.plan.ClusterState.Claim;
 import dev.quoin.operator.plan.ClusterState.Flag;
 import dev.quoin.operator.plan.ClusterState.Member;
 import dev.quoin.operator.plan.ClusterState.Pod;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Chooses the next step while there is no quorum. It starts what can be started, and deletes no data. */
@@ -14,7 +16,22 @@ final class RecoveryPlanner {
         return bootstrap(state)
                 .or(() -> startNewVoter(state))
                 .or(() -> restartOnClaims(state))
-                .orElseGet(() -> recoverable(state) ? new Step.Wait("waiting for a quorum") : new Step.QuorumLost());
+                .orElseGet(() -> recoverable(state) ? awaitQuorum(state) : new Step.QuorumLost());
+    }
+
+    /** Only a person knows whether a node will return. A pod that may still run is not replaced. */
+    private static Step awaitQuorum(ClusterState state) {
+        List<String> terminating = state.pods().entrySet().stream()
+                .filter(pod ->
+                        pod.getValue().is(Flag.TERMINATING) && state.claims().containsKey(pod.getKey()))
+                .map(Map.Entry::getKey)
+                .toList();
+        String restart = terminating.isEmpty()
+                ? ""
+                : "; if their nodes are gone for good, let the members restart on their claims with: kubectl delete pod --force "
+                        + String.join(" ", terminating);
+        return new Step.Wait("waiting for a quorum: bring back a majority of the members" + restart
+                + "; if their volumes are lost, restore the cluster from a backup");
     }
 
     private static Optional<Step> bootstrap(ClusterState state) {

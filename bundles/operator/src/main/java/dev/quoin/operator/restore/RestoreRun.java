@@ -2,6 +2,7 @@ package dev.quoin.operator.restore;
 
 import dev.quoin.operator.cluster.ClusterObjects;
 import dev.quoin.operator.cluster.MemberPods;
+import dev.quoin.operator.cluster.PodProblems;
 import dev.quoin.operator.model.ClusterSpec;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.model.InvalidSpecException;
@@ -224,7 +225,7 @@ final class RestoreRun {
         } else if (SeedPod.ended(pod)) {
             kubernetes.resource(pod).delete();
         }
-        String problem = pod == null ? "" : SeedPod.problem(pod);
+        String problem = pod == null ? "" : PodProblems.describe(pod).orElse("");
         write(
                 RestoreStatus.RESTORING,
                 "waiting for pod " + planned.member() + (problem.isEmpty() ? "" : ": " + problem));

@@ -5,17 +5,13 @@ import dev.quoin.operator.model.ClusterSpec;
 import dev.quoin.operator.model.EtcdCluster;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
-import io.fabric8.kubernetes.api.model.ContainerState;
-import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -110,30 +106,6 @@ final class SeedPod {
     static boolean ended(Pod pod) {
         return "Failed".equals(status(pod).getPhase())
                 || "Succeeded".equals(status(pod).getPhase());
-    }
-
-    /** What keeps the pod from being ready, as far as its status tells; or empty. */
-    static String problem(Pod pod) {
-        List<ContainerStatus> containers = new ArrayList<>(status(pod).getInitContainerStatuses());
-        containers.addAll(status(pod).getContainerStatuses());
-        for (ContainerStatus container : containers) {
-            ContainerState state = Objects.requireNonNullElse(container.getState(), new ContainerState());
-            ContainerState last = container.getLastState();
-            var exit = state.getTerminated() != null || last == null ? state.getTerminated() : last.getTerminated();
-            if (exit != null && !Objects.equals(exit.getExitCode(), 0)) {
-                return "container " + container.getName() + " exited with " + exit.getExitCode()
-                        + (exit.getMessage() == null ? "" : ": " + exit.getMessage());
-            }
-            if (state.getWaiting() != null && state.getWaiting().getMessage() != null) {
-                return "container " + container.getName() + ": "
-                        + state.getWaiting().getMessage();
-            }
-        }
-        return status(pod).getConditions().stream()
-                .filter(it -> "PodScheduled".equals(it.getType()) && it.getMessage() != null)
-                .map(it -> it.getMessage())
-                .findFirst()
-                .orElse("");
     }
 
     private static PodStatus status(Pod pod) {

@@ -27,11 +27,15 @@ import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** A bucket of Google Cloud Storage, through its JSON API. */
 final class GcsStore implements BackupStore {
     private static final int READ_MILLIS_MAX = 60_000;
     private static final int RETRIES_MAX = 3;
+
+    /** Request Timeout and Too Many Requests. */
+    private static final Set<Integer> TRY_AGAIN = Set.of(408, 429);
 
     private final Storage storage;
     private final String bucket;
@@ -79,7 +83,9 @@ final class GcsStore implements BackupStore {
         request.setReadTimeout(READ_MILLIS_MAX)
                 .setNumberOfRetries(RETRIES_MAX)
                 .setIOExceptionHandler(new HttpBackOffIOExceptionHandler(new ExponentialBackOff()))
-                .setUnsuccessfulResponseHandler(new HttpBackOffUnsuccessfulResponseHandler(new ExponentialBackOff()));
+                .setUnsuccessfulResponseHandler(new HttpBackOffUnsuccessfulResponseHandler(new ExponentialBackOff())
+                        .setBackOffRequired(response ->
+                                response.getStatusCode() / 100 == 5 || TRY_AGAIN.contains(response.getStatusCode())));
     }
 
     @Override

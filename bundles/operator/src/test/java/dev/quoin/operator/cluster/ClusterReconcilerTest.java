@@ -5,119 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.runtime.Scope;
 import io.fabric8.kubernetes.api.model.Container;
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
-import io.fabric8.kubernetes.client.Config;
-import io.fabric8.kubernetes.client.ConfigBuilder;
-import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
-import io.fabric8.kubernetes.client.dsl.base.CustomResourceDefinitionContext;
-import io.fabric8.kubernetes.client.server.mock.KubernetesCrudDispatcher;
-import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
-import io.fabric8.mockwebserver.Context;
-import io.fabric8.mockwebserver.MockWebServer;
-import io.fabric8.mockwebserver.http.MockResponse;
-import io.fabric8.mockwebserver.http.RecordedRequest;
-import java.net.InetAddress;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
 
-/** The reconciler against a mock API server and a fake etcd. */
-final class ClusterReconcilerTest {
-    private static final String SPEC = "repository: quoin, version: 3.5.33, ";
-    private static final String CLAIMS = "pod: {persistentVolumeClaimSpec: {resources: {requests: {storage: 1Gi}}}}";
-    private static final String AVAILABLE = "Available=True Cluster available";
-
-    private static KubernetesMockServer server;
-    private static KubernetesClient client;
-    private MockCluster cluster;
-
-    /** Adds dry runs, which refuse the priority class "invalid". */
-    private static final class Dispatcher extends KubernetesCrudDispatcher {
-        Dispatcher() {
-            super(List.of(context(EtcdCluster.class), context(Pod.class)));
-        }
-
-        private static CustomResourceDefinitionContext context(Class<?> type) {
-            return new CustomResourceDefinitionContext.Builder()
-                    .withGroup(HasMetadata.getGroup(type))
-                    .withVersion(HasMetadata.getVersion(type))
-                    .withKind(HasMetadata.getKind(type))
-                    .withPlural(HasMetadata.getPlural(type))
-                    .withScope("Namespaced")
-                    .withStatusSubresource(true)
-                    .build();
-        }
-
-        @Override
-        public MockResponse dispatch(RecordedRequest request) {
-            if (!request.getPath().contains("dryRun")) {
-                return super.dispatch(request);
-            }
-            String body = request.getUtf8Body();
-            return body.contains("\"priorityClassName\":\"invalid\"")
-                    ? new MockResponse()
-                            .setResponseCode(422)
-                            .setBody("{\"kind\":\"Status\",\"code\":422,\"message\":\"priorityClassName: Invalid\"}")
-                    : new MockResponse().setResponseCode(201).setBody(body);
-        }
-    }
-
-    @BeforeAll
-    static void startServer() {
-        server = new KubernetesMockServer(new Context(), new MockWebServer(), new HashMap<>(), new Dispatcher(), false);
-        server.init(InetAddress.getLoopbackAddress(), 0);
-        client = new KubernetesClientBuilder()
-                .withConfig(new ConfigBuilder(Config.empty())
-                        .withMasterUrl(server.url("/"))
-                        .withHttp2Disable(true)
-                        .withRequestTimeout(60_000)
-                        .build())
-                .build();
-    }
-
-    @AfterAll
-    static void stopServer() {
-        client.close();
-        server.destroy();
-    }
-
-    @BeforeEach
-    void createNamespace(TestInfo test) {
-        cluster = new MockCluster(
-                client, test.getTestMethod().orElseThrow().getName().toLowerCase(Locale.ROOT));
-    }
-
-    private List<String> running(String fields) {
-        cluster.apply(fields);
-        cluster.settle();
-        assertThat(cluster.conditions()).containsExactly(AVAILABLE);
-        cluster.etcd.calls.clear();
-        return cluster.names(Pod.class);
-    }
-
-    private void deleteAll(Class<? extends HasMetadata> type) {
-        cluster.all(type).forEach(object -> client.resource(object).delete());
-    }
-
-    private List<String> verbs() {
-        return cluster.etcd.calls.stream()
-                .map(call -> call.replaceFirst(" .*", ""))
-                .toList();
-    }
-
+/** The life of a cluster under its reconciler. */
+final class ClusterReconcilerTest extends ClusterFixture {
     @Test
     void createsAClusterThroughLearners() {
         cluster.apply(SPEC + "size: 3");
@@ -378,6 +277,24 @@ final class ClusterReconcilerTest {
         cluster.settle();
         assertThat(verbs()).containsExactly("defragment", "move", "defragment");
         assertThat(cluster.etcd.calls).contains("defragment " + pods.get(0), "defragment " + pods.get(1));
+    }
+
+    @Test
+    void logsInWithTheUserOfItsSecret() {
+        String fields = SPEC + "size: 1, clientAuthSecret: root";
+        cluster.apply(fields);
+        cluster.settle();
+        assertThat(cluster.status().reason()).isEqualTo("spec.clientAuthSecret: Secret root does not exist");
+        client.resource(new SecretBuilder()
+                        .withNewMetadata()
+                        .withName("root")
+                        .withNamespace(cluster.namespace)
+                        .endMetadata()
+                        .withData(Map.of("username", "cm9vdA==", "password", "cHcK"))
+                        .build())
+                .create();
+        running(fields);
+        assertThat(cluster.etcd.login).isEqualTo(new EtcdAdmin.Login("root", "pw"));
     }
 
     @Test

@@ -16,6 +16,7 @@ final class FakeEtcd implements EtcdAdmin, EtcdAdmin.Connector {
     final List<String> calls = new ArrayList<>();
     final Set<String> down = new HashSet<>();
     String version = "3.5.33";
+    Login login;
     String leader = "";
     String refusal = "";
     private Map<String, String> urls = Map.of();
@@ -23,7 +24,8 @@ final class FakeEtcd implements EtcdAdmin, EtcdAdmin.Connector {
     private long term;
 
     @Override
-    public EtcdAdmin connect(Map<String, String> running, Secret tls) {
+    public EtcdAdmin connect(Map<String, String> running, Secret tls, Login user) {
+        login = user;
         urls = running;
         if (members.isEmpty()) {
             running.forEach((name, url) -> put(url.replace(":2379", ":2380"), false));

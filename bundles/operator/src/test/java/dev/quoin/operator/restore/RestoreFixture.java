@@ -152,7 +152,7 @@ abstract class RestoreFixture {
             Files.write(root.resolve(Ticket.FILE), ticket(pod));
         }
         List<String> command = new ArrayList<>();
-        for (JsonNode word : API.get("pods/" + pod).at("/spec/initContainers/1/command")) {
+        for (JsonNode word : API.get("pods/" + pod).at("/spec/initContainers/0/command")) {
             command.add(word.asText().replace("=/var/etcd", "=" + root).replace("=/etc/etcd-restore", "=" + root));
         }
         assertThat(command).startsWith("/usr/local/bin/etcd-operator", RestoreMember.COMMAND);

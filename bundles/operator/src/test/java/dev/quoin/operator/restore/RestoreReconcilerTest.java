@@ -37,7 +37,7 @@ final class RestoreReconcilerTest extends RestoreFixture {
                 .contains("--bump-revision=1000000000 --mark-compacted")
                 .contains("--initial-cluster=" + seed("r") + "=http://" + seed("r") + ".c.team.svc:2380");
         assertThat(API.get("pods/" + seed("r"))
-                        .at("/spec/initContainers/1/image")
+                        .at("/spec/initContainers/0/image")
                         .asText())
                 .isEqualTo("quoin:v1");
         assertThat(status("r").at("/plan/newRevision").asLong()).isEqualTo(1_000_000_002);

@@ -24,9 +24,11 @@ import java.nio.file.Path;
 import java.security.KeyPairGenerator;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -106,6 +108,17 @@ final class StoresTest {
             assertThat(Arrays.mismatch(get(store, "db"), large)).isEqualTo(-1);
             assertThat(store.list("")).containsExactly("db");
         }
+    }
+
+    @Test
+    void gcsTriesAgainAfterTooManyRequests() throws Exception {
+        Set<String> seen = new HashSet<>();
+        MOCKS.get("GCS").throttled = request -> seen.add(request.method);
+        try (BackupStore store = open("GCS")) {
+            put(store, "db", new byte[] {7});
+            assertThat(get(store, "db")).containsExactly(7);
+        }
+        assertThat(seen).contains("POST", "PUT", "GET");
     }
 
     @ParameterizedTest

@@ -1,0 +1,46 @@
+package dev.quoin.operator.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.env.fixture.EtcdProcess;
+import dev.quoin.operator.cluster.EtcdAdmin.Login;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The operator's calls against a real etcd. */
+final class GrpcEtcdAdminTest {
+    private static final Login ROOT = new Login("root", "hunter2");
+
+    @Test
+    void logsInOnceAuthenticationIsOnAndSaysWhyItCannot(@TempDir Path data) throws IOException {
+        EtcdProcess.assumeInstalled();
+        try (EtcdProcess etcd = EtcdProcess.start(data.resolve("data"))) {
+            defragment(etcd, ROOT);
+            etcd.post("/v3/auth/user/add", "{\"name\":\"root\",\"password\":\"hunter2\"}");
+            etcd.post("/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
+            etcd.post("/v3/auth/enable", "{}");
+
+            defragment(etcd, ROOT);
+            assertThatThrownBy(() -> defragment(etcd, null)).hasMessageContaining("set spec.clientAuthSecret");
+            assertThatThrownBy(() -> defragment(etcd, new Login("root", "hunter3")))
+                    .hasMessageContainingAll("cannot log in with spec.clientAuthSecret", "authentication failed")
+                    .hasMessageNotContaining("hunter");
+        }
+    }
+
+    private static void defragment(EtcdProcess etcd, @Nullable Login login) throws IOException {
+        try (EtcdAdmin admin = GrpcEtcdAdmin.connect(Map.of("a", etcd.url().toString()), null, login)) {
+            EtcdAdmin.Survey survey = admin.survey();
+            if (survey.errors().containsKey("a")) {
+                throw new IOException(survey.errors().get("a"));
+            }
+            assertThat(survey.reports().values()).singleElement().matches(it -> it.linearizable() && it.term() > 0);
+            admin.defragment("a");
+        }
+    }
+}

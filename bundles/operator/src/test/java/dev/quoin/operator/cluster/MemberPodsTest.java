@@ -1,0 +1,82 @@
+package dev.quoin.operator.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.quoin.operator.model.ClusterSpec;
+import dev.quoin.operator.model.EtcdCluster;
+import dev.quoin.operator.model.InvalidSpecException;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The pods of members in a locked-down cluster. */
+final class MemberPodsTest {
+    private static final KubernetesSerialization YAML = new KubernetesSerialization();
+    private static final String ALWAYS =
+            "fsGroup: 1000, fsGroupChangePolicy: OnRootMismatch, seccompProfile: {type: RuntimeDefault}";
+    private static final String RESTRICTED = "allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}";
+
+    @Test
+    void meetsTheRestrictedLevelWithOneImageAndNoEmptyDir() throws InvalidSpecException {
+        PodSpec pod = pod("");
+        assertIs(pod.getSecurityContext(), ALWAYS + ", runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000");
+        assertIs(pod.getContainers().get(0).getSecurityContext(), RESTRICTED);
+        assertThat(pod.getInitContainers()).isEmpty();
+        assertThat(pod.getVolumes()).allMatch(volume -> volume.getEmptyDir() == null);
+    }
+
+    @Test
+    void mergesTheUsersContexts() throws InvalidSpecException {
+        PodSpec pod = pod("securityContext: {runAsUser: 7}, containerSecurityContext: {readOnlyRootFilesystem: true},"
+                + " busyboxImage: box");
+        assertIs(pod.getSecurityContext(), ALWAYS + ", runAsNonRoot: true, runAsUser: 7");
+        assertIs(pod.getContainers().get(0).getSecurityContext(), RESTRICTED + ", readOnlyRootFilesystem: true");
+        assertIs(pod.getInitContainers().get(0).getSecurityContext(), RESTRICTED + ", readOnlyRootFilesystem: true");
+        assertThat(pod.getContainers().get(0).getVolumeMounts())
+                .anyMatch(mount -> mount.getMountPath().equals("/tmp"));
+        assertThat(pod.getVolumes()).allMatch(volume -> volume.getEmptyDir() == null);
+    }
+
+    @Test
+    void addsNothingThatContradictsTheUser() throws InvalidSpecException {
+        PodSpec pod = pod("containerSecurityContext: {runAsUser: 0, privileged: true}");
+        assertIs(pod.getSecurityContext(), ALWAYS);
+        assertIs(pod.getContainers().get(0).getSecurityContext(), "runAsUser: 0, privileged: true");
+        assertIs(pod("securityContext: {runAsNonRoot: false}").getSecurityContext(), ALWAYS + ", runAsNonRoot: false");
+    }
+
+    @Test
+    void restartsOnAClaimAsTheUserWhoWroteIt() throws InvalidSpecException {
+        MemberPods pods = pods("");
+        PersistentVolumeClaim claim = pods.claim("db-a").orElseThrow();
+        assertThat(pods.restarted(claim, List.of())
+                        .getSpec()
+                        .getSecurityContext()
+                        .getRunAsUser())
+                .isEqualTo(1000);
+        claim.getMetadata().getAnnotations().remove(Labels.DEFAULT_USER);
+        assertIs(pods.restarted(claim, List.of()).getSpec().getSecurityContext(), ALWAYS);
+    }
+
+    private static void assertIs(Object actual, String fields) {
+        assertThat(YAML.convertValue(actual, JsonNode.class).toString())
+                .isEqualTo(YAML.asJson(YAML.unmarshal("---\n{" + fields + "}", actual.getClass())));
+    }
+
+    private static PodSpec pod(String policy) throws InvalidSpecException {
+        return pods(policy).joining("db-a", List.of(), true).getSpec();
+    }
+
+    private static MemberPods pods(String policy) throws InvalidSpecException {
+        EtcdCluster cluster = new EtcdCluster();
+        cluster.setMetadata(
+                new ObjectMetaBuilder().withName("db").withNamespace("team").build());
+        String spec = "---\n{size: 1, pod: {persistentVolumeClaimSpec: {resources: {requests: {storage: 1Gi}}}, "
+                + policy + "}}";
+        return new MemberPods(cluster, ClusterSpec.parse(YAML.unmarshal(spec, JsonNode.class)));
+    }
+}
