@@ -10,13 +10,13 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>itests.kubernetes</artifactId>
-  <description>The built operator against a real Kubernetes control plane</description>
+  <description>The built operator against a real Kubernetes node</description>
 
   <properties>
     <bnd.skip>true</bnd.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- Scenarios run with -Dfull, or by -Dtest=Name. -->
+    <!-- Scenarios run with -Dfull. -->
     <scenarios>**/*ScenarioTest.*</scenarios>
     <quoin.home>${project.basedir}/../../distribution/target/quoin</quoin.home>
     <!-- Where itests/compat/peers/build installs etcd's releases. -->
@@ -71,9 +71,8 @@
             <exclude>${scenarios}</exclude>
             <exclude>**/*$*</exclude>
           </excludes>
-          <!-- Names of pods resolve by a file that the tests write, and no other name resolves. -->
           <argLine>-XX:TieredStopAtLevel=1 ${test.heap} -XX:+UseSerialGC -Dio.netty.jfr.enabled=false
-            -Djdk.net.hosts.file=target/hosts -Dsun.net.inetaddr.ttl=0 -Dsun.net.inetaddr.negative.ttl=0</argLine>
+            -Dsun.net.inetaddr.ttl=0 -Dsun.net.inetaddr.negative.ttl=0</argLine>
           <systemPropertyVariables>
             <quoin.home>${quoin.home}</quoin.home>
             <peers>${peers}</peers>
@@ -103,6 +102,22 @@
       <properties>
         <scenarios>none</scenarios>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <!-- The tests run in the node's namespaces, where they reach pods and the cluster's DNS. -->
+              <jvm>${project.basedir}/src/test/node/bin/java</jvm>
+              <environmentVariables>
+                <JAVA_HOME>${java.home}</JAVA_HOME>
+                <QUOIN_DISTRIBUTION>${quoin.home}</QUOIN_DISTRIBUTION>
+                <QUOIN_IMAGE>${project.build.directory}/quoin-image.tar</QUOIN_IMAGE>
+              </environmentVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

@@ -4,6 +4,7 @@ import static dev.quoin.kubernetes.Kubernetes.eventually;
 import static dev.quoin.kubernetes.ManagedCluster.names;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quoin.client.Client;
 import dev.quoin.client.Keys;
@@ -13,7 +14,6 @@ import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -41,18 +41,12 @@ final class BackupScenarioTest {
 
     @BeforeAll
     static void install() throws IOException {
-        s3 = new Minio(KUBERNETES.directory().resolve("minio"));
+        s3 = new Minio(Node.file("minio"));
         s3.createBucket();
         KUBERNETES.createNamespace(NAMESPACE);
         KUBERNETES.apply(
                 NAMESPACE, "apiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: {name: files}\nspec: " + CLAIM);
-        KUBERNETES.run(
-                Programs.beside(Programs.KUBECTL, "helm"),
-                "install",
-                "etcd-operator",
-                Programs.MANIFESTS.resolve("helm/etcd-operator").toString(),
-                "--namespace=" + NAMESPACE,
-                "--set=backupVolume.existingClaim=files");
+        KUBERNETES.installChart(NAMESPACE, "--set=backupVolume.existingClaim=files");
         KUBERNETES.awaitOperator(NAMESPACE);
         String profile = "[default]\naws_access_key_id=" + Minio.USER + "\naws_secret_access_key=" + Minio.PASSWORD;
         kubectl("create", "secret", "generic", "aws", "--from-literal=credentials=" + profile);
@@ -68,17 +62,17 @@ final class BackupScenarioTest {
     @Test
     void restoresFromS3AfterTheLossOfAllMembersAndAKillOfTheOperator() throws Exception {
         ManagedCluster cluster = KUBERNETES.cluster(NAMESPACE, "example");
-        cluster.create("size: 3\nrepository: quoin\nversion: 3.5.33");
+        cluster.create("size: 3\nrepository: registry.example/quoin\nversion: 3.5.33");
         cluster.awaitSteady(3);
         // More than one part of an upload.
         RangeResponse saved = fill(cluster, 1 << 20);
-        String path = backUpPeriodically(cluster);
+        String path = backUpPeriodically();
         String service = kubectl("get", "service", "example-client", "-o", "jsonpath={.spec.clusterIP}");
         refuseDamagedCopy(cluster, path);
 
         kubectl("delete", "pods", "-l", "etcd_cluster=example", "--force", "--grace-period=0");
         eventually("the failure").until(() -> "Failed".equals(cluster.status().phase()));
-        cluster.patch("{\"pod\":{\"busyboxImage\":\"missing\"}}");
+        cluster.patch("{\"pod\":{\"busyboxImage\":\"localhost/missing:1\"}}");
         KUBERNETES.apply(NAMESPACE, example("restore").replaceFirst("path: my-bucket.*", "path: " + path));
         killOperatorWhileTheSeedWaits(cluster);
         awaitPhase("etcdrestore/example", "Succeeded");
@@ -90,23 +84,18 @@ final class BackupScenarioTest {
         assertThat(kubectl("get", "secrets", "-o", "name")).doesNotContain("-restore");
         assertThat(kubectl("get", "etcdrestore", "example"))
                 .containsPattern("example +example +S3 +Succeeded +10000000");
-        assertThat(Files.readString(Programs.log(Sandbox.logName(KUBERNETES.awaitOperator(NAMESPACE)))))
+        assertThat(KUBERNETES.log(KUBERNETES.awaitOperator(NAMESPACE), "etcd-operator"))
                 .doesNotContain(Minio.PASSWORD);
         cluster.delete();
     }
 
     /** Returns the path of the last backup. */
-    private static String backUpPeriodically(ManagedCluster cluster) throws IOException {
+    private static String backUpPeriodically() throws IOException {
         String old = "etcd/example_v1_2020-01-01-00:00:00";
         String foreign = "etcd/example_v1_2020-01-01-00:00:00.keep";
         s3.put(old, new byte[1]);
         s3.put(foreign, new byte[1]);
-        KUBERNETES.apply(
-                NAMESPACE,
-                example("backup")
-                        .replace("http://example-client.default.svc:2379", String.join("\n  - ", cluster.endpoints()))
-                        .replace("3600", "10")
-                        .replace("maxBackups: 24", "maxBackups: 2"));
+        KUBERNETES.apply(NAMESPACE, example("backup").replace("3600", "10").replace("maxBackups: 24", "maxBackups: 2"));
         eventually("two backups").untilAsserted(() -> assertThat(s3.keys()).doesNotContain(old));
         kubectl("patch", "etcdbackup", "example-hourly", "--type=merge", "-p", """
                 {"spec": {"backupPolicy": {"backupIntervalInSecond": 3600}}}""");
@@ -142,27 +131,30 @@ final class BackupScenarioTest {
 
     /** The seed cannot start its init containers before its ticket has died with the operator. */
     private static void killOperatorWhileTheSeedWaits(ManagedCluster cluster) {
-        Pod operator = KUBERNETES.awaitOperator(NAMESPACE);
-        Pod seed = eventually("the seed")
-                .until(cluster::pods, pods -> pods.size() == 1)
-                .get(0);
-        KUBERNETES.worker(operator).hold(true);
-        KUBERNETES.worker(operator).kill();
+        eventually("the seed")
+                .until(() -> status("etcdrestore/example", "message").startsWith("waiting for pod"));
+        Pod seed = cluster.pod(status("etcdrestore/example", "plan.member"));
+        kubectl("scale", "deployment/etcd-operator", "--replicas=0");
+        eventually("the operator's end")
+                .until(() -> KUBERNETES
+                        .pods(NAMESPACE, Map.of("app", "etcd-operator"))
+                        .isEmpty());
         assertThat(status("etcdrestore/example", "phase")).isEqualTo("Restoring");
-        kubectl("set", "image", "pod/" + seed.getMetadata().getName(), "check-dns=busybox");
+        kubectl("set", "image", "pod/" + seed.getMetadata().getName(), "check-dns=registry.example/busybox:1");
         eventually("a failed download")
-                .until(() -> Files.exists(Programs.log(Sandbox.logName(seed)))
-                        && Files.readString(Programs.log(Sandbox.logName(seed)))
-                                .contains("Failed to restore the backup"));
+                .ignoreException(IllegalStateException.class)
+                .until(() -> KUBERNETES.log(seed, "restore").contains("Failed to restore the backup"));
         cluster.patch("{\"pod\":null}");
-        kubectl("delete", "pod", operator.getMetadata().getName());
+        kubectl("scale", "deployment/etcd-operator", "--replicas=1");
     }
 
     @ParameterizedTest
     @CsvSource({"3.4.23, old", "3.7.1, new"})
     void restoresARunningEtcdClusterFromAVolumeAndKeepsItsClaims(String version, String name) throws IOException {
         ManagedCluster cluster = KUBERNETES.cluster(NAMESPACE, name);
-        cluster.create("size: 2\nversion: " + version + "\npod: {persistentVolumeClaimSpec: " + CLAIM + "}");
+        assumeTrue(Node.hasEtcd(version), "run itests/compat/peers/build");
+        cluster.create("size: 2\nrepository: registry.example/etcd\nversion: " + version
+                + "\npod: {persistentVolumeClaimSpec: " + CLAIM + "}");
         cluster.awaitSteady(2);
         RangeResponse saved = fill(cluster, 10);
         String volume = "volume: {path: " + name + "/db}";
@@ -184,19 +176,54 @@ final class BackupScenarioTest {
     }
 
     @Test
+    void leavesTheClusterAloneUnderAQuotaAndGoesBackFromARestoreThatIsStuck() throws IOException {
+        ManagedCluster cluster = KUBERNETES.cluster(NAMESPACE, "kept");
+        cluster.create("size: 2\nrepository: registry.example/quoin\nversion: 3.5.33\npod: {persistentVolumeClaimSpec: "
+                + CLAIM + "}");
+        cluster.awaitSteady(2);
+        String volume = "volume: {path: kept}";
+        create("EtcdBackup", "kept", "etcdEndpoints: " + quoted(cluster.endpoints()), "storageType: Volume", volume);
+        awaitPhase("etcdbackup/kept", "Succeeded");
+        List<String> members = names(cluster.pods());
+        String[] restore = {"etcdCluster: {name: kept}", "backupStorageType: Volume", volume};
+        try (Writer writer = new Writer(cluster)) {
+            long claims = kubectl("get", "pvc", "-o", "name").lines().count();
+            for (int room : List.of(0, 1)) {
+                kubectl("create", "quota", "claims", "--hard=persistentvolumeclaims=" + (claims + room));
+                eventually("the quota")
+                        .until(() -> status("quota/claims", "used.persistentvolumeclaims")
+                                .equals(Long.toString(claims)));
+                create("EtcdRestore", "kept", restore);
+                eventually("the refusal")
+                        .untilAsserted(() -> assertThat(status("etcdrestore/kept", "reason"))
+                                .contains(room == 0 ? "exceeded quota" : "no room for 2 new claims"));
+                assertThat(names(cluster.pods())).isEqualTo(members);
+                kubectl("delete", "etcdrestore/kept", "quota/claims");
+            }
+
+            cluster.patch("{\"paused\":true,\"pod\":{\"busyboxImage\":\"localhost/missing:1\"}}");
+            create("EtcdRestore", "kept", restore);
+            eventually("the cause")
+                    .untilAsserted(() ->
+                            assertThat(status("etcdrestore/kept", "message")).contains("localhost/missing"));
+            kubectl("delete", "etcdrestore/kept");
+            cluster.patch("{\"paused\":false,\"pod\":{\"busyboxImage\":null}}");
+            cluster.awaitReason("=roll-back");
+            KUBERNETES.run("sh", "-c", cluster.status().reason().replaceFirst(".*: kubectl", "kubectl"));
+            cluster.awaitSteady(2);
+            assertThat(names(cluster.pods())).isEqualTo(members);
+            writer.assertNothingLost();
+        }
+        cluster.delete();
+    }
+
+    @Test
     void backsUpAndRestoresAClusterWithTls() throws IOException {
         ManagedCluster cluster = KUBERNETES.cluster(NAMESPACE, "secure");
-        Path files = KUBERNETES.directory().resolve("secure");
-        Programs.output(List.of("sh", "-ec", """
-                openssl req -x509 -noenc -newkey rsa:2048 -subj /CN=secure -keyout "$0.key" -out "$0.crt" \\
-                  -addext 'subjectAltName=IP:127.0.0.1,DNS:*.secure.backups.svc'""", files.toString()), Map.of(), "");
-        for (String kind : List.of("peer", "server", "etcd-client")) {
-            String keys = "%1$s.crt=%2$s.crt,%1$s-ca.crt=%2$s.crt,%1$s.key=%2$s.key".formatted(kind, files);
-            kubectl("create", "secret", "generic", kind, "--from-file=" + keys);
-        }
+        KUBERNETES.createTlsSecrets(NAMESPACE, "secure");
         cluster.create("""
                 size: 1
-                repository: quoin
+                repository: registry.example/quoin
                 version: 3.6.14
                 TLS: {static: {member: {peerSecret: peer, serverSecret: server}, operatorSecret: etcd-client}}
                 """);

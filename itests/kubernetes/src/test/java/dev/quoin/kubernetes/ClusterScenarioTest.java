@@ -3,17 +3,18 @@ package dev.quoin.kubernetes;
 import static dev.quoin.kubernetes.Kubernetes.eventually;
 import static dev.quoin.kubernetes.ManagedCluster.names;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quoin.operator.runtime.EtcdConnection;
 import dev.quoin.rpc.etcdserverpb.StatusRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,13 +22,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The life of a cluster under the distribution's Deployment and role. */
+/** The life of a cluster under the distribution's Deployment and role, in a namespace that enforces "restricted". */
 final class ClusterScenarioTest {
     @RegisterExtension
     static final Kubernetes KUBERNETES = new Kubernetes();
 
     private static final String NAMESPACE = "databases";
-    private static final String QUOIN = "repository: quoin\nversion: 3.5.33\n";
+    private static final String QUOIN = "repository: registry.example/quoin\nversion: 3.5.33\n";
     private static final String CLAIMS = """
             pod:
               persistentVolumeClaimSpec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
@@ -47,7 +48,8 @@ final class ClusterScenarioTest {
     }
 
     @AfterEach
-    void deleteCluster() {
+    void deleteCluster() throws IOException {
+        Node.overrideNames(List.of());
         cluster.delete();
     }
 
@@ -58,7 +60,7 @@ final class ClusterScenarioTest {
         try (Writer writer = new Writer(cluster)) {
             KUBERNETES.kubectl("scale", "-n", NAMESPACE, "etcd", cluster.name(), "--replicas=5");
             eventually("a fourth pod").until(() -> cluster.pods().size() > 3);
-            KUBERNETES.worker(KUBERNETES.awaitOperator(NAMESPACE)).kill();
+            Node.signal(KUBERNETES.awaitOperator(NAMESPACE), "KILL");
             cluster.awaitSteady(5);
             writer.assertNothingLost();
             awaitBudget("3 2");
@@ -88,11 +90,9 @@ final class ClusterScenarioTest {
                     .filter(pod -> pod.getSpec().getReadinessGates().isEmpty())
                     .findFirst()
                     .orElseThrow();
-            PodWorker worker = KUBERNETES.worker(seed);
-            worker.hold(true);
-            worker.kill();
-            Kubernetes.delete(worker.volume("etcd-data").resolve("data"));
-            worker.hold(false);
+            Node.signal(seed, "STOP");
+            Kubernetes.delete(Node.emptyDir(seed, "etcd-data").resolve("data"));
+            Node.signal(seed, "KILL");
             awaitReplaced(seed.getMetadata().getName());
 
             String leader = cluster.status().leader();
@@ -119,8 +119,7 @@ final class ClusterScenarioTest {
         try (Writer writer = new Writer(cluster)) {
             cluster.patch("{\"paused\":true}");
             eventually("the pause").until(() -> cluster.status().controlPaused());
-            cluster.pods().forEach(pod -> KUBERNETES.worker(pod).hold(true));
-            cluster.pods().forEach(pod -> KUBERNETES.worker(pod).kill());
+            cluster.pods().forEach(pod -> Node.signal(pod, "KILL"));
             KUBERNETES.kubectl("delete", "pods", "-n", NAMESPACE, "-l", "etcd_cluster=" + cluster.name());
             eventually("the loss").until(() -> cluster.status().readyMembers() == 0);
             assertThat(cluster.pods()).isEmpty();
@@ -134,6 +133,7 @@ final class ClusterScenarioTest {
 
     @Test
     void migratesFromEtcdToQuoinAndBackUnderAWriter() throws IOException {
+        assumeTrue(Node.hasEtcd("3.5.33"), "run itests/compat/peers/build");
         cluster.create("repository: registry.example/etcd\nversion: 3.4.23\nsize: 3\n" + CLAIMS);
         cluster.awaitSteady(3);
         try (Writer writer = new Writer(cluster)) {
@@ -163,12 +163,11 @@ final class ClusterScenarioTest {
         cluster.awaitSteady(3);
         List<String> old = names(cluster.pods());
         try (Writer writer = new Writer(cluster)) {
-            cluster.patch("{\"repository\":\"misspelled\"}");
-            eventually("the reason")
-                    .until(() -> String.valueOf(cluster.status().reason()).contains("ImagePullBackOff"));
+            cluster.patch("{\"repository\":\"localhost/misspelled\"}");
+            cluster.awaitReason("ImagePullBackOff");
             assertThat(names(cluster.pods())).containsAll(old);
 
-            cluster.patch("{\"repository\":\"quoin\",\"version\":\"3.6.14\"}");
+            cluster.patch("{\"repository\":\"registry.example/quoin\",\"version\":\"3.6.14\"}");
             cluster.awaitSteady(3);
             writer.assertNothingLost();
         }
@@ -186,12 +185,8 @@ final class ClusterScenarioTest {
     }
 
     @Test
-    void securesPeersAndClientsAndDefragments() throws IOException {
-        Path directory = Files.createDirectories(KUBERNETES.directory().resolve("tls"));
-        openssl(directory, "ca");
-        for (String kind : List.of("peer", "server", "etcd-client")) {
-            createSecret(directory, kind);
-        }
+    void securesPeersWithEitherReverseNameFirstAndDefragments() throws IOException {
+        KUBERNETES.createTlsSecrets(NAMESPACE, cluster.name());
         cluster.create(QUOIN + """
                 size: 3
                 TLS:
@@ -204,6 +199,11 @@ final class ClusterScenarioTest {
         assertThat(Http.succeeds("http://" + member + ":2379/version")).isFalse();
         assertThat(cluster.status().tls()).isEqualTo("peer,client");
         try (Writer writer = new Writer(cluster)) {
+            for (boolean serviceFirst : List.of(true, false)) {
+                orderReverseNames(serviceFirst);
+                restartContainers();
+                writer.assertNothingLost();
+            }
             cluster.patch("{\"defragmentation\":{\"intervalInSecond\":20}}");
             List<String> expected = names(cluster.pods()).stream()
                     .map(name -> "Member Defragmented: Member " + name + " defragmented")
@@ -214,29 +214,121 @@ final class ClusterScenarioTest {
         }
     }
 
-    /** All connections of the stand-in's pods come from 127.0.0.1, which peers look for in the certificate. */
-    private void createSecret(Path directory, String kind) {
-        String ca = directory.resolve("ca").toString();
-        String names = "subjectAltName=IP:127.0.0.1,DNS:*." + cluster.name() + "." + NAMESPACE + ".svc";
-        String leaf = "basicConstraints=CA:FALSE";
-        openssl(directory, kind, "-CA", ca + ".crt", "-CAkey", ca + ".key", "-addext", names, "-addext", leaf);
-        String files = directory.resolve(kind).toString();
+    /** A ready pod has a name in each of the two Services, and only one of them is in the peer certificate. */
+    private void orderReverseNames(boolean serviceFirst) throws IOException {
+        List<String> lines = new ArrayList<>();
+        String domain = "." + NAMESPACE + ".svc.cluster.local";
+        for (Pod pod : cluster.pods()) {
+            String address = pod.getStatus().getPodIP();
+            String own = pod.getMetadata().getName() + "." + cluster.name() + domain;
+            String service = address.replace('.', '-') + "." + cluster.name() + "-client" + domain;
+            lines.add(String.join(" ", address, serviceFirst ? service : own, serviceFirst ? own : service));
+        }
+        Node.overrideNames(lines);
+        for (String line : lines) {
+            String[] words = line.split(" ", -1);
+            eventually("the names")
+                    .untilAsserted(
+                            () -> assertThat(Node.reverseNames(words[0])).containsSubsequence(words[1], words[2]));
+        }
+    }
+
+    /** Kills all members at once. Their pods keep their addresses. */
+    private void restartContainers() {
+        List<Pod> before = cluster.pods();
+        before.forEach(pod -> Node.signal(pod, "KILL"));
+        for (Pod pod : before) {
+            eventually("the restart").until(() -> {
+                ContainerStatus now = cluster.pod(pod.getMetadata().getName())
+                        .getStatus()
+                        .getContainerStatuses()
+                        .get(0);
+                return now.getReady()
+                        && now.getRestartCount()
+                                > pod.getStatus().getContainerStatuses().get(0).getRestartCount();
+            });
+        }
+        cluster.awaitSteady(before.size());
+        assertThat(names(cluster.pods())).isEqualTo(names(before));
+    }
+
+    @Test
+    void waitsForALateMemberAfterALongOutageAndKeepsItsClaimForItsSuccessor() throws IOException {
+        Duration timeout = Duration.ofSeconds(40);
+        cluster.create(QUOIN + "size: 3\nunhealthyTimeoutInSecond: " + timeout.toSeconds() + "\n" + CLAIMS);
+        cluster.awaitSteady(3);
+        List<Pod> pods = cluster.pods();
+        String late = pods.get(0).getMetadata().getName();
+        try (Writer writer = new Writer(cluster)) {
+            pods.forEach(pod -> Node.signal(pod, "STOP"));
+            cluster.awaitReason("waiting for a quorum");
+            eventually("an outage beyond the timeout")
+                    .during(timeout)
+                    .until(() -> cluster.endpoints().isEmpty());
+            Instant returned = Instant.now();
+            pods.subList(1, 3).forEach(pod -> Node.signal(pod, "CONT"));
+
+            eventually("the removal")
+                    .until(() -> cluster.events()
+                            .contains("Replacing Dead Member: The dead member " + late + " is being replaced"));
+            assertThat(Instant.now()).isAfter(returned.plus(timeout));
+            eventually("the claim's deletion")
+                    .until(() -> cluster.claims().stream()
+                            .noneMatch(claim ->
+                                    claim.getMetadata().getName().equals(late) && !claim.isMarkedForDeletion()));
+            assertThat(cluster.events())
+                    .filteredOn(event -> event.startsWith("Member Promoted"))
+                    .hasSize(3);
+            cluster.awaitSteady(3);
+            writer.assertNothingLost();
+        }
+    }
+
+    @Test
+    void drainsWithoutFlagsAndWithAReadOnlyRoot() throws IOException {
+        cluster.create(QUOIN + "size: 3\n" + CLAIMS + "  securityContext: {runAsUser: 7}\n"
+                + "  containerSecurityContext: {readOnlyRootFilesystem: true}");
+        cluster.awaitSteady(3);
+        awaitBudget("2 1");
+        List<String> members = names(cluster.pods());
+        assertThat(KUBERNETES.kubectl("drain", "node1", "--dry-run=server"))
+                .contains("etcd-operator-", "node1 drained");
+        try (Writer writer = new Writer(cluster)) {
+            try {
+                KUBERNETES.kubectl("drain", "node1", "--pod-selector=etcd_node=" + members.get(0));
+                cluster.awaitReason("unschedulable");
+                awaitBudget("2 0");
+            } finally {
+                KUBERNETES.kubectl("uncordon", "node1");
+            }
+            cluster.awaitSteady(3);
+            writer.assertNothingLost();
+        }
+        assertThat(names(cluster.pods())).isEqualTo(members);
+    }
+
+    @Test
+    void logsInToAClusterWithAuthentication() {
+        cluster.create(QUOIN + "size: 1");
+        cluster.awaitSteady(1);
+        cluster.etcdctl("user", "add", "root:hunter2");
+        cluster.etcdctl("auth", "enable");
+        cluster.patch("{\"size\":3}");
+        cluster.awaitReason("set spec.clientAuthSecret");
+
         KUBERNETES.kubectl(
                 "create",
                 "secret",
                 "generic",
-                kind,
-                "--namespace=" + NAMESPACE,
-                "--from-file=" + files + ".crt," + files + ".key",
-                "--from-file=" + kind + "-ca.crt=" + ca + ".crt");
-    }
-
-    private static void openssl(Path directory, String name, String... options) {
-        String files = directory.resolve(name).toString();
-        List<String> command = new ArrayList<>(List.of("openssl", "req", "-x509", "-noenc", "-newkey", "rsa:2048"));
-        command.addAll(List.of("-subj", "/CN=" + name, "-keyout", files + ".key", "-out", files + ".crt"));
-        command.addAll(List.of(options));
-        Programs.output(command, Map.of(), "");
+                "root",
+                "-n",
+                NAMESPACE,
+                "--from-literal=username=root",
+                "--from-literal=password=hunter2");
+        cluster.patch("{\"clientAuthSecret\":\"root\"}");
+        cluster.awaitSteady(3);
+        cluster.patch("{\"size\":2}");
+        cluster.awaitSteady(2);
     }
 
     @Test

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -15,36 +18,48 @@ final class HelmScenarioTest {
     @RegisterExtension
     static final Kubernetes KUBERNETES = new Kubernetes();
 
-    private static final String HELM = Programs.beside(Programs.KUBECTL, "helm");
-    private static final String CHART =
-            Programs.MANIFESTS.resolve("helm/etcd-operator").toString();
     private static final String NAMESPACE = "charted";
 
     @Test
-    void aStandbyTakesOverFromAKilledLeader() throws IOException {
-        KUBERNETES.run(HELM, "lint", "--strict", CHART);
+    void aStandbyTakesOverFromAFrozenLeader() throws IOException {
         KUBERNETES.createNamespace(NAMESPACE);
-        String clusterWide = KUBERNETES.run(HELM, "template", "all", CHART, "-n", NAMESPACE, "--set=clusterWide=true");
-        assertThat(clusterWide).contains("kind: ClusterRoleBinding", "-cluster-wide=true");
-        KUBERNETES.run(HELM, "install", "etcd-operator", CHART, "-n", NAMESPACE, "--set=replicas=2");
+        KUBERNETES.installChart(
+                NAMESPACE, "--set=replicas=2,monitoring.dashboard=true,securityContext.readOnlyRootFilesystem=true");
         KUBERNETES.kubectl("rollout", "status", "deployment/etcd-operator", "-n", NAMESPACE, "--timeout=6m");
         Pod first = KUBERNETES.awaitOperator(NAMESPACE);
 
-        KUBERNETES.worker(first).hold(true);
-        KUBERNETES.worker(first).kill();
-        String example = Files.readString(Programs.MANIFESTS.resolve("example-etcd-cluster.yaml"));
+        assertThat(KUBERNETES.log(first, "etcd-operator")).doesNotContain("\"level\":\"warn\"");
+        Node.signal(first, "STOP");
+        String example = Kubernetes.manifest("example-etcd-cluster.yaml");
         KUBERNETES.apply(NAMESPACE, example.replace("size: 3", "size: 1"));
         ManagedCluster cluster = KUBERNETES.cluster(NAMESPACE, "example");
         cluster.awaitSteady(1);
         assertThat(KUBERNETES.awaitOperator(NAMESPACE).getMetadata().getName())
                 .isNotEqualTo(first.getMetadata().getName());
 
-        KUBERNETES.run(HELM, "uninstall", "etcd-operator", "-n", NAMESPACE);
+        Node.signal(first, "KILL");
+
+        KUBERNETES.run("helm", "uninstall", "etcd-operator", "-n", NAMESPACE);
         eventually("the operator's end")
                 .until(() -> KUBERNETES
                         .pods(NAMESPACE, Map.of("app", "etcd-operator"))
                         .isEmpty());
         assertThat(cluster.endpoints()).hasSize(1);
+        assertMonitoredMetricsExist(cluster.pods().get(0));
         cluster.delete();
+    }
+
+    /** A member that is alone has no metrics of peers. */
+    private static void assertMonitoredMetricsExist(Pod member) throws IOException {
+        String served = Http.get("http://" + member.getStatus().getPodIP() + ":2381/metrics");
+        String used = Files.readString(Path.of(Programs.CHART, "monitoring/alerts.yaml"))
+                + Files.readString(Path.of(Programs.CHART, "monitoring/dashboard.json"));
+        assertThat(Pattern.compile("\\b(quoin|etcd_(server|disk|mvcc)|grpc|jvm|process)_\\w+")
+                        .matcher(used)
+                        .results()
+                        .map(MatchResult::group))
+                .isNotEmpty()
+                .filteredOn(name -> !served.contains("\n" + name))
+                .isEmpty();
     }
 }

@@ -3,7 +3,9 @@ package dev.quoin.kubernetes;
 import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,14 +17,18 @@ import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ConditionEvaluationResult;
+import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** A Kubernetes cluster for the tests of one class: {@code @RegisterExtension static final Kubernetes}. */
-final class Kubernetes implements BeforeAllCallback, AfterAllCallback {
-    private final Thread cleanup = new Thread(this::stop);
-    private Path directory;
-    private ControlPlane controlPlane;
-    private Kubelet kubelet;
+/**
+ * The cluster on the {@link Node}, for the tests of one class: {@code @RegisterExtension static final Kubernetes}. What
+ * they leave in it is deleted afterwards.
+ */
+final class Kubernetes implements ExecutionCondition, BeforeAllCallback, AfterAllCallback {
+    static final String IMAGE = "registry.example/quoin";
+
+    private KubernetesClient client;
 
     /** Waits as long as several JVMs may need to start on a loaded machine. */
     static ConditionFactory eventually(String what) {
@@ -30,26 +36,36 @@ final class Kubernetes implements BeforeAllCallback, AfterAllCallback {
     }
 
     @Override
+    public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
+        Node.obstacle().ifPresent(why -> System.err.println(context.getDisplayName() + " is skipped: " + why));
+        return Node.obstacle()
+                .map(ConditionEvaluationResult::disabled)
+                .orElseGet(() -> ConditionEvaluationResult.enabled("there is a node"));
+    }
+
+    @Override
     public void beforeAll(ExtensionContext context) throws IOException {
-        directory = Files.createTempDirectory("kubernetes");
-        Files.writeString(Programs.HOSTS, "127.0.0.1 localhost\n");
-        controlPlane = new ControlPlane(directory);
-        kubelet = new Kubelet(controlPlane, directory.resolve("node"));
-        Runtime.getRuntime().addShutdownHook(cleanup);
-        controlPlane.start();
-        kubelet.start();
+        Node.start();
+        Config config = Config.fromKubeconfig(Files.readString(Node.file("admin.conf")));
+        config.setRequestTimeout(60_000);
+        client = new KubernetesClientBuilder().withConfig(config).build();
     }
 
     @Override
     public void afterAll(ExtensionContext context) throws IOException {
-        Runtime.getRuntime().removeShutdownHook(cleanup);
-        stop();
-        delete(directory);
-    }
-
-    private void stop() {
-        kubelet.close();
-        controlPlane.close();
+        if (client == null) {
+            return;
+        }
+        client.close();
+        Files.writeString(
+                Programs.log(context.getDisplayName() + "-events"),
+                kubectl("get", "events", "--all-namespaces", "--sort-by=.metadata.resourceVersion"));
+        run("cp", "-rL", "/var/log/pods", Programs.log("pods").getParent().toString());
+        run("sh", "-ec", """
+                kubectl get namespaces -o name | grep -vE '/(default|kube-.*)$' | xargs -r kubectl delete --timeout=6m
+                kubectl delete customresourcedefinitions --all
+                kubectl delete clusterrole,clusterrolebinding etcd-operator --ignore-not-found
+                kubectl uncordon node1""");
     }
 
     static void delete(Path tree) throws IOException {
@@ -62,34 +78,48 @@ final class Kubernetes implements BeforeAllCallback, AfterAllCallback {
 
     /** The administrator's client. */
     KubernetesClient client() {
-        return controlPlane.client();
-    }
-
-    /** The stand-in that runs a pod. */
-    PodWorker worker(Pod pod) {
-        return kubelet.worker(pod);
-    }
-
-    /** A scratch directory that is deleted with the cluster. */
-    Path directory() {
-        return directory;
+        return client;
     }
 
     String kubectl(String... arguments) {
-        return controlPlane.kubectl("", arguments);
+        return Programs.output(Programs.command(List.of("kubectl"), arguments), variables(), "");
     }
 
     String apply(String namespace, String yaml) {
-        return controlPlane.kubectl(yaml, "apply", "-n", namespace, "-f", "-");
+        return Programs.output(List.of("kubectl", "apply", "-n", namespace, "-f", "-"), variables(), yaml);
     }
 
     /** Runs a program that must succeed, with the administrator's kubeconfig. */
     String run(String... command) {
-        return Programs.output(List.of(command), controlPlane.variables(), "");
+        return Programs.output(List.of(command), variables(), "");
     }
 
+    private static Map<String, String> variables() {
+        return Map.of(
+                "KUBECONFIG",
+                Node.file("admin.conf").toString(),
+                "KUBECACHEDIR",
+                Node.file("cache").toString());
+    }
+
+    String log(Pod pod, String container) {
+        return kubectl(
+                "logs",
+                "-n",
+                pod.getMetadata().getNamespace(),
+                pod.getMetadata().getName(),
+                "-c",
+                container);
+    }
+
+    /** It enforces the Pod Security level "restricted". */
     void createNamespace(String name) {
+        createNamespace(name, "restricted");
+    }
+
+    void createNamespace(String name, String level) {
         kubectl("create", "namespace", name);
+        kubectl("label", "namespace", name, "pod-security.kubernetes.io/enforce=" + level);
         eventually("the default service account")
                 .until(() -> client().serviceAccounts()
                                 .inNamespace(name)
@@ -104,14 +134,41 @@ final class Kubernetes implements BeforeAllCallback, AfterAllCallback {
 
     /** Installs the distribution's role and Deployment in a new namespace, and waits for the operator. */
     void installOperator(String namespace) throws IOException {
-        installOperator(namespace, Files.readString(Programs.MANIFESTS.resolve("deployment.yaml")));
-    }
-
-    void installOperator(String namespace, String deployment) {
         createNamespace(namespace);
         createRole(namespace);
-        apply(namespace, deployment);
+        apply(namespace, manifest("deployment.yaml"));
         awaitOperator(namespace);
+    }
+
+    void installChart(String namespace, String... options) {
+        List<String> helm = List.of(
+                "helm",
+                "install",
+                "etcd-operator",
+                Programs.CHART,
+                "--namespace=" + namespace,
+                "--set=image.repository=" + IMAGE,
+                "--set-string=extraEnv[0].name=AWS_EC2_METADATA_DISABLED,extraEnv[0].value=true");
+        Programs.output(Programs.command(helm, options), variables(), "");
+    }
+
+    /** One of the distribution's manifests, with the name of the image put in. */
+    static String manifest(String file) throws IOException {
+        return Files.readString(Programs.MANIFESTS.resolve(file))
+                .replaceAll("(image|repository): quoin", "$1: " + IMAGE);
+    }
+
+    /** Creates the Secrets peer, server and etcd-client, with the names that the manual asks for. */
+    void createTlsSecrets(String namespace, String cluster) throws IOException {
+        run("sh", "-ec", """
+                cd "$0"
+                new() { name=$1; shift; openssl req -x509 -noenc -newkey rsa:2048 -subj /CN=$name -keyout $name.key -out $name.crt "$@"; }
+                new ca
+                for kind in peer server etcd-client; do
+                  case $kind in peer) other="*.$2.$1.svc.cluster.local" ;; *) other=$2-client.$1.svc ;; esac
+                  new $kind -CA ca.crt -CAkey ca.key -addext basicConstraints=CA:FALSE -addext "subjectAltName=DNS:*.$2.$1.svc,DNS:$other"
+                  kubectl create secret generic $kind -n $1 --from-file=$kind.crt,$kind.key,$kind-ca.crt=ca.crt
+                done""", Files.createTempDirectory(Node.file(""), "tls").toString(), namespace, cluster);
     }
 
     /** The pod that holds the Lease, once it is ready. */

@@ -34,9 +34,8 @@ record ManagedCluster(Kubernetes kubernetes, String namespace, String name) {
         kubernetes.kubectl("patch", "-n", namespace, "etcd", name, "--type=merge", "-p", "{\"spec\":" + spec + "}");
     }
 
-    /** Deletes it, and waits until its objects are gone and its processes have ended. */
+    /** Deletes it, and waits until its objects are gone. */
     void delete() {
-        List<PodWorker> workers = pods().stream().map(kubernetes::worker).toList();
         kubernetes.kubectl("delete", "-n", namespace, "etcd", name);
         eventually("deletion")
                 .until(() -> kubernetes
@@ -50,7 +49,6 @@ record ManagedCluster(Kubernetes kubernetes, String namespace, String name) {
                                 "-o",
                                 "name")
                         .isBlank());
-        workers.forEach(PodWorker::awaitEnd);
     }
 
     EtcdCluster resource() {
@@ -87,6 +85,27 @@ record ManagedCluster(Kubernetes kubernetes, String namespace, String name) {
                 .withLabel("etcd_cluster", name)
                 .list()
                 .getItems();
+    }
+
+    /** Runs etcdctl in a member's pod. */
+    String etcdctl(String... arguments) {
+        List<String> exec = List.of(
+                "exec",
+                "-n",
+                namespace,
+                "service/" + name + "-client",
+                "-c",
+                "etcd",
+                "--",
+                "etcdctl",
+                "--command-timeout=60s",
+                "--dial-timeout=60s");
+        return kubernetes.kubectl(Programs.command(exec, arguments).toArray(String[]::new));
+    }
+
+    void awaitReason(String text) {
+        eventually("the reason")
+                .untilAsserted(() -> assertThat(status().reason()).contains(text));
     }
 
     static List<String> names(List<? extends HasMetadata> objects) {

@@ -1,6 +1,5 @@
 package dev.quoin.kubernetes;
 
-import dev.quoin.env.fixture.Ports;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -16,22 +15,21 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
-/** A real S3 server on a loopback port, with one bucket. The variable {@code MINIO} names the program. */
+/** A real S3 server on the node's address, with one bucket. */
 final class Minio implements AutoCloseable {
     static final String BUCKET = "my-bucket";
     static final String USER = "backup";
     static final String PASSWORD = "not-a-real-key";
 
-    private final String address = "127.0.0.1:" + Ports.free();
+    private final String address = Node.ADDRESS + ":9000";
     private final Process process;
     private final S3Client client;
 
     Minio(Path directory) throws IOException {
-        String program = System.getenv().getOrDefault("MINIO", "minio");
         process = Programs.start(
                 "minio",
                 List.of(
-                        program,
+                        "minio",
                         "server",
                         "--address=" + address,
                         Files.createDirectories(directory).toString()),

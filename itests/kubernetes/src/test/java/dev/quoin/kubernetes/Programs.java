@@ -9,14 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Finds and runs programs. They inherit almost no variables, so that none finds a user's cluster, proxy or account. */
 final class Programs {
     static final Path QUOIN = Path.of(System.getProperty("quoin.home")).normalize();
     static final Path MANIFESTS = QUOIN.resolve("kubernetes");
-    static final Path HOSTS = Path.of(System.getProperty("jdk.net.hosts.file")).toAbsolutePath();
-    static final String API_SERVER = System.getenv().getOrDefault("KUBE_APISERVER", "kube-apiserver");
-    static final String KUBECTL = System.getenv().getOrDefault("KUBECTL", "kubectl");
+    static final String CHART = MANIFESTS.resolve("helm/etcd-operator").toString();
 
     private static final Path TARGET = Path.of("target").toAbsolutePath();
 
@@ -29,8 +28,12 @@ final class Programs {
         return QUOIN.resolve("bin").resolve(program).toString();
     }
 
-    static String beside(String program, String name) {
-        return Path.of(program).resolveSibling(name).toString();
+    static boolean installed(String program) {
+        return run(List.of("sh", "-c", "command -v " + program), Map.of(), "").code() == 0;
+    }
+
+    static List<String> command(List<String> start, String... rest) {
+        return Stream.concat(start.stream(), Stream.of(rest)).toList();
     }
 
     static ProcessBuilder builder(List<String> command, Map<String, String> variables) {
@@ -42,10 +45,9 @@ final class Programs {
         environment.put("KUBERNETES_AUTH_TRYSERVICEACCOUNT", "false");
         environment.put("QUOIN_SHARE_CLASSES", "use");
         environment.put("JAVA_HOME", System.getProperty("java.home"));
+        environment.put("AWS_EC2_METADATA_DISABLED", "true");
         environment.put(
-                "QUOIN_JAVA_OPTS",
-                "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djdk.net.hosts.file=" + HOSTS + " -Duser.home="
-                        + environment.get("HOME"));
+                "QUOIN_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Duser.home=" + environment.get("HOME"));
         environment.putAll(variables);
         return builder;
     }

@@ -1,0 +1,44 @@
+# For "promtool test rules": every alert fires for the namespace "bad", and none for "good".
+rule_files: [alerts.yaml]
+tests:
+- interval: 1m
+  input_series:
+  - {series: 'up{namespace="bad",etcd_cluster="c"}', values: '0+0x40'}
+  - {series: 'up{namespace="good",etcd_cluster="c"}', values: '1+0x40'}
+  - {series: 'etcd_server_has_leader{namespace="bad",etcd_cluster="c"}', values: '0+0x40'}
+  - {series: 'etcd_server_has_leader{namespace="good",etcd_cluster="c"}', values: '1+0x40'}
+  - {series: 'etcd_server_leader_changes_seen_total{namespace="bad",etcd_cluster="c"}', values: '0+1x40'}
+  - {series: 'etcd_server_leader_changes_seen_total{namespace="good",etcd_cluster="c"}', values: '1+0x40'}
+  - {series: 'quoin_server_log_disk_stalled{namespace="bad",etcd_cluster="c"}', values: '1+0x40'}
+  - {series: 'quoin_server_log_disk_stalled{namespace="good",etcd_cluster="c"}', values: '0+0x40'}
+  - {series: 'etcd_mvcc_db_total_size_in_bytes{namespace="bad",etcd_cluster="c"}', values: '90+0x40'}
+  - {series: 'etcd_mvcc_db_total_size_in_bytes{namespace="good",etcd_cluster="c"}', values: '10+0x40'}
+  - {series: 'etcd_server_quota_backend_bytes{namespace="bad",etcd_cluster="c"}', values: '100+0x40'}
+  - {series: 'etcd_server_quota_backend_bytes{namespace="good",etcd_cluster="c"}', values: '100+0x40'}
+  - {series: 'quoin_key_index_bytes{namespace="bad",etcd_cluster="c"}', values: '90+0x40'}
+  - {series: 'quoin_key_index_bytes{namespace="good",etcd_cluster="c"}', values: '10+0x40'}
+  - {series: 'quoin_key_index_limit_bytes{namespace="bad",etcd_cluster="c"}', values: '100+0x40'}
+  - {series: 'quoin_key_index_limit_bytes{namespace="good",etcd_cluster="c"}', values: '100+0x40'}
+  - {series: 'quoin_memory_budget_refused_total{namespace="bad",etcd_cluster="c"}', values: '0+1x40'}
+  - {series: 'quoin_memory_budget_refused_total{namespace="good",etcd_cluster="c"}', values: '7+0x40'}
+  - {series: 'quoin_server_scrub_damaged{namespace="bad",etcd_cluster="c"}', values: '1+0x40'}
+  - {series: 'quoin_server_scrub_damaged{namespace="good",etcd_cluster="c"}', values: '0+0x40'}
+  - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{namespace="bad",etcd_cluster="c",le="0.1"}', values: '0+0x40'}
+  - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{namespace="good",etcd_cluster="c",le="0.1"}', values: '0+9x40'}
+  - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{namespace="bad",etcd_cluster="c",le="1"}', values: '0+9x40'}
+  - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{namespace="good",etcd_cluster="c",le="1"}', values: '0+9x40'}
+  - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{namespace="bad",etcd_cluster="c",le="+Inf"}', values: '0+9x40'}
+  - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{namespace="good",etcd_cluster="c",le="+Inf"}', values: '0+9x40'}
+  - {series: 'etcd_operator_cluster_ready_members{namespace="bad"}', values: '0+0x40'}
+  - {series: 'etcd_operator_cluster_ready_members{namespace="good"}', values: '3+0x40'}
+  - {series: 'etcd_operator_leader{namespace="bad"}', values: '0+0x40'}
+  - {series: 'etcd_operator_leader{namespace="good"}', values: '1+0x40'}
+  - {series: 'etcd_operator_backups_attempt_total{namespace="bad"}', values: '0+1x40'}
+  - {series: 'etcd_operator_backups_attempt_total{namespace="good"}', values: '0+1x40'}
+  - {series: 'etcd_operator_backups_success_total{namespace="bad"}', values: '0+0x40'}
+  - {series: 'etcd_operator_backups_success_total{namespace="good"}', values: '0+1x40'}
+  promql_expr_test:
+  - expr: count by (namespace) (ALERTS{alertstate="firing"})
+    eval_time: 30m
+    exp_samples:
+    - {labels: '{namespace="bad"}', value: 12}
