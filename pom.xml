@@ -24,6 +24,7 @@
     <module>bundles/lib.xodus</module>
     <module>bundles/lib.log</module>
     <module>bundles/env</module>
+    <module>bundles/gocompat</module>
     <module>bundles/settings</module>
     <module>bundles/raft</module>
     <module>bundles/wal</module>
@@ -86,6 +87,7 @@
 
     <!-- libraries -->
     <grpc.version>1.83.1</grpc.version>
+    <jna.version>5.18.1</jna.version>
     <perfmark.version>0.27.0</perfmark.version>
     <protobuf.version>4.36.2</protobuf.version>
     <netty.version>4.2.20.Final</netty.version>

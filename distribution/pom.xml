@@ -17,7 +17,6 @@
     <quoin.features>quoin</quoin.features>
     <!-- What "etcd -version" prints as Git SHA; a release build sets it. -->
     <quoin.revision/>
-    <jna.version>5.18.1</jna.version>
     <skipTests>false</skipTests>
   </properties>
 

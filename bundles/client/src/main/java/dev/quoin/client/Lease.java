@@ -33,6 +33,8 @@ public final class Lease implements AutoCloseable {
     private final Set<Runnable> endActions = ConcurrentHashMap.newKeySet();
     private volatile Duration ttl = Duration.ZERO;
     private volatile long expiry;
+    private volatile boolean acknowledged;
+    private volatile @Nullable Throwable lastFailure;
     private volatile @Nullable Future<?> expiryCheck;
     private volatile @Nullable Future<?> renewal;
 
@@ -95,6 +97,8 @@ public final class Lease implements AutoCloseable {
     }
 
     private void acknowledged(long sent, Duration granted) {
+        acknowledged = true;
+        lastFailure = null;
         extend(sent, granted);
         renewal = transport.schedule(this::renew, sent + granted.toNanos() / RENEWALS_PER_TTL - System.nanoTime());
     }
@@ -106,7 +110,9 @@ public final class Lease implements AutoCloseable {
         expiryCheck = transport.schedule(
                 () -> transport.callback(() -> {
                     if (!isAlive()) {
-                        lose(Status.DEADLINE_EXCEEDED.withDescription("the lease could not be renewed in time"));
+                        lose(Status.DEADLINE_EXCEEDED
+                                .withDescription("the lease could not be renewed in time")
+                                .withCause(lastFailure));
                     }
                 }),
                 expiry - System.nanoTime());
@@ -140,7 +146,12 @@ public final class Lease implements AutoCloseable {
     }
 
     private void retryOrLose(Status status) {
-        if (status.getCode() == Status.Code.PERMISSION_DENIED || status.getCode() == Status.Code.NOT_FOUND) {
+        lastFailure = status.asRuntimeException();
+        // A wrong password ends a lease only before its first renewal. Later it may be set back in time.
+        boolean loginFailed = status.getCode() == Status.Code.INVALID_ARGUMENT && !acknowledged;
+        if (loginFailed
+                || status.getCode() == Status.Code.PERMISSION_DENIED
+                || status.getCode() == Status.Code.NOT_FOUND) {
             lose(status);
         } else {
             renewal = transport.schedule(this::renew, RETRY_NANOS);

@@ -219,6 +219,27 @@ class CommandsTest {
     }
 
     @Test
+    void takesWhatEtcdctlTakesOfVariables() {
+        assertThat(run("version --endpoints " + source.url()).result()).startsWith("etcdctl version: ");
+        Run sloppy = new Run(
+                Map.of("ETCDCTL_ENDPOINTS", '"' + source.url() + '"', "ETCDCTL_DIAL_TIMEOUT", "3", "ETCDCTL_HEX", "yes"),
+                InputStream.nullInputStream(),
+                List.of("put", "sloppy", "1", "--command-timeout=1m"));
+        assertThat(sloppy.result()).isEqualTo("OK\n");
+        assertThat(sloppy.err()).contains("ETCDCTL_DIAL_TIMEOUT", "ETCDCTL_HEX");
+    }
+
+    @Test
+    void theVersionFlagPrintsAVersionOrFails() {
+        Run v3 = run("--version");
+        assertThat(v3.code()).isOne();
+        assertThat(v3.err()).contains("unknown flag: --version");
+        assertThat(new Run(Map.of("ETCDCTL_API", "2"), InputStream.nullInputStream(), List.of("--no-sync", "--version"))
+                        .result())
+                .startsWith("etcdctl version: ");
+    }
+
+    @Test
     void findsEndpointsInSrvRecords() throws Exception {
         try (DatagramSocket dns = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             System.setProperty(Context.PROVIDER_URL, "dns://127.0.0.1:" + dns.getLocalPort());

@@ -1,8 +1,8 @@
 package dev.quoin.settings;
 
+import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.flags.Quoted;
 import dev.quoin.settings.flags.Flag;
-import dev.quoin.settings.flags.FlagValueException;
-import dev.quoin.settings.flags.Quoted;
 import dev.quoin.settings.flags.Settings;
 import dev.quoin.settings.flags.Spellings;
 import java.lang.reflect.Array;

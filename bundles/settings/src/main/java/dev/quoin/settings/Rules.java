@@ -1,8 +1,8 @@
 package dev.quoin.settings;
 
+import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.flags.Quoted;
 import dev.quoin.settings.flags.Constraints;
-import dev.quoin.settings.flags.FlagValueException;
-import dev.quoin.settings.flags.Quoted;
 import dev.quoin.settings.flags.Settings;
 import java.io.File;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package dev.quoin.launcher.flags;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.lib.log.LogLevel;
 import dev.quoin.settings.flags.Constraints;
-import dev.quoin.settings.flags.FlagValueException;
-import dev.quoin.settings.flags.Quoted;
+import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.flags.Quoted;
 import dev.quoin.settings.flags.Settings;
 import java.util.List;
 

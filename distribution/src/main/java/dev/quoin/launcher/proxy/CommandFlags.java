@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.settings.flags.CommandFlag;
-import dev.quoin.settings.flags.FlagValueException;
+import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.settings.flags.Kind;
-import dev.quoin.settings.flags.Quoted;
+import dev.quoin.gocompat.flags.Quoted;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;

@@ -4,7 +4,7 @@ import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.lib.log.LineForm;
 import dev.quoin.lib.log.LogLevel;
 import dev.quoin.lib.log.LogSettings;
-import dev.quoin.settings.flags.Quoted;
+import dev.quoin.gocompat.flags.Quoted;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;

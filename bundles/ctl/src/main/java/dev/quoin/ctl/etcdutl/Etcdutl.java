@@ -56,11 +56,23 @@ public final class Etcdutl implements Runnable {
     }
 
     public static void main(String[] arguments) {
-        System.exit(commandLine(System.getenv()).execute(arguments));
+        System.exit(execute(commandLine(System.getenv()), arguments));
+    }
+
+    static int execute(CommandLine parser, String... arguments) {
+        try {
+            return parser.execute(CobraSyntax.normalize(parser.getCommandSpec(), List.of(arguments)));
+        } catch (CommandException e) {
+            parser.getErr().println("Error: " + e.getMessage() + "; see etcdutl --help");
+            parser.getErr().flush();
+            return OfflineCommand.ERROR;
+        }
     }
 
     static CommandLine commandLine(Map<String, String> environment) {
-        return Commands.parser(new Etcdutl(environment));
+        return Commands.parser(new Etcdutl(environment))
+                .setAllowOptionsAsOptionParameters(true)
+                .setAllowSubcommandsAsOptionParameters(true);
     }
 
     @Override

@@ -272,7 +272,7 @@ class BesideEtcdTest {
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output, true);
         int status =
-                Etcdutl.commandLine(environment).setOut(writer).setErr(writer).execute(line.split(" ", -1));
+                Etcdutl.execute(Etcdutl.commandLine(environment).setOut(writer).setErr(writer), line.split(" ", -1));
         return new Etcdctl.Output(status, output.toString());
     }
 }

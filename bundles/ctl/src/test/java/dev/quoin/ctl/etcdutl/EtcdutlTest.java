@@ -18,7 +18,7 @@ class EtcdutlTest {
         "--help, 0, write-back",
         "write-back --help, 0, --target-version",
         "rebuild -h, 0, --endpoints",
-        "nonsense, 2, nonsense",
+        "nonsense, 1, nonsense",
         "version, 0, 'API version: 3.5'",
         "snapshot status, 128, exactly one argument",
         "snapshot status -w protobuf DIR/x, 4, not supported",
@@ -47,7 +47,7 @@ class EtcdutlTest {
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output, true);
         String[] arguments = line.replace("DIR", directory.toString()).split(" ");
-        assertThat(Etcdutl.commandLine(Map.of()).setOut(writer).setErr(writer).execute(arguments))
+        assertThat(Etcdutl.execute(Etcdutl.commandLine(Map.of()).setOut(writer).setErr(writer), arguments))
                 .isEqualTo(status);
         assertThat(output.toString()).contains(text).doesNotContain("\tat ");
     }

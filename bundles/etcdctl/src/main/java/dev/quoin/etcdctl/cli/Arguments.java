@@ -1,8 +1,12 @@
 package dev.quoin.etcdctl.cli;
 
+import dev.quoin.gocompat.flags.FlagSet;
+import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.flags.GoDuration;
+import dev.quoin.gocompat.flags.GoNumbers;
+import dev.quoin.gocompat.flags.ParsedLine;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,64 +14,37 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.PositionalParamSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParseResult;
 
 /** A parsed command line. */
 public final class Arguments {
     private final Map<String, Option> options = new HashMap<>();
     private final Map<String, List<String>> given = new LinkedHashMap<>();
-    private final List<String> positional = new ArrayList<>();
-    private int separator = -1;
+    private final List<String> positional;
+    private final int separator;
 
-    private Arguments() {}
-
-    /** Parses with picocli. Options may stand anywhere before a {@code --}. */
-    public static Arguments parse(List<Option> known, List<String> words) {
-        Arguments parsed = new Arguments();
-        int dashes = words.indexOf("--");
-        ParseResult result;
-        try {
-            result = parser("etcdctl", known)
-                    .parseArgs(
-                            words.subList(0, dashes < 0 ? words.size() : dashes).toArray(new String[0]));
-        } catch (ParameterException e) {
-            throw e.getCause() instanceof Exit exit ? exit : Exit.error(Exit.ERROR, e.getMessage() + "; see --help");
-        }
+    Arguments(List<Option> known, ParsedLine line) {
         for (Option option : known) {
-            parsed.options.put(option.name(), option);
-            OptionSpec matched = result.matchedOption(option.names().get(0));
-            if (matched != null) {
-                List<String> values = matched.stringValues();
-                parsed.given.put(
-                        option.name(), option.isSwitch() && values.isEmpty() ? List.of("true") : List.copyOf(values));
+            options.put(option.name(), option);
+            List<String> values = line.values().get(option.names().get(0));
+            if (values != null) {
+                given.put(option.name(), values);
             }
         }
-        parsed.positional.addAll(result.matchedPositionalValue(0, List.<String>of()));
-        if (dashes >= 0) {
-            parsed.separator = parsed.positional.size();
-            parsed.positional.addAll(words.subList(dashes + 1, words.size()));
-        }
-        return parsed;
+        positional = line.arguments();
+        separator = line.separator();
     }
 
-    static CommandLine parser(String name, List<Option> known) {
-        CommandSpec spec = CommandSpec.create().name(name).interpolateVariables(false);
-        known.forEach(option -> spec.addOption(option.spec()));
-        spec.addPositional(PositionalParamSpec.builder()
-                .index("0..*")
-                .type(List.class)
-                .auxiliaryTypes(String.class)
-                .hidden(true)
-                .build());
-        return new CommandLine(spec)
-                .setExpandAtFiles(false)
-                .setOverwrittenOptionsAllowed(true)
-                .setAllowOptionsAsOptionParameters(true);
+    /** Parses by the grammar of the v3 commands. Options may stand anywhere before a {@code --}. */
+    public static Arguments parse(List<Option> known, List<String> words) {
+        try {
+            return new Arguments(known, ParsedLine.posix(new FlagSet(Option.flags(known)), words));
+        } catch (FlagValueException e) {
+            throw usageError(e);
+        }
+    }
+
+    static Exit usageError(FlagValueException refusal) {
+        return Exit.error(Exit.ERROR, refusal.getMessage() + "; see --help");
     }
 
     /** All arguments that are no options, those behind {@code --} included. */
@@ -105,32 +82,36 @@ public final class Arguments {
                 : values.get(values.size() - 1);
     }
 
-    /** The values of all repetitions, split at commas. */
+    /** The values of all repetitions, split at commas. As in CSV, an element may stand in double quotes. */
     public List<String> list(String name) {
         return Stream.of(String.join(",", given.getOrDefault(name, List.of(text(name))))
                         .split(",", -1))
-                .map(String::strip)
+                .map(element -> element.strip().replaceAll("^\"|\"$", "").strip())
                 .filter(element -> !element.isEmpty())
                 .toList();
     }
 
     public boolean on(String name) {
-        return Option.bool(text(name));
+        try {
+            return GoNumbers.bool(text(name));
+        } catch (FlagValueException e) {
+            throw invalid(name, "expected true or false");
+        }
     }
 
     public long number(String name) {
         try {
-            return Long.decode(text(name));
-        } catch (NumberFormatException e) {
+            return GoNumbers.integer(text(name));
+        } catch (FlagValueException e) {
             throw invalid(name, "not a whole number");
         }
     }
 
     public Duration duration(String name) {
         try {
-            return GoText.duration(text(name));
-        } catch (IllegalArgumentException e) {
-            throw invalid(name, String.valueOf(e.getMessage()));
+            return Duration.ofNanos(Math.max(0, GoDuration.nanos(text(name)).longValue()));
+        } catch (FlagValueException e) {
+            throw invalid(name, "not a duration such as 5s or 1m30s");
         }
     }
 

@@ -2,6 +2,7 @@ package dev.quoin.etcdctl.cli;
 
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * A row of a command table.
@@ -14,6 +15,13 @@ public record Command<C>(String name, String synopsis, String help, Consumer<C> 
 
     public Command(String name, String synopsis, String help, Consumer<C> action, Option... options) {
         this(name, synopsis, help, action, List.of(options));
+    }
+
+    /** How many arguments the synopsis names. */
+    int namedArguments() {
+        return (int) Stream.of(synopsis.split(" ", -1))
+                .filter(word -> !word.isEmpty() && !word.equals("[...]"))
+                .count();
     }
 
     /** Whether the synopsis allows this many arguments. */

@@ -1,63 +1,87 @@
 package dev.quoin.etcdctl.cli;
 
+import dev.quoin.gocompat.flags.CommandTree;
+import dev.quoin.gocompat.flags.FlagSet;
+import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.flags.ParsedLine;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
-/** Finds the command in a command line, and prints help. Only that command's options are handed to the parser. */
-public record CommandTable<C>(List<Option> globals, List<Command<C>> commands) {
+/** Finds the command in a command line, parses its options, and prints help. */
+public record CommandTable<C>(Grammar grammar, List<Option> globals, List<Command<C>> commands) {
+    private static final Option HELP = Option.flag("help,h", "Print help.");
+    private static final Option VERSION = Option.flag("version,v", "Print the version.");
+
+    /** etcd's two tools are built on different libraries. */
+    public enum Grammar {
+        V3,
+        V2
+    }
 
     /** A command, and the command line without its name. */
     public record Match<C>(Command<C> command, Arguments arguments) {}
 
     /**
-     * As in etcdctl, a unique prefix stands for a command's name.
+     * Parses a command line.
      *
      * @param unknown the error for a word that is no command
-     * @return null where help was printed instead
+     * @return null where help or the version was printed instead
      */
     public @Nullable Match<C> match(List<String> line, Terminal terminal, Function<String, Exit> unknown) {
-        List<String> rest = new ArrayList<>(line);
-        boolean help = rest.subList(0, rest.contains("--") ? rest.indexOf("--") : rest.size())
-                .removeIf(word -> word.equals("-h") || word.equals("--help"));
-        String name = "";
-        for (int at = nextWord(rest); at >= 0 && find(name) == null; at = nextWord(rest)) {
-            String word = rest.remove(at);
-            if (name.isEmpty() && word.equals("help")) {
-                help = true;
-                continue;
-            }
-            List<String> candidates = children(name).stream()
-                    .filter(child -> child.startsWith(word))
-                    .toList();
-            if (!candidates.contains(word) && (candidates.size() != 1 || word.isEmpty())) {
-                throw unknown.apply((name + " " + word).strip());
-            }
-            name = (name + " " + (candidates.contains(word) ? word : candidates.get(0))).strip();
+        CommandTree.Found found = tree().find(line);
+        boolean help = found.name().equals("help");
+        if (help) {
+            found = tree().find(found.rest());
         }
-        Command<C> command = find(name);
-        if (help || command == null) {
-            terminal.write(Utf8.bytes(help(name, command)));
+        if (found.unknown() != null && !(help && found.name().isEmpty())) {
+            throw unknown.apply((found.name() + " " + found.unknown()).strip());
+        }
+        Command<C> command = find(found.name());
+        Arguments arguments = parse(command, found.rest());
+        if (grammar == Grammar.V2 && arguments.on("version")) {
+            terminal.println("etcdctl version: " + terminal.version() + "\nAPI version: 2");
             return null;
         }
-        return new Match<>(command, Arguments.parse(options(command), rest));
+        if (help || command == null || arguments.on("help")) {
+            terminal.write(Utf8.bytes(help(found.name().equals("help") ? "" : found.name(), command)));
+            return null;
+        }
+        return new Match<>(command, arguments);
     }
 
-    /** The index of the first word that is neither an option nor a global option's value, or -1. */
-    int nextWord(List<String> words) {
-        for (int i = 0; i < words.size() && !words.get(i).equals("--"); i++) {
-            String word = words.get(i);
-            if (!word.startsWith("-")) {
-                return i;
-            }
-            for (Option option : globals) {
-                if (!option.isSwitch() && option.names().contains(word)) {
-                    i++;
-                }
-            }
+    /** The commands, and {@code help}. */
+    public CommandTree tree() {
+        Map<String, List<FlagSet.Flag>> flags = new LinkedHashMap<>();
+        commands.forEach(command -> flags.put(command.name(), Option.flags(command.options())));
+        flags.put("help", List.of());
+        return new CommandTree(Option.flags(options(null)), flags);
+    }
+
+    /** Parses the words around a command's name. */
+    public Arguments parse(@Nullable Command<C> command, List<String> words) {
+        List<Option> all = options(command);
+        if (grammar == Grammar.V3) {
+            return Arguments.parse(all, words);
         }
-        return -1;
+        List<Option> own = new ArrayList<>(command == null ? List.of() : command.options());
+        own.add(HELP);
+        try {
+            return new Arguments(
+                    all,
+                    ParsedLine.goStyle(
+                            new FlagSet(Option.flags(all)),
+                            new FlagSet(Option.flags(own)),
+                            command == null ? 0 : command.namedArguments(),
+                            words));
+        } catch (FlagValueException e) {
+            throw Arguments.usageError(e);
+        }
     }
 
     public @Nullable Command<C> find(String name) {
@@ -69,19 +93,13 @@ public record CommandTable<C>(List<Option> globals, List<Command<C>> commands) {
         return null;
     }
 
-    /** The words that may follow a group's name, or that may come first where it is empty. */
-    List<String> children(String group) {
-        String prefix = group.isEmpty() ? "" : group + " ";
-        return commands.stream()
-                .filter(command -> command.name().startsWith(prefix))
-                .map(command -> command.name().substring(prefix.length()).split(" ", -1)[0])
-                .distinct()
-                .toList();
-    }
-
     List<Option> options(@Nullable Command<C> command) {
         List<Option> all = new ArrayList<>(command == null ? List.of() : command.options());
         all.addAll(globals);
+        all.add(HELP);
+        if (grammar == Grammar.V2) {
+            all.add(VERSION);
+        }
         return all;
     }
 
@@ -98,11 +116,15 @@ public record CommandTable<C>(List<Option> globals, List<Command<C>> commands) {
         if (command != null && !command.options().isEmpty()) {
             text.append("\nOptions:\n").append(describe(command.options()));
         }
-        return text.append("\nGlobal options:\n").append(describe(globals)).toString();
+        return text.append("\nGlobal options:\n")
+                .append(describe(options(null)))
+                .toString();
     }
 
     private static String describe(List<Option> options) {
-        return Arguments.parser("etcdctl", options)
+        CommandSpec spec = CommandSpec.create().interpolateVariables(false);
+        options.forEach(option -> spec.addOption(option.spec()));
+        return new CommandLine(spec)
                 .setUsageHelpWidth(110)
                 .setUsageHelpLongOptionsMaxWidth(40)
                 .getHelp()

@@ -1,6 +1,6 @@
 package dev.quoin.etcdctl.cli;
 
-import java.util.ArrayList;
+import dev.quoin.gocompat.flags.CommandTree;
 import java.util.List;
 import java.util.function.BiFunction;
 
@@ -55,21 +55,17 @@ public final class Completion {
     public static <C> List<String> candidates(
             CommandTable<C> table, List<String> words, BiFunction<Arguments, String, List<String>> keys) {
         String typed = words.isEmpty() ? "" : words.get(words.size() - 1);
-        List<String> rest = new ArrayList<>(words.subList(0, Math.max(0, words.size() - 1)));
-        String name = "";
-        for (int at = table.nextWord(rest); at >= 0 && table.find(name) == null; at = table.nextWord(rest)) {
-            name = (name + " " + rest.remove(at)).strip();
-        }
-        Command<C> command = table.find(name);
+        CommandTree.Found found = table.tree().find(words.subList(0, Math.max(0, words.size() - 1)));
+        Command<C> command = table.find(found.name());
         List<String> all = List.of();
         if (typed.startsWith("-")) {
             all = table.options(command).stream()
                     .map(option -> option.names().get(0))
                     .toList();
         } else if (command == null) {
-            all = table.children(name);
+            all = found.unknown() == null ? table.tree().children(found.name()) : List.of();
         } else if (command.synopsis().matches("\\[?KEY.*")) {
-            Arguments arguments = Arguments.parse(table.options(command), rest);
+            Arguments arguments = table.parse(command, found.rest());
             all = arguments.count() == 0 ? keys.apply(arguments, typed) : List.of();
         }
         return all.stream().filter(candidate -> candidate.startsWith(typed)).toList();

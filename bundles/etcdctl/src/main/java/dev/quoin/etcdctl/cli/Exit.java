@@ -14,6 +14,7 @@ public final class Exit extends RuntimeException {
     private final int code;
     private final String reason;
     private String hint = "";
+    private String detail = "";
 
     private Exit(int code, String prefix, String reason) {
         super(prefix + reason, null, false, false);
@@ -39,6 +40,31 @@ public final class Exit extends RuntimeException {
     public Exit withHint(String advice) {
         hint = advice;
         return this;
+    }
+
+    /** Adds what went wrong underneath, where etcdctl's own message hides it. It is always shown, on a line before. */
+    public Exit withDetail(String cause) {
+        detail = cause;
+        return this;
+    }
+
+    /** The same failure with another code and reason. */
+    public Exit reworded(int otherCode, String otherReason) {
+        return error(otherCode, otherReason).withHint(hint).withDetail(detail);
+    }
+
+    /** The same failure as a text without {@code Error:}. */
+    public Exit asPlain(String text) {
+        return plain(code, text).withHint(hint).withDetail(detail);
+    }
+
+    public String detail() {
+        return detail;
+    }
+
+    /** The detail, or the reason where there is none. */
+    public String explanation() {
+        return detail.isEmpty() ? reason : detail;
     }
 
     public int code() {

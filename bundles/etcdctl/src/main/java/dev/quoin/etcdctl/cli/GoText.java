@@ -1,7 +1,6 @@
 package dev.quoin.etcdctl.cli;
 
 import java.math.BigDecimal;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +19,6 @@ public final class GoText {
     private static final Pattern ESCAPE = Pattern.compile(
             "\\\\(?:x(\\p{XDigit}{2})|([0-3][0-7]{2})|u(\\p{XDigit}{4})|U(00(?:0\\p{XDigit}|10)\\p{XDigit}{4})|(.))");
     private static final Pattern WORD = Pattern.compile(QUOTED + "|'[^']*'|[^'\"\\s]\\S*");
-    private static final Pattern DURATION_PART = Pattern.compile("(\\d+\\.?\\d*|\\.\\d+)(ns|us|µs|ms|s|m|h)");
 
     private GoText() {}
 
@@ -83,31 +81,6 @@ public final class GoText {
                     default -> word;
                 })
                 .toList();
-    }
-
-    /** Reads {@code 1m30s}; throws {@link IllegalArgumentException} for anything else. */
-    public static Duration duration(String text) {
-        BigDecimal nanos = BigDecimal.ZERO;
-        Matcher part = DURATION_PART.matcher(text);
-        int end = 0;
-        while (part.region(end, text.length()).lookingAt()) {
-            long unit =
-                    switch (part.group(2)) {
-                        case "h" -> 3_600_000_000_000L;
-                        case "m" -> 60_000_000_000L;
-                        case "s" -> 1_000_000_000L;
-                        case "ms" -> 1_000_000L;
-                        case "ns" -> 1L;
-                        default -> 1_000L;
-                    };
-            nanos = nanos.add(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(unit)));
-            end = part.end();
-        }
-        if (!text.equals("0")
-                && (end == 0 || end < text.length() || nanos.toBigInteger().bitLength() > 63)) {
-            throw new IllegalArgumentException("not a duration such as 5s or 1m30s");
-        }
-        return Duration.ofNanos(nanos.longValue());
     }
 
     /** Prints a duration, such as {@code 1.25ms} or {@code 1m0.5s}. */

@@ -1,5 +1,6 @@
 package dev.quoin.etcdctl.cli;
 
+import dev.quoin.gocompat.flags.FlagSet;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Model.OptionSpec;
@@ -42,17 +43,16 @@ public record Option(List<String> names, boolean isSwitch, String fallback, Stri
         OptionSpec.Builder spec = OptionSpec.builder(names.toArray(new String[0]))
                 .description(help + (fallback.matches("|0|false") ? "" : " Default: " + fallback + "."));
         if (isSwitch) {
-            spec.type(boolean.class).converters(Option::bool);
+            spec.type(boolean.class);
         } else {
             spec.type(String.class).paramLabel("VALUE");
         }
         return spec.build();
     }
 
-    static boolean bool(String text) {
-        if (!text.matches("1|t|T|true|True|TRUE|0|f|F|false|False|FALSE")) {
-            throw Exit.error(Exit.ERROR, "invalid argument " + GoText.quote(text) + ": expected true or false");
-        }
-        return "1tT".indexOf(text.charAt(0)) >= 0;
+    static List<FlagSet.Flag> flags(List<Option> options) {
+        return options.stream()
+                .map(option -> new FlagSet.Flag(option.names, option.isSwitch))
+                .toList();
     }
 }

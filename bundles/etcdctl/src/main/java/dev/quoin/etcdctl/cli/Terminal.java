@@ -231,24 +231,8 @@ public final class Terminal {
     /** Runs a program with more variables and this terminal's output, and returns its exit code. */
     public int execute(List<String> command, Map<String, String> more) {
         flush();
-        ProcessBuilder builder = new ProcessBuilder(command);
-        Map<String, String> environment = builder.environment();
-        // The script sets a locale for the JVM alone.
-        String locale = environment.remove("QUOIN_LC_ALL");
-        if (locale != null) {
-            environment.compute("LC_ALL", (name, value) -> locale.isEmpty() ? null : locale);
-        }
-        environment.remove("QUOIN_TERMINAL");
         try {
-            environment.putAll(more);
-            Process child = (process
-                            ? builder.redirectOutput(ProcessBuilder.Redirect.INHERIT)
-                                    .redirectError(ProcessBuilder.Redirect.INHERIT)
-                            : builder.redirectErrorStream(true))
-                    .start();
-            child.getOutputStream().close();
-            write(ByteString.readFrom(child.getInputStream()));
-            return child.onExit().join().exitValue();
+            return Program.run(this, command, more);
         } catch (IOException | IllegalArgumentException e) {
             throw Exit.error(Exit.ERROR, "exec: " + e.getMessage());
         }

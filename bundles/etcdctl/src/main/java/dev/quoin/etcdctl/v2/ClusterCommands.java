@@ -94,7 +94,7 @@ final class ClusterCommands {
             members = members(client);
         } catch (Exit e) {
             client.terminal.println("cluster may be unhealthy: failed to list members");
-            throw Exit.error(V2Client.SERVER_ERROR, e.reason()).withHint(e.hint());
+            throw e.reworded(V2Client.SERVER_ERROR, e.reason());
         }
         client.terminal.untilInterrupted(() -> {
             while (true) {

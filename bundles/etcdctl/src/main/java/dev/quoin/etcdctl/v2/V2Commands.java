@@ -38,11 +38,7 @@ public final class V2Commands {
                 "SHELL",
                 "Print the completion script for bash, zsh, fish or powershell.",
                 client -> terminal.println(Completion.script(client.arguments.get(0)))));
-        if (line.equals(List.of("--version")) || line.equals(List.of("-v"))) {
-            terminal.println("etcdctl version: " + terminal.version() + "\nAPI version: 2");
-            return;
-        }
-        CommandTable<V2Client> table = new CommandTable<>(V2Client.OPTIONS, commands);
+        CommandTable<V2Client> table = new CommandTable<>(CommandTable.Grammar.V2, V2Client.OPTIONS, commands);
         if (line.indexOf(Completion.COMMAND) == 0) {
             Completion.candidates(
                             table,
@@ -52,7 +48,7 @@ public final class V2Commands {
             return;
         }
         CommandTable.Match<V2Client> match = table.match(
-                withTwoDashes(line),
+                line,
                 terminal,
                 name -> Exit.plain(3, "No help topic for '" + name + "'")
                         .withHint(V3_NAMES.contains(name) ? "that is a command of the v3 API; set ETCDCTL_API=3" : ""));
@@ -66,16 +62,5 @@ public final class V2Commands {
                     " wrong number of arguments; usage: etcdctl " + command.name() + " " + command.synopsis());
         }
         command.action().accept(new V2Client(match.arguments(), terminal));
-    }
-
-    /** The v2 tool takes long options with one dash too. */
-    private static List<String> withTwoDashes(List<String> line) {
-        List<String> words = new ArrayList<>(line);
-        for (int i = 0; i < words.size() && !words.get(i).equals("--"); i++) {
-            if (words.get(i).matches("(?s)-[a-z][a-z0-9-]+(=.*)?")) {
-                words.set(i, "-" + words.get(i));
-            }
-        }
-        return words;
     }
 }

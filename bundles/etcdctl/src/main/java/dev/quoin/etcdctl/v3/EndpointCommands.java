@@ -215,11 +215,7 @@ final class EndpointCommands {
                 if (e.code() != Exit.ERROR) {
                     throw e;
                 }
-                session.terminal.report(Exit.plain(
-                                Exit.ERROR,
-                                "Failed to get the " + what + " of endpoint " + endpoints.get(i) + " (" + e.reason()
-                                        + ")")
-                        .withHint(e.hint()));
+                session.terminal.report(e.asPlain("Failed to get the " + what + " of endpoint " + endpoints.get(i) + " (" + e.reason() + ")"));
             }
         }
         return answers;

@@ -157,13 +157,19 @@ final class LeaseCommands {
             }
         })) {
             session.await(CompletableFuture.anyOf(printed, lease.done().handle((nothing, failure) -> {
-                if (once && failure != null) {
-                    boolean gone = Status.fromThrowable(failure).getCode() == Status.Code.NOT_FOUND;
-                    throw Exit.error(
-                            Exit.BAD_CONNECTION,
-                            gone
-                                    ? "etcdserver: requested lease not found"
-                                    : session.failure(failure).reason());
+                if (failure == null) {
+                    return true;
+                }
+                boolean gone = Status.fromThrowable(failure).getCode() == Status.Code.NOT_FOUND;
+                if (once && gone) {
+                    throw Exit.error(Exit.BAD_CONNECTION, "etcdserver: requested lease not found");
+                }
+                if (!gone) {
+                    Exit exit = session.failure(failure);
+                    if (once || exit.code() == Exit.BAD_CONNECTION) {
+                        throw exit.reworded(Exit.BAD_CONNECTION, exit.reason());
+                    }
+                    session.terminal.warn("Warning: the lease is no longer renewed: " + exit.explanation());
                 }
                 return true;
             })));
@@ -203,7 +209,7 @@ final class LeaseCommands {
             return call.get();
         } catch (Exit e) {
             throw e.code() == Exit.ERROR
-                    ? Exit.error(code, template.replace("%s", e.reason())).withHint(e.hint())
+                    ? e.reworded(code, template.replace("%s", e.reason()))
                     : e;
         }
     }

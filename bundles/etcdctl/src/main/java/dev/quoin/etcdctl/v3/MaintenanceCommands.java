@@ -115,11 +115,10 @@ final class MaintenanceCommands {
                 session.println("Finished defragmenting " + member + took);
                 session.terminal.flush();
             } catch (Exit e) {
-                session.terminal.report(Exit.plain(
-                                Exit.ERROR,
-                                "Failed to defragment " + member + (took.isEmpty() ? "" : took + ".") + " ("
-                                        + e.reason() + ")")
-                        .withHint(e.hint()));
+                if (e.code() == Exit.BAD_CONNECTION) {
+                    throw e;
+                }
+                session.terminal.report(e.asPlain("Failed to defragment " + member + (took.isEmpty() ? "" : took + ".") + " (" + e.reason() + ")"));
                 failed = true;
             }
         }

@@ -58,6 +58,7 @@ final class Session implements AutoCloseable {
     private final List<Client> opened = new ArrayList<>();
     private @Nullable List<String> endpoints;
     private @Nullable Client client;
+    private @Nullable String shadowed;
 
     Session(Arguments arguments, Terminal terminal) {
         this.arguments = arguments;
@@ -68,19 +69,30 @@ final class Session implements AutoCloseable {
         this.level = terminal.level();
     }
 
-    /** {@code ETCDCTL_NAME} stands for {@code --name}; both together are an error. */
+    /** {@code ETCDCTL_NAME} stands for {@code --name}. From 3.4 on, both together are an error for a command that connects. */
     void takeVariable(String option) {
         String variable = "ETCDCTL_" + option.toUpperCase(Locale.ROOT).replace('-', '_');
         if (terminal.variable(variable).isEmpty()) {
             return;
         }
         if (arguments.has(option)) {
-            throw Exit.error(
-                    Exit.ERROR,
-                    "conflicting environment variable " + GoText.quote(variable)
-                            + " is shadowed by corresponding command-line flag (either unset environment variable or disable flag)");
+            shadowed = variable;
+            return;
         }
+        String fallback = arguments.text(option);
         arguments.set(option, terminal.variable(variable));
+        boolean isSwitch = fallback.matches("true|false");
+        try {
+            if (isSwitch) {
+                arguments.on(option);
+            } else if (fallback.matches("\\d+s")) {
+                arguments.duration(option);
+            }
+        } catch (Exit invalid) {
+            // etcdctl goes on too.
+            terminal.warn("Warning: " + variable + ": " + invalid.reason());
+            arguments.set(option, isSwitch ? "false" : fallback);
+        }
     }
 
     synchronized List<String> endpoints() {
@@ -102,9 +114,13 @@ final class Session implements AutoCloseable {
         if (!arguments.on("cluster")) {
             return endpoints();
         }
-        return call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance()).getMembersList().stream()
+        try {
+            return call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance()).getMembersList().stream()
                 .flatMap(member -> member.getClientURLsList().stream())
                 .toList();
+        } catch (Exit e) {
+            throw e.code() == Exit.BAD_CONNECTION ? e.reworded(Exit.ERROR, e.reason()) : e;
+        }
     }
 
     synchronized Client client() {
@@ -116,6 +132,12 @@ final class Session implements AutoCloseable {
 
     /** @param prefix of the TLS and user options to go by: empty, or {@code dest-} */
     synchronized Client connect(List<String> urls, String prefix) {
+        if (shadowed != null && level >= 4) {
+            throw Exit.error(
+                    Exit.ERROR,
+                    "conflicting environment variable " + GoText.quote(shadowed)
+                            + " is shadowed by corresponding command-line flag (either unset environment variable or disable flag)");
+        }
         if (arguments.on("debug")) {
             terminal.warn("connecting to " + urls + " with --command-timeout=" + arguments.text("command-timeout"));
         }

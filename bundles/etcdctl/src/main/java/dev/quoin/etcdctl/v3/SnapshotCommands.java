@@ -49,7 +49,8 @@ final class SnapshotCommands {
                 Option.value("initial-advertise-peer-urls", "http://localhost:2380", "The member's peer URLs."),
                 Option.flag("skip-hash-check", "Accept a database file that was copied from a data directory."),
                 Option.value("bump-revision", "0", "Raise the revision by this much."),
-                Option.flag("mark-compacted", "Mark the raised revision as compacted."));
+                Option.flag("mark-compacted", "Mark the raised revision as compacted."),
+                Option.value("initial-memory-map-size", "0", "Ignored: it tunes etcd's database."));
         List<Option> migrate = List.of(
                 dataDir,
                 walDir,
@@ -107,7 +108,7 @@ final class SnapshotCommands {
             throw Exit.error(Exit.INTERRUPTED, "could not write " + part + " (" + e + ")");
         } catch (StatusRuntimeException e) {
             Exit failure = session.failure(e);
-            throw Exit.error(Exit.INTERRUPTED, failure.reason()).withHint(failure.hint());
+            throw failure.reworded(Exit.INTERRUPTED, failure.reason());
         }
         session.println("Snapshot saved at " + session.arguments.get(0));
         if (session.level >= 6 && !version.isEmpty()) {

@@ -2,27 +2,31 @@ package dev.quoin.etcdctl.v3;
 
 import dev.quoin.etcdctl.cli.Arguments;
 import dev.quoin.etcdctl.cli.Command;
+import dev.quoin.etcdctl.cli.CommandTable;
 import dev.quoin.etcdctl.cli.Exit;
 import dev.quoin.etcdctl.cli.GoText;
 import dev.quoin.etcdctl.cli.Option;
 import dev.quoin.etcdctl.cli.Utf8;
+import dev.quoin.gocompat.flags.CommandTree;
 import dev.quoin.rpc.etcdserverpb.Compare;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** {@code txn}: comparisons, the requests for success and those for failure, each block ended by an empty line. */
 final class TxnCommand {
-    private static final Pattern COMPARISON =
-            Pattern.compile("(\\w+)\\(\\s*(" + GoText.QUOTED + ")\\)\\s+(=|>|<|!=)\\s+(" + GoText.QUOTED + ")");
+    /** In a comparison, a string may also stand in backquotes, without escapes. */
+    private static final String STRING = "(" + GoText.QUOTED + "|`[^`]*`)";
 
-    /** Several times what a request with all its options has. The option parser takes time quadratic in this number. */
-    private static final int WORDS_MAX = 256;
+    private static final Pattern COMPARISON =
+            Pattern.compile("(\\w+)\\(\\s*" + STRING + "\\)\\s+(=|>|<|!=)\\s+" + STRING);
+
+    private static final CommandTable<Session> REQUESTS = new CommandTable<>(
+            CommandTable.Grammar.V3, List.of(), List.of(KvCommands.GET, KvCommands.PUT, KvCommands.DEL));
 
     private TxnCommand() {}
 
@@ -68,9 +72,9 @@ final class TxnCommand {
             throw Exit.error(Exit.INVALID_INPUT, "malformed comparison: " + line)
                     .withHint("write it as in: value(\"key\") = \"text\"");
         }
-        String value = GoText.unquote(parts.group(4));
+        String value = unquote(parts.group(4));
         Compare.Builder compare = Compare.newBuilder()
-                .setKey(Utf8.bytes(GoText.unquote(parts.group(2))))
+                .setKey(Utf8.bytes(unquote(parts.group(2))))
                 .setResultValue(List.of("=", ">", "<", "!=").indexOf(parts.group(3)));
         return (switch (parts.group(1)) {
                     case "ver", "version" ->
@@ -91,6 +95,10 @@ final class TxnCommand {
                 .build();
     }
 
+    private static String unquote(String string) {
+        return string.startsWith("`") ? string.substring(1, string.length() - 1) : GoText.unquote(string);
+    }
+
     private static long number(String text, int radix) {
         return KvCommands.number(text, radix, Exit.INVALID_INPUT, "number in a comparison");
     }
@@ -98,17 +106,14 @@ final class TxnCommand {
     /** Parses a line of the other blocks; throws {@link Exit} if it is malformed. */
     static RequestOp request(String line) {
         List<String> words = GoText.words(line);
-        Command<Session> command = Map.of("get", KvCommands.GET, "put", KvCommands.PUT, "del", KvCommands.DEL)
-                .get(words.size() < 2 ? "" : words.get(0));
-        if (command == null) {
+        CommandTree.Found found = REQUESTS.tree().find(words);
+        Command<Session> command = REQUESTS.find(found.name());
+        if (command == null || words.size() < 2) {
             throw Exit.error(Exit.INVALID_INPUT, "invalid txn request: " + line);
-        }
-        if (words.size() > WORDS_MAX) {
-            throw Exit.badArguments("wrong number of arguments: " + line);
         }
         Arguments arguments;
         try {
-            arguments = Arguments.parse(command.options(), words.subList(1, words.size()));
+            arguments = Arguments.parse(command.options(), found.rest());
         } catch (Exit e) {
             throw Exit.error(Exit.INVALID_INPUT, "invalid txn request: " + line).withHint(e.reason());
         }

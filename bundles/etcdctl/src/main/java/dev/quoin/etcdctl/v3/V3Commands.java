@@ -57,7 +57,7 @@ public final class V3Commands {
                 "SHELL",
                 "Print the completion script for bash, zsh, fish or powershell.",
                 session -> terminal.println(Completion.script(session.arguments.get(0)))));
-        run(new CommandTable<>(Session.OPTIONS, commands), line, terminal);
+        run(new CommandTable<>(CommandTable.Grammar.V3, Session.OPTIONS, commands), line, terminal);
     }
 
     private static void run(CommandTable<Session> table, List<String> line, Terminal terminal) {

@@ -1,5 +1,6 @@
 package dev.quoin.etcdctl.v3;
 
+import io.grpc.StatusRuntimeException;
 import dev.quoin.client.Watch;
 import dev.quoin.etcdctl.cli.Arguments;
 import dev.quoin.etcdctl.cli.Command;
@@ -125,7 +126,9 @@ final class WatchCommand {
         watches.add(watch);
         return watch.done().handle((nothing, failure) -> {
             if (failure != null && !canceled.isDone()) {
-                throw session.failure(failure);
+                Exit exit = session.failure(failure);
+                boolean byServer = failure.getCause() instanceof StatusRuntimeException && exit.code() == Exit.ERROR;
+                throw byServer ? exit.reworded(Exit.INTERRUPTED, exit.reason()) : exit;
             }
             return true;
         });

@@ -3,6 +3,8 @@ package dev.quoin.etcdctl.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.flags.GoDuration;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,8 +21,8 @@ class GoTextTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"999ns", "1.5µs", "12.345678ms", "1s", "1m0.5s", "2h0m3s"})
-    void printsTheDurationThatItRead(String text) {
-        assertThat(GoText.elapsed(GoText.duration(text).toNanos())).isEqualTo(text);
+    void printsTheDurationThatItRead(String text) throws FlagValueException {
+        assertThat(GoText.elapsed(GoDuration.nanos(text).longValue())).isEqualTo(text);
     }
 
     @ParameterizedTest

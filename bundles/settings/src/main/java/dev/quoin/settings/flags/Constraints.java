@@ -1,5 +1,7 @@
 package dev.quoin.settings.flags;
 
+import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.flags.Quoted;
 import java.util.List;
 import java.util.regex.Pattern;
 

@@ -1,5 +1,8 @@
 package dev.quoin.settings.flags;
 
+import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.flags.GoNumbers;
+import dev.quoin.gocompat.flags.Quoted;
 import java.util.Set;
 
 /** The features of etcd 3.6 and 3.7 that {@code --feature-gates} switches, and the checks that etcd makes of it. */

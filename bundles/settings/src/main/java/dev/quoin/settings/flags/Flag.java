@@ -1,5 +1,6 @@
 package dev.quoin.settings.flags;
 
+import dev.quoin.gocompat.flags.FlagValueException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -1,6 +1,9 @@
 package dev.quoin.settings.flags;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.flags.GoDuration;
+import dev.quoin.gocompat.flags.GoNumbers;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;

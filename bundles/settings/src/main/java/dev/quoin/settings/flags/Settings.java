@@ -1,5 +1,6 @@
 package dev.quoin.settings.flags;
 
+import dev.quoin.gocompat.flags.FlagValueException;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -18,6 +18,7 @@ class ShippedEtcdctlTest {
             etcdctl put "$(printf 'k\\303\\274\\377')" "$(printf '\\376')"
             etcdctl get k --prefix --hex
             etcdctl lock job -- sh -c 'echo "$LC_ALL ${ETCD_LOCK_KEY%/*}"; exit 3' 2>/dev/null || echo "exit $?"
+            etcdctl lock job -- sh -c 'printf %s "$1" | od -An -tx1 >&3; exit 4' sh "$(printf 'a\\377')" 3>&1 2>/dev/null || echo "exit $?"
             mkfifo held
             etcdctl lock job >held &
             { read -r key; read -r value; } <held
@@ -48,6 +49,8 @@ class ShippedEtcdctlTest {
                             \\xfe
                             C job
                             exit 3
+                             61 ff
+                            exit 4
                             released []
                             Snapshot saved at saved.db
                             Restored saved.db to restored

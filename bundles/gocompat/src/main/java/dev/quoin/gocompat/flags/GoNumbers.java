@@ -1,4 +1,4 @@
-package dev.quoin.settings.flags;
+package dev.quoin.gocompat.flags;
 
 import java.math.BigInteger;
 import java.util.Locale;

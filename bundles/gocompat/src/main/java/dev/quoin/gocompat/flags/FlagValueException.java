@@ -1,4 +1,4 @@
-package dev.quoin.settings.flags;
+package dev.quoin.gocompat.flags;
 
 /** A value that its flag does not take; the message is etcd's reason, without flag and value. */
 public final class FlagValueException extends Exception {

@@ -1,4 +1,4 @@
-package dev.quoin.settings.flags;
+package dev.quoin.gocompat.flags;
 
 /** Text as Go's {@code %q} prints it, as far as flags need it. */
 public final class Quoted {
