@@ -19,6 +19,12 @@
   <dependencies>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>gocompat</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>rpc</artifactId>
       <scope>compile</scope>
     </dependency>

@@ -1,6 +1,6 @@
 package dev.quoin.auth;
 
-import com.google.protobuf.ByteString;
+import dev.quoin.gocompat.pem.Certificates;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -8,13 +8,14 @@ import java.security.InvalidKeyException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.PublicKey;
-import java.security.cert.CertificateFactory;
+import java.security.cert.CertificateException;
+import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.Base64;
 import java.util.HexFormat;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -33,8 +34,6 @@ final class PemKeys {
     /** The DER AlgorithmIdentifier that the older formats lack and the JDK needs. */
     private final byte[] identifier;
 
-    private record Block(String label, ByteString der) {}
-
     PemKeys(String method) {
         algorithm = method.equals("EdDSA") ? "Ed25519" : method.startsWith("ES") ? "EC" : "RSA";
         identifier = HexFormat.of()
@@ -47,48 +46,50 @@ final class PemKeys {
                         });
     }
 
+    /** As in etcd, the content tells the form of a key, and the label does not. */
     PrivateKey privateKey(byte[] file) throws GeneralSecurityException {
-        Block block = find(file, "priv-key", Set.of("PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY"));
-        byte[] der = block.der().toByteArray();
-        if (!block.label().equals("PRIVATE KEY")) {
-            der = element(SEQUENCE, new byte[] {2, 1, 0}, identifier, element(OCTET_STRING, der));
+        byte[] der = find(file, "priv-key", label -> !label.matches(".*(PUBLIC KEY|CERTIFICATE)"));
+        KeyFactory keys = KeyFactory.getInstance(algorithm);
+        try {
+            return keys.generatePrivate(new PKCS8EncodedKeySpec(der));
+        } catch (InvalidKeySpecException notPkcs8) {
+            return keys.generatePrivate(new PKCS8EncodedKeySpec(
+                    element(SEQUENCE, new byte[] {2, 1, 0}, identifier, element(OCTET_STRING, der))));
         }
-        return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(der));
     }
 
     PublicKey publicKey(byte[] file) throws GeneralSecurityException {
-        Block block = find(file, "pub-key", Set.of("PUBLIC KEY", "RSA PUBLIC KEY", "CERTIFICATE"));
-        byte[] der =
-                switch (block.label()) {
-                    case "CERTIFICATE" ->
-                        CertificateFactory.getInstance("X.509")
-                                .generateCertificate(block.der().newInput())
-                                .getPublicKey()
-                                .getEncoded();
-                    case "RSA PUBLIC KEY" ->
-                        element(
-                                SEQUENCE,
-                                identifier,
-                                element(BIT_STRING, new byte[1], block.der().toByteArray()));
-                    default -> block.der().toByteArray();
-                };
-        return KeyFactory.getInstance(algorithm).generatePublic(new X509EncodedKeySpec(der));
+        byte[] der = find(file, "pub-key", label -> !label.endsWith("PRIVATE KEY"));
+        KeyFactory keys = KeyFactory.getInstance(algorithm);
+        for (byte[] form : List.of(der, element(SEQUENCE, identifier, element(BIT_STRING, new byte[1], der)))) {
+            try {
+                return keys.generatePublic(new X509EncodedKeySpec(form));
+            } catch (InvalidKeySpecException otherForm) {
+                // PKIX, then PKCS #1, then a certificate.
+            }
+        }
+        try {
+            return keys.generatePublic(new X509EncodedKeySpec(
+                    Certificates.parse(der).getPublicKey().getEncoded()));
+        } catch (CertificateException e) {
+            throw new InvalidKeyException("pub-key is neither a public key for " + algorithm + " nor a certificate", e);
+        }
     }
 
-    private static Block find(byte[] file, String option, Set<String> labels) throws InvalidKeyException {
+    private static byte[] find(byte[] file, String option, Predicate<String> labels) throws InvalidKeyException {
         Matcher block = BLOCK.matcher(new String(file, StandardCharsets.ISO_8859_1));
         while (block.find()) {
-            if (labels.contains(block.group(1)) && !block.group(2).contains("ENCRYPTED")) {
+            if (labels.test(block.group(1))
+                    && !block.group(1).endsWith("PARAMETERS")
+                    && !block.group().contains("ENCRYPTED")) {
                 try {
-                    return new Block(
-                            block.group(1),
-                            ByteString.copyFrom(Base64.getMimeDecoder().decode(block.group(2))));
+                    return Base64.getMimeDecoder().decode(block.group(2));
                 } catch (IllegalArgumentException e) {
                     throw new InvalidKeyException(option + " is not valid base64", e);
                 }
             }
         }
-        throw new InvalidKeyException(option + " has no unencrypted PEM block of the types " + new TreeSet<>(labels));
+        throw new InvalidKeyException(option + " has no unencrypted PEM block with such a key");
     }
 
     private static byte[] element(int tag, byte[]... parts) {

@@ -48,6 +48,23 @@ class PemKeysTest {
     }
 
     @Test
+    void theLabelDoesNotMatter() throws IOException, GeneralSecurityException {
+        for (String name : FILES) {
+            String[] sample = name.split(" ", -1);
+            PemKeys keys = new PemKeys(sample[1]);
+            String text = Files.readString(KEYS.resolve(sample[0]));
+            byte[] file = text.getBytes(ISO_8859_1);
+            byte[] other = (text.matches("(?s).*BEGIN (RSA|EC) .*KEY.*")
+                            ? text.replaceAll("(RSA|EC) (\\w+ KEY)", "$2")
+                            : text.replaceAll("\\w+ KEY-|CERTIFICATE-", "RSA $0"))
+                    .getBytes(ISO_8859_1);
+            assertThat(other).isNotEqualTo(file);
+            assertThat(sample[0].endsWith(".key") ? keys.privateKey(other) : keys.publicKey(other))
+                    .isEqualTo(sample[0].endsWith(".key") ? keys.privateKey(file) : keys.publicKey(file));
+        }
+    }
+
+    @Test
     @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void readsBlocksWithoutAnEndInLinearTime() {
         byte[] file = ("-----BEGIN PRIVATE KEY-----\n".repeat(200_000) + "a-".repeat(100_000)).getBytes(ISO_8859_1);

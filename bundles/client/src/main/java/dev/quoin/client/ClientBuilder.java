@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.Channel;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ public final class ClientBuilder {
     @Nullable
     Executor executor;
 
+    Map<String, String> proxyVariables = System.getenv();
     Duration failoverTimeout = Duration.ofSeconds(5);
     Duration requestTimeout = Duration.ofSeconds(30);
     Duration keepAliveTime = Duration.ofSeconds(10);
@@ -53,6 +55,22 @@ public final class ClientBuilder {
     @CanIgnoreReturnValue
     public ClientBuilder endpoints(String... urls) {
         return endpoints(List.of(urls));
+    }
+
+    /** The same for endpoints that are not strings, such as {@link java.net.URI}s. */
+    @CanIgnoreReturnValue
+    public ClientBuilder endpoints(Collection<?> urls) {
+        return endpoints(urls.stream().map(Object::toString).toList());
+    }
+
+    /**
+     * Where {@code HTTPS_PROXY} and {@code NO_PROXY} are looked up; as in Go, they also apply to endpoints without TLS. With an
+     * empty map all connections are direct. Default: the environment.
+     */
+    @CanIgnoreReturnValue
+    public ClientBuilder proxyVariables(Map<String, String> variables) {
+        proxyVariables = Map.copyOf(variables);
+        return this;
     }
 
     /** Channels to use instead of dialled endpoints, one for each member. They remain the caller's to close. */
@@ -166,6 +184,7 @@ public final class ClientBuilder {
                 .requestTimeout(requestTimeout)
                 .keepAlive(keepAliveTime, keepAliveTimeout, keepAliveWithoutCalls)
                 .maxMessageBytes(maxSendBytes, maxReceiveBytes);
+        copy.proxyVariables = proxyVariables;
         copy.tls = tls;
         copy.user = user;
         copy.password = password;

@@ -1,5 +1,7 @@
 package dev.quoin.client;
 
+import dev.quoin.gocompat.pem.Pem;
+import dev.quoin.gocompat.pem.SystemAuthorities;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,6 +14,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** TLS settings of a client, from the PEM files that {@code etcdctl} takes. */
@@ -24,11 +27,16 @@ public final class ClientTls {
         this.serverName = serverName;
     }
 
-    /** Trusts the JVM's certificate authorities and presents no certificate. */
+    /**
+     * Trusts the authorities of the JVM and of the system, and those in {@code SSL_CERT_FILE} and {@code SSL_CERT_DIR}. Presents
+     * no certificate, unless {@code javax.net.ssl.keyStore} is set: then it is the JVM's default context.
+     */
     public static ClientTls system() {
         try {
-            return of(SSLContext.getDefault());
-        } catch (GeneralSecurityException e) {
+            return System.getProperty("javax.net.ssl.keyStore") == null
+                    ? fromFiles(null, null, null, false)
+                    : of(SSLContext.getDefault());
+        } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException("the JVM has no default TLS context", e);
         }
     }
@@ -40,7 +48,7 @@ public final class ClientTls {
     /**
      * Reads PEM files. The certificate and key are read again for each new connection, so they can be rotated.
      *
-     * @param caFile the authorities to trust, or null for the JVM's
+     * @param caFile the authorities to trust, or null for those of {@link #system}
      * @param certFile the client's certificate chain, or null for none
      * @param keyFile its private key in PKCS #8, PKCS #1 or SEC 1 form, or null for none
      * @param skipVerify whether to accept any server certificate
@@ -77,18 +85,16 @@ public final class ClientTls {
         }
     }
 
-    private static TrustManager @Nullable [] trust(@Nullable Path caFile) throws IOException, GeneralSecurityException {
-        if (caFile == null) {
-            return null;
-        }
+    private static TrustManager[] trust(@Nullable Path caFile) throws IOException, GeneralSecurityException {
         KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
         authorities.load(null, null);
-        for (X509Certificate certificate : Pem.certificates(caFile)) {
+        for (X509Certificate certificate :
+                caFile == null ? SystemAuthorities.of(System.getenv()) : Pem.certificates(caFile)) {
             authorities.setCertificateEntry("ca-" + authorities.size(), certificate);
         }
         TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         factory.init(authorities);
-        return factory.getTrustManagers();
+        return new TrustManager[] {new ServerTrust((X509ExtendedTrustManager) factory.getTrustManagers()[0])};
     }
 
     /** The same settings, but server certificates must be valid for this name instead of the endpoint's host. */

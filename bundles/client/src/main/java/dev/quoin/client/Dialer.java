@@ -1,5 +1,8 @@
 package dev.quoin.client;
 
+import dev.quoin.gocompat.net.Address;
+import dev.quoin.gocompat.net.ProxyRules;
+import dev.quoin.gocompat.tunnel.ProxyHandlers;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.InternalNettyChannelBuilder;
@@ -15,6 +18,7 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.util.NetUtil;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnixDomainSocketAddress;
@@ -71,18 +75,51 @@ final class Dialer {
         channels.stream().filter(channel::equals).forEach(ManagedChannel::shutdown);
     }
 
-    private static NettyChannelBuilder builderFor(EndpointAddress address) {
+    @SuppressWarnings("deprecation") // the only way to give one channel a resolver without registering it for the JVM
+    private NettyChannelBuilder builderFor(EndpointAddress address) {
         if (address.port() == EndpointAddress.UNIX) {
+            // etcd's own sockets are called host:port, and their certificates name that host.
+            String name = address.host().substring(address.host().lastIndexOf('/') + 1);
             return NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(address.host()))
                     .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
                     .withOption(ChannelOption.SO_KEEPALIVE, null)
-                    .overrideAuthority("localhost");
+                    .overrideAuthority(name.matches("[\\w.-]+:\\d{1,5}") ? name : "localhost");
         }
+        // For Go's gRPC every target is an https URL, with TLS or without.
+        Address target = new Address("https", address.host().replaceFirst("%.*", ""), address.port());
+        ProxyRules.Proxy proxy = proxy(target);
         InetAddress literal = NetUtil.createInetAddressFromIpAddressString(address.host());
-        NettyChannelBuilder builder = literal == null
-                ? NettyChannelBuilder.forAddress(address.host(), address.port())
-                : NettyChannelBuilder.forAddress(new InetSocketAddress(literal, address.port()));
-        return builder.channelType(NioSocketChannel.class, InetSocketAddress.class);
+        if (proxy == null && literal != null && !address.host().contains("%")) {
+            return NettyChannelBuilder.forAddress(new InetSocketAddress(literal, address.port()))
+                    .channelType(NioSocketChannel.class, InetSocketAddress.class);
+        }
+        return NettyChannelBuilder.forTarget("etcd:///member")
+                .nameResolverFactory(
+                        proxy == null
+                                ? HostResolver.of(address.host(), address.port(), target.authority(), blocking)
+                                : HostResolver.of(proxy.host(), proxy.port(), target.authority(), blocking))
+                .channelFactory(() -> socket(proxy, target), InetSocketAddress.class);
+    }
+
+    private ProxyRules.@Nullable Proxy proxy(Address target) {
+        try {
+            return new ProxyRules(settings.proxyVariables).of(target);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    private static NioSocketChannel socket(ProxyRules.@Nullable Proxy proxy, Address target) {
+        NioSocketChannel channel = new NioSocketChannel();
+        if (proxy != null) {
+            Calls.onDone(ProxyHandlers.tunnel(channel, proxy, target.authority()), (open, failure) -> {
+                if (failure != null && channel.isActive()) {
+                    // gRPC's handlers report it and close the channel.
+                    channel.pipeline().firstContext().fireExceptionCaught(failure);
+                }
+            });
+        }
+        return channel;
     }
 
     void close(int secondsMax) throws InterruptedException {

@@ -67,8 +67,14 @@ public final class Election {
         }
 
         void load() {
+            if (done.isDone()) {
+                return;
+            }
             Calls.onDone(client.range(candidates().build()).thenAccept(this::follow), (ignored, failure) -> {
-                if (failure != null) {
+                if (failure != null && reported != null && RetryPolicy.blamesEndpoint(Status.fromThrowable(failure))) {
+                    // A reload after a compaction waits for the cluster, as the watch did.
+                    client.later(this::load);
+                } else if (failure != null) {
                     done.completeExceptionally(failure);
                 }
             });

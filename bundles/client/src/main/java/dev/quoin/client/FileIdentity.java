@@ -1,5 +1,6 @@
 package dev.quoin.client;
 
+import dev.quoin.gocompat.pem.Pem;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;

@@ -3,10 +3,12 @@ package dev.quoin.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.env.fixture.ConnectProxy;
 import dev.quoin.env.fixture.EtcdProcess;
 import dev.quoin.env.fixture.Ports;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -35,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Against an etcd that demands client certificates, and whose own is valid for {@code localhost} only. */
+/** Against an etcd that demands client certificates, and whose own is valid for {@code localhost} and {@code shop_etcd_1} only. */
 @Timeout(120)
 final class ClientTlsTest {
     @TempDir
@@ -84,10 +86,10 @@ final class ClientTlsTest {
                         new X500Name("CN=" + name),
                         pair.getPublic())
                 .addExtension(Extension.basicConstraints, true, new BasicConstraints(authority == null))
-                .addExtension(
-                        Extension.subjectAlternativeName,
-                        false,
-                        new GeneralNames(new GeneralName(GeneralName.dNSName, "localhost")))
+                .addExtension(Extension.subjectAlternativeName, false, new GeneralNames(new GeneralName[] {
+                    new GeneralName(GeneralName.dNSName, "localhost"),
+                    new GeneralName(GeneralName.dNSName, "shop_etcd_1")
+                }))
                 .build(new JcaContentSignerBuilder("SHA256withECDSA")
                         .build((authority == null ? pair : authority).getPrivate()));
         write(name + ".crt", certificate);
@@ -107,11 +109,12 @@ final class ClientTlsTest {
     }
 
     private static long put(String endpoint, ClientTls tls, int seconds) {
-        try (Client client = Client.builder()
-                .endpoints(endpoint)
-                .tls(tls)
-                .failoverTimeout(Duration.ofSeconds(seconds))
-                .build()) {
+        return put(Client.builder().endpoints(endpoint), tls, seconds);
+    }
+
+    private static long put(ClientBuilder builder, ClientTls tls, int seconds) {
+        try (Client client =
+                builder.tls(tls).failoverTimeout(Duration.ofSeconds(seconds)).build()) {
             return client.put("k", "v").join().getHeader().getRevision();
         }
     }
@@ -130,6 +133,26 @@ final class ClientTlsTest {
                 .isPositive();
         assertThatThrownBy(() -> put(endpoint, tls("sec1", "sec1", false), 1))
                 .hasStackTraceContaining("No subject alternative names matching IP address 127.0.0.1");
+    }
+
+    @Test
+    void reachesAnyNameThroughAProxyAndVerifiesIt() throws IOException {
+        ClientTls tls = tls("sec1", "sec1", false);
+        try (ConnectProxy proxy = new ConnectProxy()) {
+            assertThat(put(through(proxy.url("u:p"), "shop_etcd_1"), tls, 60)).isPositive();
+            assertThatThrownBy(() -> put(through(proxy.url("u:p"), "shop_etcd_2"), tls, 0))
+                    .hasStackTraceContaining("SSLHandshakeException");
+            assertThatThrownBy(() -> put(through(proxy.url("u:p"), "shop_etcd_1"), ClientTls.system(), 0))
+                    .hasStackTraceContaining("SSLHandshakeException");
+            assertThatThrownBy(() -> put(through(proxy.url("u:wrong"), "shop_etcd_1"), tls, 0))
+                    .hasStackTraceContaining("proxyconnect: 407");
+        }
+    }
+
+    private static ClientBuilder through(String proxy, String host) {
+        return Client.builder()
+                .endpoints(List.of(URI.create("https://" + host + ":" + port)))
+                .proxyVariables(Map.of("HTTPS_PROXY", proxy));
     }
 
     @Test

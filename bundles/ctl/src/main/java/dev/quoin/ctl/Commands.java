@@ -2,10 +2,10 @@ package dev.quoin.ctl;
 
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
-import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.logging.LogManager;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
@@ -17,7 +17,7 @@ public final class Commands {
 
     /**
      * The command line of a picocli command. As with etcd's tools, the last of a repeated option counts and {@code @} has
-     * no special meaning. A {@link CommandException} or {@link IOException} is printed without a stack trace.
+     * no special meaning. A failure is printed without a stack trace.
      */
     public static CommandLine parser(Object command) {
         return new CommandLine(command)
@@ -36,10 +36,7 @@ public final class Commands {
         return Path.of(value);
     }
 
-    private static int report(Exception failure, CommandLine line) throws Exception {
-        if (!(failure instanceof CommandException || failure instanceof IOException)) {
-            throw failure;
-        }
+    private static int report(Exception failure, CommandLine line) {
         line.getErr().println(line.getCommandSpec().root().name() + ": " + message(failure));
         return CommandLine.ExitCode.SOFTWARE;
     }
@@ -63,6 +60,6 @@ public final class Commands {
                 ? denied.getFile() + ": permission denied; run this command as the member's user"
                 : failure instanceof NoSuchFileException missing
                         ? missing.getFile() + ": no such file or directory"
-                        : String.valueOf(failure.getMessage());
+                        : Objects.requireNonNullElse(failure.getMessage(), failure.toString());
     }
 }

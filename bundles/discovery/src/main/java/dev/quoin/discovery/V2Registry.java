@@ -8,12 +8,13 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import dev.quoin.api.discovery.DiscoveryException;
+import dev.quoin.gocompat.net.Address;
+import dev.quoin.gocompat.net.HttpConnections;
+import dev.quoin.gocompat.net.ProxyRules;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
-import java.net.InetSocketAddress;
-import java.net.Proxy;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -52,36 +53,35 @@ final class V2Registry implements Registry {
     }
 
     private final String directory;
-    private final Proxy proxy;
+    private final ProxyRules proxies;
 
-    private V2Registry(String directory, Proxy proxy) {
+    private V2Registry(String directory, ProxyRules proxies) {
         this.directory = directory;
-        this.proxy = proxy;
+        this.proxies = proxies;
     }
 
+    /** Without {@code proxy}, the variables of the environment name one. */
     static V2Registry open(String url, String proxy) throws DiscoveryException {
-        URI directory = parse(url, "discovery: invalid URL \"" + url + "\"");
-        String base = directory.getScheme() + "://" + directory.getRawAuthority()
-                + directory.getRawPath().replaceAll("/+$", "");
-        if (proxy.isEmpty()) {
-            return new V2Registry(base, Proxy.NO_PROXY);
+        Address service = parse(url, "discovery: invalid URL \"" + url + "\"");
+        String base = service + url.strip().replaceFirst("^[^/]*//[^/?#]*", "").replaceFirst("/*([?#].*)?$", "");
+        try {
+            return new V2Registry(
+                    new URI(base).toString(),
+                    proxy.isEmpty() ? new ProxyRules(System.getenv()) : ProxyRules.always("--discovery-proxy", proxy));
+        } catch (URISyntaxException e) {
+            throw new DiscoveryException("discovery: invalid URL \"" + url + "\"", e);
+        } catch (IOException e) {
+            throw new DiscoveryException("invalid proxy address: " + e.getMessage(), e);
         }
-        URI via = parse(proxy.contains("://") ? proxy : "http://" + proxy, "invalid proxy address \"" + proxy + "\"");
-        InetSocketAddress address =
-                InetSocketAddress.createUnresolved(via.getHost(), via.getPort() < 0 ? 80 : via.getPort());
-        if (!via.getScheme().equals("http") || via.getUserInfo() != null) {
-            throw new DiscoveryException("--discovery-proxy must be a plain http:// proxy without credentials");
-        }
-        return new V2Registry(base, new Proxy(Proxy.Type.HTTP, address));
     }
 
-    private static URI parse(String text, String error) throws DiscoveryException {
+    private static Address parse(String text, String error) throws DiscoveryException {
         try {
-            URI url = new URI(text);
-            if (url.getHost() == null || !List.of("http", "https").contains(String.valueOf(url.getScheme()))) {
+            Address address = Address.parse(text, "");
+            if (address.isSocketFile()) {
                 throw new DiscoveryException(error);
             }
-            return url;
+            return address;
         } catch (URISyntaxException e) {
             throw new DiscoveryException(error, e);
         }
@@ -138,7 +138,7 @@ final class V2Registry implements Registry {
     private Answer send(String path, @Nullable String form) throws IOException, DiscoveryException {
         URI url = URI.create(directory + path);
         for (int redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
-            HttpURLConnection connection = (HttpURLConnection) url.toURL().openConnection(proxy);
+            HttpURLConnection connection = HttpConnections.open(url.toString(), proxies);
             try {
                 connection.setConnectTimeout(CONNECT_MILLIS_MAX);
                 connection.setReadTimeout(READ_MILLIS_MAX);
@@ -155,7 +155,8 @@ final class V2Registry implements Registry {
                 if (location == null) {
                     return read(connection);
                 }
-                url = parse(url.resolve(location).toString(), "discovery: bad discovery endpoint");
+                url = url.resolve(location);
+                parse(url.toString(), "discovery: bad discovery endpoint");
             } finally {
                 connection.disconnect();
             }

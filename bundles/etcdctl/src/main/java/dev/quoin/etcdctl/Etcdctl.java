@@ -6,12 +6,16 @@ import dev.quoin.etcdctl.cli.Utf8;
 import dev.quoin.etcdctl.v2.V2Commands;
 import dev.quoin.etcdctl.v3.V3Commands;
 import java.util.List;
+import java.util.Objects;
+import java.util.logging.LogManager;
 
 /** The entry point. */
 public final class Etcdctl {
     private Etcdctl() {}
 
     public static void main(String[] arguments) {
+        // The libraries log with stack traces. What matters of it comes with the failed call.
+        LogManager.getLogManager().reset();
         Terminal terminal = Terminal.ofProcess();
         int code = run(Utf8.arguments(arguments), terminal);
         // Not exit: after a signal, the shutdown has begun and its hook waits for this thread.
@@ -36,6 +40,12 @@ public final class Etcdctl {
         } catch (Exit exit) {
             terminal.report(exit);
             return exit.code();
+        } catch (RuntimeException e) {
+            terminal.report(Exit.error(Exit.ERROR, Objects.requireNonNullElse(e.getMessage(), e.toString())));
+            return Exit.ERROR;
+        } catch (OutOfMemoryError e) {
+            terminal.report(Exit.error(Exit.ERROR, "out of memory; ask for less, or set QUOIN_ETCDCTL_OPTS=-Xmx..."));
+            return Exit.ERROR;
         }
     }
 }

@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import dev.quoin.env.fixture.EtcdLevel;
 import dev.quoin.env.fixture.EtcdProcess;
 import dev.quoin.env.fixture.Ports;
+import dev.quoin.env.fixture.TcpRelay;
 import dev.quoin.etcdctl.cli.Exit;
+import dev.quoin.etcdctl.cli.GoText;
 import dev.quoin.etcdctl.cli.Utf8;
 import java.io.IOException;
 import java.io.InputStream;
@@ -119,6 +121,33 @@ class CommandsTest {
         assertThat(Run.of(destination.url(), "get unrelated").result()).isEqualTo("unrelated\nkept\n");
     }
 
+    @Test
+    void aMirrorOutlivesAnOutageOfEitherSide() throws IOException {
+        try (TcpRelay from = new TcpRelay(source.clientPort());
+                TcpRelay to = new TcpRelay(destination.clientPort())) {
+            put("outage/1");
+            from.cut();
+            Run mirror = new Run(
+                    Map.of("ETCDCTL_ENDPOINTS", from.url()),
+                    InputStream.nullInputStream(),
+                    GoText.words(
+                            "make-mirror --prefix outage/ --command-timeout 200ms --dial-timeout 200ms " + to.url()));
+            eventually(() -> assertThat(mirror.err()).contains("waiting for the source"));
+            from.restore();
+            eventually(
+                    () -> assertThat(Run.of(destination.url(), "get outage/1").result())
+                            .isNotEmpty());
+            to.cut();
+            put("outage/2");
+            eventually(() -> assertThat(mirror.err()).contains("waiting for the destination"));
+            to.restore();
+            eventually(
+                    () -> assertThat(Run.of(destination.url(), "get outage/2").result())
+                            .isNotEmpty());
+            assertThat(mirror.interrupt()).isEqualTo(Exit.SIGNALED);
+        }
+    }
+
     /** Returns the revision. */
     private static String put(String key) {
         return run("put " + key + " 1 -w fields").result().replaceAll("(?s).*\"Revision\" : (\\d+).*", "$1");
@@ -208,7 +237,10 @@ class CommandsTest {
         assertThat(tls.err()).contains("Hint: ").contains("TLS");
         Run script = unreachable("get", "a");
         assertThat(script.code()).isOne();
-        assertThat(script.err()).isEqualTo("Error: context deadline exceeded\n");
+        assertThat(script.err())
+                .contains("Connection refused")
+                .doesNotContain("Hint")
+                .endsWith("\nError: context deadline exceeded\n");
     }
 
     @Test
@@ -222,7 +254,13 @@ class CommandsTest {
     void takesWhatEtcdctlTakesOfVariables() {
         assertThat(run("version --endpoints " + source.url()).result()).startsWith("etcdctl version: ");
         Run sloppy = new Run(
-                Map.of("ETCDCTL_ENDPOINTS", '"' + source.url() + '"', "ETCDCTL_DIAL_TIMEOUT", "3", "ETCDCTL_HEX", "yes"),
+                Map.of(
+                        "ETCDCTL_ENDPOINTS",
+                        '"' + source.url() + '"',
+                        "ETCDCTL_DIAL_TIMEOUT",
+                        "3",
+                        "ETCDCTL_HEX",
+                        "yes"),
                 InputStream.nullInputStream(),
                 List.of("put", "sloppy", "1", "--command-timeout=1m"));
         assertThat(sloppy.result()).isEqualTo("OK\n");

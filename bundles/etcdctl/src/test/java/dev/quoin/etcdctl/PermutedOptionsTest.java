@@ -1,6 +1,5 @@
 package dev.quoin.etcdctl;
 
-import dev.quoin.etcdctl.cli.Exit;
 import static dev.quoin.env.fixture.RandomCommandLine.pick;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +9,7 @@ import dev.quoin.env.fixture.Etcdctl;
 import dev.quoin.env.fixture.Fuzz;
 import dev.quoin.env.fixture.RandomCommandLine;
 import dev.quoin.env.fixture.RandomCommandLine.Option;
+import dev.quoin.etcdctl.cli.Exit;
 import dev.quoin.etcdctl.cli.GoText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -126,7 +126,8 @@ class PermutedOptionsTest {
             arguments(random, sample).forEach(argument -> behind.add(List.of(argument)));
             List<List<String>> last = new ArrayList<>();
             for (List<String> option : v2Options(random, help("2", command))) {
-                // The real tool garbles a line in which an argument follows a bare switch, or a value begins with a dash.
+                // The real tool garbles a line in which an argument follows a bare switch, or a value begins with a
+                // dash.
                 if (option.size() == 1 && !option.get(0).contains("=")) {
                     last.add(option);
                 } else {
@@ -191,6 +192,7 @@ class PermutedOptionsTest {
             case "peer-urls" -> "http://127.0.0.1:1,http://127.0.0.1:2";
             case "user", "username" -> pick(random, "u:p", "-h:--", "u:a:b");
             case "once" -> "true";
+            case "no-dest-prefix" -> "false";
             case "interactive" -> command.equals("txn") ? "true" : "false";
             default -> RandomCommandLine.value(random, option);
         };

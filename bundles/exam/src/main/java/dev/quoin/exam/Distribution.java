@@ -86,7 +86,8 @@ public final class Distribution {
     List<String> defaultFeatures() {
         try {
             return Files.readAllLines(home.resolve("etc/features.cfg")).stream()
-                    .filter(line -> !line.startsWith("#"))
+                    .map(line -> line.replace("\uFEFF", "").strip())
+.filter(line -> !line.startsWith("#"))
                     .flatMap(line -> Stream.of(line.split("[,\\s]+", -1)))
                     .filter(name -> !name.isEmpty())
                     .toList();

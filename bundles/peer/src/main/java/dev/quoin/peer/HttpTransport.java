@@ -7,6 +7,7 @@ import dev.quoin.api.peer.PeerReceiver;
 import dev.quoin.api.peer.PeerTransport;
 import dev.quoin.api.peer.SnapshotCargo;
 import dev.quoin.api.raft.Message;
+import dev.quoin.peer.http.PeerAddresses;
 import dev.quoin.peer.snapshot.SnapshotIntake;
 import dev.quoin.peer.wire.Outgoing;
 import java.net.URISyntaxException;
@@ -180,7 +181,7 @@ final class HttpTransport implements PeerTransport {
 
     private static @Nullable MemberUrl url(long id, String text) {
         try {
-            return MemberUrl.parse(text.strip());
+            return PeerAddresses.parse(text);
         } catch (URISyntaxException e) {
             LOG.atWarn()
                     .addKeyValue("remote-peer-id", Long.toHexString(id))

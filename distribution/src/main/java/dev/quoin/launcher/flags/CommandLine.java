@@ -1,10 +1,10 @@
 package dev.quoin.launcher.flags;
 
+import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.flags.Quoted;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.settings.flags.Flag;
-import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.settings.flags.Kind;
-import dev.quoin.gocompat.flags.Quoted;
 import dev.quoin.settings.flags.Settings;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.quoin.launcher.flags;
 
-import dev.quoin.launcher.flags.Refusal.Form;
-import dev.quoin.settings.flags.Flag;
 import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.gocompat.flags.GoDuration;
-import dev.quoin.settings.flags.Kind;
 import dev.quoin.gocompat.flags.Quoted;
+import dev.quoin.launcher.flags.Refusal.Form;
+import dev.quoin.settings.flags.Flag;
+import dev.quoin.settings.flags.Kind;
 import dev.quoin.settings.flags.Settings;
 import java.io.IOException;
 import java.io.InputStream;

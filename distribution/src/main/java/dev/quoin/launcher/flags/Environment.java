@@ -1,8 +1,8 @@
 package dev.quoin.launcher.flags;
 
-import dev.quoin.settings.flags.Flag;
 import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.gocompat.flags.Quoted;
+import dev.quoin.settings.flags.Flag;
 import dev.quoin.settings.flags.Settings;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package dev.quoin.launcher.flags;
 
+import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.lib.log.LogLevel;
 import dev.quoin.lib.log.LogSettings;
 import dev.quoin.settings.flags.FlagTable;
-import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.settings.flags.Settings;
 import java.io.IOException;
 import java.io.PrintStream;

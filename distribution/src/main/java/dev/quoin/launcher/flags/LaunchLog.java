@@ -1,11 +1,11 @@
 package dev.quoin.launcher.flags;
 
+import dev.quoin.gocompat.flags.Quoted;
 import dev.quoin.lib.log.EtcdLog;
 import dev.quoin.lib.log.LineForm;
 import dev.quoin.lib.log.LogLevel;
 import dev.quoin.lib.log.LogSettings;
 import dev.quoin.settings.flags.Level;
-import dev.quoin.gocompat.flags.Quoted;
 import dev.quoin.settings.flags.Settings;
 import java.io.IOException;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.quoin.launcher.flags;
 
+import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.lib.log.LogLevel;
-import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.settings.flags.Settings;
 import dev.quoin.settings.flags.Spellings;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.quoin.launcher.flags;
 
-import dev.quoin.lib.log.LogLevel;
 import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.lib.log.LogLevel;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

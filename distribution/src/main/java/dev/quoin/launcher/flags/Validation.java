@@ -1,10 +1,10 @@
 package dev.quoin.launcher.flags;
 
+import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.flags.Quoted;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.lib.log.LogLevel;
 import dev.quoin.settings.flags.Constraints;
-import dev.quoin.gocompat.flags.FlagValueException;
-import dev.quoin.gocompat.flags.Quoted;
 import dev.quoin.settings.flags.Settings;
 import java.util.List;
 

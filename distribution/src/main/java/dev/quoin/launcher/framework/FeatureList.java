@@ -1,11 +1,12 @@
 package dev.quoin.launcher.framework;
 
+import dev.quoin.gocompat.flags.Quoted;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FeatureFile.Feature;
-import dev.quoin.gocompat.flags.Quoted;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,8 +54,12 @@ public final class FeatureList {
         }
         StringBuilder content = new StringBuilder();
         try {
-            for (String line : Files.readAllLines(home.resolve(CHOICE_FILE))) {
-                content.append(line.startsWith("#") ? "" : line).append(' ');
+            byte[] bytes = Files.readAllBytes(home.resolve(CHOICE_FILE));
+            // Windows editors write a byte order mark, and PowerShell writes UTF-16.
+            boolean utf16 = bytes.length > 1 && (bytes[0] == (byte) 0xff || bytes[0] == (byte) 0xfe);
+            String text = new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+            for (String line : text.replace("\uFEFF", "").lines().toList()) {
+                content.append(line.strip().startsWith("#") ? "" : line).append(' ');
             }
         } catch (IOException e) {
             throw new Refusal(Form.FATAL, "cannot read " + CHOICE_FILE + ": " + e);

@@ -1,5 +1,6 @@
 package dev.quoin.launcher.process;
 
+import dev.quoin.gocompat.pem.Certificates;
 import java.security.Security;
 
 /** Settings of the whole JVM that make its DNS and TLS behave as Go's do. {@code QUOIN_JAVA_OPTS} overrides them. */
@@ -17,5 +18,8 @@ public final class NetworkDefaults {
                 System.getProperty("sun.net.inetaddr.negative.ttl", DNS_CACHE_SECONDS));
         // The JDK refuses a client that names the server etcd_1. A listener has one certificate, and needs no name.
         System.getProperties().putIfAbsent("jdk.tls.server.disableExtensions", "server_name");
+        // Go sends the password of HTTPS_PROXY when it opens a tunnel.
+        System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
+        Certificates.acceptInHandshakes();
     }
 }

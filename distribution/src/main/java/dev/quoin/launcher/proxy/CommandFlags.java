@@ -2,11 +2,11 @@ package dev.quoin.launcher.proxy;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.flags.Quoted;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.settings.flags.CommandFlag;
-import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.settings.flags.Kind;
-import dev.quoin.gocompat.flags.Quoted;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;

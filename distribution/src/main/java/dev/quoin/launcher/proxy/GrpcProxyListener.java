@@ -1,7 +1,7 @@
 package dev.quoin.launcher.proxy;
 
-import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.gocompat.flags.Quoted;
+import dev.quoin.launcher.flags.Refusal;
 import java.util.List;
 import java.util.Map;
 

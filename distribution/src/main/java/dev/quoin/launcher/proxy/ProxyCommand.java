@@ -1,10 +1,10 @@
 package dev.quoin.launcher.proxy;
 
+import dev.quoin.gocompat.flags.Quoted;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.lib.log.LineForm;
 import dev.quoin.lib.log.LogLevel;
 import dev.quoin.lib.log.LogSettings;
-import dev.quoin.gocompat.flags.Quoted;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;

@@ -2,9 +2,9 @@ package dev.quoin.launcher.flags;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.settings.flags.Flag;
 import dev.quoin.settings.flags.FlagTable;
-import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.settings.flags.Kind;
 import dev.quoin.settings.flags.Level;
 import org.junit.jupiter.api.Test;

@@ -17,6 +17,13 @@ class MonitoringFlagsTest {
     private Path directory;
 
     @Test
+    void takesLogLevelsAsZapSpellsThem() throws IOException {
+        for (String level : new String[] {"warning", "Warn"}) {
+            assertThat(Launched.with(directory, "--log-level=" + level).plan()).isPresent();
+        }
+    }
+
+    @Test
     void rotationSettingsCountOnlyWhenRotationIsOn() throws IOException {
         String json = "--log-rotation-config-json={\"MaxAge\":7,\"compress\":true,\"filename\":\"ignored\"}";
         assertThat(rotation("--enable-log-rotation", "--log-outputs=etcd.log", json))

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -81,6 +83,10 @@ class FeatureFileTest {
         Files.writeString(directory.resolve("etc/features.cfg"), "# a comment\na, b\nc\n");
         assertThat(FeatureList.chosen(directory, "")).containsExactly("a", "b", "c");
         assertThat(FeatureList.chosen(directory, "d e")).containsExactly("d", "e");
+        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+            Files.writeString(directory.resolve("etc/features.cfg"), "\uFEFF# from Windows\r\na\r\n", charset);
+            assertThat(FeatureList.chosen(directory, "")).containsExactly("a");
+        }
     }
 
     @Test

@@ -1,6 +1,5 @@
 package dev.quoin.ctl.etcdutl;
 
-import java.nio.file.Path;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.gocompat.flags.CommandTree;
 import dev.quoin.gocompat.flags.FlagSet;
@@ -8,6 +7,7 @@ import dev.quoin.gocompat.flags.FlagSet.Flag;
 import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.gocompat.flags.GoNumbers;
 import dev.quoin.gocompat.flags.ParsedLine;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

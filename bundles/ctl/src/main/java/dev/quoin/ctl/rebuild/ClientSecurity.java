@@ -1,12 +1,9 @@
 package dev.quoin.ctl.rebuild;
 
+import dev.quoin.client.ClientTls;
 import dev.quoin.ctl.CommandException;
-import io.grpc.netty.GrpcSslContexts;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import java.io.File;
 import java.io.IOException;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,23 +19,14 @@ record ClientSecurity(
         boolean verified) {
 
     /** For URLs of https. */
-    SslContext context() throws IOException, CommandException {
-        SslContextBuilder builder = GrpcSslContexts.forClient();
-        if (!verified) {
-            builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
-        } else if (authority != null) {
-            builder.trustManager(new File(authority));
+    ClientTls tls() throws IOException, CommandException {
+        if ((certificate == null) != (key == null)) {
+            throw new CommandException("--cert and --key must be given together");
         }
-        if (certificate != null || key != null) {
-            if (certificate == null || key == null) {
-                throw new CommandException("--cert and --key must be given together");
-            }
-            try {
-                builder.keyManager(new File(certificate), new File(key));
-            } catch (IllegalArgumentException e) {
-                throw new CommandException("--cert, --key: " + e.getMessage());
-            }
-        }
-        return builder.build();
+        return ClientTls.fromFiles(path(authority), path(certificate), path(key), !verified);
+    }
+
+    private static @Nullable Path path(@Nullable String file) {
+        return file == null ? null : Path.of(file);
     }
 }

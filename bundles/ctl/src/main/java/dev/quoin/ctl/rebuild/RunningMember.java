@@ -1,18 +1,15 @@
 package dev.quoin.ctl.rebuild;
 
+import dev.quoin.client.Client;
+import dev.quoin.client.ClientBuilder;
 import dev.quoin.ctl.CommandException;
-import dev.quoin.rpc.etcdserverpb.AuthenticateRequest;
-import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
+import dev.quoin.gocompat.net.Address;
 import dev.quoin.rpc.grpc.etcdserverpb.ClusterGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
 import io.grpc.Channel;
-import io.grpc.ClientInterceptors;
-import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
-import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
-import java.net.URI;
+import java.net.URISyntaxException;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /** A member that is asked over its client API. */
@@ -23,39 +20,28 @@ final class RunningMember implements AutoCloseable {
     private static final int CLIENT_PORT = 2379;
 
     private final String url;
-    private final ManagedChannel connection;
+    private final Client client;
     private final Channel channel;
 
     RunningMember(String url, ClientSecurity security) throws IOException, CommandException {
         this.url = url;
-        URI address = URI.create(url);
-        if (address.getHost() == null) {
-            throw new CommandException(url + ": expected http://HOST:PORT or https://HOST:PORT");
+        try {
+            Address address = Address.parse(url, "").withDefaultPort(CLIENT_PORT);
+            // A member that is down is passed over at once.
+            ClientBuilder builder =
+                    Client.builder().endpoints(address.toString()).failoverTimeout(Duration.ZERO);
+            if (address.secure()) {
+                builder.tls(security.tls());
+            }
+            if (security.user() != null) {
+                String[] parts = security.user().split(":", 2);
+                builder.credentials(parts[0], parts.length < 2 ? "" : parts[1]);
+            }
+            client = builder.build();
+        } catch (URISyntaxException | IllegalArgumentException e) {
+            throw new CommandException(e.getMessage() + "; expected http://HOST:PORT or https://HOST:PORT", e);
         }
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(
-                        address.getHost(), address.getPort() < 0 ? CLIENT_PORT : address.getPort())
-                .maxInboundMessageSize(Integer.MAX_VALUE);
-        if ("https".equals(address.getScheme())) {
-            builder.sslContext(security.context());
-        } else {
-            builder.usePlaintext();
-        }
-        connection = builder.build();
-        channel = security.user() == null ? connection : authenticated(connection, security.user());
-    }
-
-    private static Channel authenticated(ManagedChannel connection, String user) {
-        int colon = user.indexOf(':');
-        String token = AuthGrpc.newBlockingStub(connection)
-                .withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS)
-                .authenticate(AuthenticateRequest.newBuilder()
-                        .setName(colon < 0 ? user : user.substring(0, colon))
-                        .setPassword(colon < 0 ? "" : user.substring(colon + 1))
-                        .build())
-                .getToken();
-        Metadata headers = new Metadata();
-        headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
-        return ClientInterceptors.intercept(connection, MetadataUtils.newAttachHeadersInterceptor(headers));
+        channel = client.channel();
     }
 
     String url() {
@@ -77,6 +63,6 @@ final class RunningMember implements AutoCloseable {
 
     @Override
     public void close() {
-        connection.shutdownNow();
+        client.close();
     }
 }

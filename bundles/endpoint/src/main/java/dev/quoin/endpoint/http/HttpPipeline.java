@@ -45,7 +45,9 @@ public final class HttpPipeline {
         HttpDecoderConfig limits = new HttpDecoderConfig()
                 .setMaxInitialLineLength(HEAD_BYTES_MAX)
                 .setMaxHeaderSize(HEAD_BYTES_MAX)
-                .setMaxChunkSize(PART_BYTES_MAX);
+                .setMaxChunkSize(PART_BYTES_MAX)
+                // As in Go, a line of the head may end with a bare LF. Those of a chunked body may not.
+                .setStrictLineParsing(false);
         pipeline.addLast(
                 new ByteCounter(connection),
                 new HttpResponseEncoder(),

@@ -1,18 +1,16 @@
 package dev.quoin.endpoint.tls;
 
+import dev.quoin.gocompat.pem.SystemAuthorities;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.function.BiFunction;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -102,9 +100,7 @@ final class TlsContexts {
 
     private static List<X509Certificate> jvmAuthorities() throws TlsFilesException {
         try {
-            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            factory.init((KeyStore) null);
-            return List.of(((X509TrustManager) factory.getTrustManagers()[0]).getAcceptedIssuers());
+            return SystemAuthorities.of(System.getenv());
         } catch (GeneralSecurityException e) {
             throw new TlsFilesException("cannot read the JVM's trust store", e);
         }

@@ -68,6 +68,15 @@ final class HttpLimitsTest {
     }
 
     @Test
+    void onlyTheHeadMayEndItsLinesWithABareLineFeed() {
+        String head = "PUT /bytes?n=1 HTTP/1.1\nHost: a\nTransfer-Encoding: chunked\n\n";
+        assertThat(new Client().send(head + "1\r\nx\r\n0\r\n\r\n").readAll()).startsWith("HTTP/1.1 200 ");
+        for (String body : List.of("1\nx\r\n0\r\n\r\n", "1\r\nx\n0\r\n\r\n", "1;a\nx\r\n0\r\n\r\n")) {
+            assertThat(new Client().send(head + body).readAll()).startsWith("HTTP/1.1 400 ");
+        }
+    }
+
+    @Test
     void anUnreadResponseIsDroppedAfterAMinute() {
         Client client = new Client().send(get(MIB));
         assertThat(client.pass(59).open()).isTrue();

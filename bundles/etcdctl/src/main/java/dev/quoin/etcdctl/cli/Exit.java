@@ -8,6 +8,7 @@ public final class Exit extends RuntimeException {
     public static final int BAD_FEATURE = 4;
     public static final int INTERRUPTED = 5;
     public static final int BAD_ARGUMENTS = 128;
+    public static final int SIGNALED = 130;
 
     private static final long serialVersionUID = 1;
 

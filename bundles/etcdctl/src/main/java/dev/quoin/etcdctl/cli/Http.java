@@ -1,12 +1,12 @@
 package dev.quoin.etcdctl.cli;
 
 import dev.quoin.client.ClientTls;
+import dev.quoin.gocompat.net.HttpConnections;
+import dev.quoin.gocompat.net.ProxyRules;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
@@ -25,23 +25,21 @@ public record Http(@Nullable ClientTls tls, Duration timeout, String credentials
     public record Response(
             int status, String body, long index, @Nullable String location) {}
 
+    /** A class of its own, so that the system's authorities are read only if needed, and once. */
+    private static final class SystemTls {
+        static final ClientTls TLS = ClientTls.system();
+    }
+
     public Response get(String url) throws IOException {
         return send("GET", url, "", "");
     }
 
     /** Sends one request; the content type is empty for one without a body. */
     public Response send(String method, String url, String contentType, String body) throws IOException {
-        if (!url.matches("https?://.*")) {
-            throw new IOException("unsupported protocol scheme in " + url);
-        }
-        HttpURLConnection connection;
-        try {
-            connection = (HttpURLConnection) new URI(url).toURL().openConnection();
-        } catch (URISyntaxException e) {
-            throw new IOException(e.getMessage(), e);
-        }
-        if (tls != null && connection instanceof HttpsURLConnection secure) {
-            secure.setSSLSocketFactory(tls.sslContext().getSocketFactory());
+        HttpURLConnection connection = HttpConnections.open(url, new ProxyRules(System.getenv()));
+        if (connection instanceof HttpsURLConnection secure) {
+            secure.setSSLSocketFactory(
+                    (tls == null ? SystemTls.TLS : tls).sslContext().getSocketFactory());
         }
         int millis = (int) Math.min(Integer.MAX_VALUE, timeout.toMillis());
         connection.setConnectTimeout(millis);

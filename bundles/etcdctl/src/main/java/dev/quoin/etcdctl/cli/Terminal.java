@@ -54,6 +54,10 @@ public final class Terminal {
         return variables.getOrDefault(name, "");
     }
 
+    public Map<String, String> variables() {
+        return variables;
+    }
+
     /** The minor version of the etcdctl whose output is imitated. */
     public int level() {
         String level = variable("QUOIN_ETCDCTL_LEVEL");
@@ -115,11 +119,19 @@ public final class Terminal {
             // The first failure is the one to report.
             interactive = false;
         }
+        warnOfCause(exit);
         if (!exit.reason().isEmpty()) {
             warn(String.valueOf(exit.getMessage()));
         }
         if (interactive && !exit.hint().isEmpty()) {
             warn("Hint: " + exit.hint());
+        }
+    }
+
+    /** Prints what went wrong underneath a failure, if that is known. */
+    public void warnOfCause(Exit exit) {
+        if (!exit.detail().isEmpty()) {
+            warn("Warning: " + exit.detail());
         }
     }
 

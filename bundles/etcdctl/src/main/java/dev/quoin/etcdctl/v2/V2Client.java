@@ -17,6 +17,7 @@ import dev.quoin.etcdctl.cli.Utf8;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /** What one v2 command works with: its arguments, and requests to the first endpoint that answers. */
@@ -94,6 +96,7 @@ final class V2Client {
         String urls = setting("endpoints", "endpoint", "peers");
         endpoints = setting("discovery-srv").isEmpty()
                 ? Stream.of((urls.isEmpty() ? "http://127.0.0.1:2379,http://127.0.0.1:4001" : urls).split(",", -1))
+                        .map(String::strip)
                         .map(url -> (url.contains("://") ? url : "http://" + url).replaceFirst("/$", ""))
                         .toList()
                 : Endpoints.discover(
@@ -179,8 +182,14 @@ final class V2Client {
             } catch (ConnectException e) {
                 errors.add("dial tcp " + endpoint.replaceFirst(".*://", "") + ": connect: connection refused");
                 continue;
+            } catch (UnknownHostException e) {
+                errors.add("dial tcp: lookup " + e.getMessage() + ": no such host");
+                continue;
             } catch (IOException e) {
                 errors.add(endpoint + ": " + e.getMessage());
+                if (e instanceof SSLHandshakeException) {
+                    continue;
+                }
             }
             // A write that may have been applied is not sent to another member.
             if (!method.equals("GET") || (total > 0 && System.nanoTime() - start > total)) {

@@ -110,8 +110,12 @@ final class EndpointCommands {
                         KVGrpc.getRangeMethod(),
                         RangeRequest.newBuilder().setKey(Keys.of("health")).build())
                 .handle((response, failure) -> {
-                    String error =
-                            failure == null ? "" : session.failure(failure).reason();
+                    String error = "";
+                    if (failure != null) {
+                        Exit exit = session.failure(failure);
+                        session.terminal.warnOfCause(exit);
+                        error = exit.reason();
+                    }
                     // A refusal went through the quorum too.
                     return new Health(
                             endpoint,
@@ -215,7 +219,8 @@ final class EndpointCommands {
                 if (e.code() != Exit.ERROR) {
                     throw e;
                 }
-                session.terminal.report(e.asPlain("Failed to get the " + what + " of endpoint " + endpoints.get(i) + " (" + e.reason() + ")"));
+                session.terminal.report(e.asPlain(
+                        "Failed to get the " + what + " of endpoint " + endpoints.get(i) + " (" + e.reason() + ")"));
             }
         }
         return answers;

@@ -2,10 +2,13 @@ package dev.quoin.etcdctl.v3;
 
 import dev.quoin.etcdctl.cli.Exit;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.net.ConnectException;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 
 /** A failed call in the words of etcd's Go client, with a hint for the common mistakes. */
 final class Failures {
@@ -39,7 +42,50 @@ final class Failures {
         // etcdctl logs in while it connects.
         boolean login = reason.contains("authentication failed")
                 || (authenticates && reason.equals(DEADLINE) && status.getCode() == Status.Code.UNAVAILABLE);
-        return Exit.error(login ? Exit.BAD_CONNECTION : Exit.ERROR, reason).withHint(hint(causes.toString(), reason));
+        return Exit.error(login ? Exit.BAD_CONNECTION : Exit.ERROR, reason)
+                .withHint(hint(causes.toString(), reason))
+                .withDetail(reason.equals(DEADLINE) ? cause(failure) : "");
+    }
+
+    /** Whether the call may succeed later as it is. */
+    static boolean isOutage(Throwable failure) {
+        Status status = Status.fromThrowable(failure);
+        return switch (status.getCode()) {
+            case UNAVAILABLE, DEADLINE_EXCEEDED -> true;
+            // A connection that ends in the middle of a call.
+            case INTERNAL, UNKNOWN, CANCELLED ->
+                !String.valueOf(status.getDescription()).startsWith("etcdserver: ");
+            default -> "etcdserver: too many requests".equals(status.getDescription());
+        };
+    }
+
+    /** Why no member answered, from the innermost failure. */
+    private static String cause(Throwable failure) {
+        Throwable root = failure;
+        boolean tls = false;
+        Status status = Status.fromThrowable(failure);
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            tls |= cause instanceof SSLException;
+            status = cause instanceof StatusRuntimeException inner ? inner.getStatus() : status;
+            if (!(root instanceof ConnectException)) {
+                root = cause;
+            }
+        }
+        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+            return "no answer in time; the cluster may have no leader, or the endpoint may be unreachable";
+        }
+        String message = root instanceof StatusRuntimeException ? status.getDescription() : root.getMessage();
+        String text = Objects.requireNonNullElse(message, root.toString())
+                .lines()
+                .findFirst()
+                .orElse("");
+        if (text.startsWith("not an SSL/TLS record")) {
+            return "TLS handshake failed: the endpoint does not speak TLS";
+        }
+        if (text.contains("valid certification path")) {
+            return "TLS handshake failed: the server's certificate is signed by an unknown authority";
+        }
+        return (tls ? "TLS handshake failed: " : "connection failed: ") + text;
     }
 
     private static String hint(String causes, String reason) {
@@ -49,7 +95,7 @@ final class Failures {
         if (causes.contains("SSLHandshakeException")) {
             return "the TLS handshake failed; check --cacert, --cert and --key, and that the certificate names the endpoint";
         }
-        if (causes.contains("Connection refused") || causes.contains("UnknownHost")) {
+        if (causes.contains("Connection refused") || causes.contains("no such host")) {
             return "nothing listens at the endpoint; check --endpoints and that the member runs";
         }
         if (reason.matches(".*(no leader|request timed out|leader changed).*")) {

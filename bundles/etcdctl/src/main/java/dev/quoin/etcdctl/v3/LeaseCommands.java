@@ -208,9 +208,7 @@ final class LeaseCommands {
         try {
             return call.get();
         } catch (Exit e) {
-            throw e.code() == Exit.ERROR
-                    ? e.reworded(code, template.replace("%s", e.reason()))
-                    : e;
+            throw e.code() == Exit.ERROR ? e.reworded(code, template.replace("%s", e.reason())) : e;
         }
     }
 }

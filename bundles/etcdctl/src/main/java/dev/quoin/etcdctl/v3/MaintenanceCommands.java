@@ -118,7 +118,8 @@ final class MaintenanceCommands {
                 if (e.code() == Exit.BAD_CONNECTION) {
                     throw e;
                 }
-                session.terminal.report(e.asPlain("Failed to defragment " + member + (took.isEmpty() ? "" : took + ".") + " (" + e.reason() + ")"));
+                session.terminal.report(e.asPlain("Failed to defragment " + member + (took.isEmpty() ? "" : took + ".")
+                        + " (" + e.reason() + ")"));
                 failed = true;
             }
         }

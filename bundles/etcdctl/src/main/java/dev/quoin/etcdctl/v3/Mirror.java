@@ -38,6 +38,7 @@ final class Mirror {
     private static final long REPORT_SECONDS = 30;
 
     private final Session session;
+    private final CompletableFuture<Boolean> interrupted;
     private final Client destination;
     private final ByteString prefix;
     private final ByteString destinationPrefix;
@@ -64,6 +65,9 @@ final class Mirror {
         this.destinationPrefix = samePrefix ? prefix : Utf8.bytes(arguments.text("dest-prefix"));
         this.resumeKey = Utf8.bytes(arguments.text("resume-key"));
         this.opsMax = Math.max(1, arguments.number("max-txn-ops"));
+        // After the prompts for passwords, which a signal must still end.
+        session.client();
+        this.interrupted = session.terminal.trapSignals();
     }
 
     static Command<Session> command() {
@@ -97,7 +101,6 @@ final class Mirror {
                 .getClusterId();
         String source = Long.toHexString(cluster) + ":";
         long revision = session.arguments.has("rev") ? session.arguments.number("rev") - 1 : position(source);
-        CompletableFuture<Boolean> interrupted = session.terminal.trapSignals();
         ScheduledExecutorService reports = Executors.newSingleThreadScheduledExecutor();
         Future<?> unused = reports.scheduleAtFixedRate(
                 () -> {
@@ -109,12 +112,12 @@ final class Mirror {
                 TimeUnit.SECONDS);
         try {
             for (long from = revision; !interrupted.isDone(); from = 0) {
-                follow(source, from > 0 ? from : copy(source, interrupted), interrupted);
+                follow(source, from > 0 ? from : copy(source));
             }
         } finally {
             reports.shutdownNow();
         }
-        throw Exit.plain(130, "");
+        throw Exit.plain(Exit.SIGNALED, "");
     }
 
     /** The revision to resume after, or 0. A position counts only for the cluster that it was written for. */
@@ -130,7 +133,7 @@ final class Mirror {
     }
 
     /** Copies page by page, and returns the revision of the copy. */
-    private long copy(String source, CompletableFuture<Boolean> interrupted) {
+    private long copy(String source) {
         RangeRequest.Builder keys = Keys.rangeOfPrefix(prefix).setKeysOnly(true).setLimit(KEYS_PER_PAGE);
         RangeResponse page = read(session.client(), keys);
         long revision = page.getHeader().getRevision();
@@ -186,7 +189,7 @@ final class Mirror {
     }
 
     /** Returns when interrupted, or when the revision is compacted and a new copy can make up for it. */
-    private void follow(String source, long revision, CompletableFuture<Boolean> interrupted) {
+    private void follow(String source, long revision) {
         WatchCreateRequest request =
                 Keys.watchOfPrefix(prefix).setStartRevision(revision + 1).build();
         try (Watch watch = session.client().watch(request, response -> apply(source, response.getEventsList()))) {
@@ -253,14 +256,20 @@ final class Mirror {
 
     private void flush() {
         if (batch.getSuccessCount() > 0) {
-            session.await(destination.txn(batch.build()));
+            // Puts and deletions in the same order give the same keys, so one that may have been applied can be
+            // repeated.
+            TxnRequest txn = batch.build();
+            session.outlast("the destination", () -> destination.txn(txn), interrupted);
         }
         batch.clear();
         batchBytes = 0;
     }
 
     private RangeResponse read(Client client, RangeRequest.Builder request) {
-        return session.await(client.range(request.build()));
+        return session.outlast(
+                client.equals(destination) ? "the destination" : "the source",
+                () -> client.range(request.build()),
+                interrupted);
     }
 
     private ByteString mapped(ByteString key) {

@@ -12,7 +12,9 @@ import dev.quoin.etcdctl.cli.Terminal;
 import dev.quoin.etcdctl.output.KvOutput;
 import dev.quoin.etcdctl.output.Printer;
 import dev.quoin.rpc.etcdserverpb.MemberListRequest;
+import dev.quoin.rpc.etcdserverpb.StatusRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.ClusterGrpc;
+import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import java.util.ArrayList;
@@ -22,6 +24,8 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What one v3 command works with: its arguments, its printer, and clients made from the global options. */
@@ -48,6 +52,8 @@ final class Session implements AutoCloseable {
             Option.value("auth-jwt-token", "", "A JWT to send instead of logging in."),
             Option.value("discovery-srv,d", "", "Domain whose SRV records name the endpoints."),
             Option.value("discovery-srv-name", "", "Suffix of the SRV service name."));
+
+    private static final long RETRY_NANOS = 250_000_000;
 
     final Arguments arguments;
     final Terminal terminal;
@@ -115,9 +121,11 @@ final class Session implements AutoCloseable {
             return endpoints();
         }
         try {
-            return call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance()).getMembersList().stream()
-                .flatMap(member -> member.getClientURLsList().stream())
-                .toList();
+            return call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())
+                    .getMembersList()
+                    .stream()
+                    .flatMap(member -> member.getClientURLsList().stream())
+                    .toList();
         } catch (Exit e) {
             throw e.code() == Exit.BAD_CONNECTION ? e.reworded(Exit.ERROR, e.reason()) : e;
         }
@@ -144,6 +152,7 @@ final class Session implements AutoCloseable {
         try {
             ClientBuilder builder = Client.builder()
                     .endpoints(urls)
+                    .proxyVariables(terminal.variables())
                     .failoverTimeout(Collections.max(
                             List.of(arguments.duration("dial-timeout"), arguments.duration("command-timeout"))))
                     .keepAlive(arguments.duration("keepalive-time"), arguments.duration("keepalive-timeout"), false)
@@ -241,6 +250,49 @@ final class Session implements AutoCloseable {
         } catch (CompletionException e) {
             throw failure(e);
         }
+    }
+
+    /** Repeats a call for as long as its cluster is unavailable, and says so once. */
+    <R> R outlast(String cluster, Supplier<CompletableFuture<R>> call, CompletableFuture<Boolean> interrupted) {
+        for (boolean warned = false; ; warned = true) {
+            try {
+                CompletableFuture<R> answer = call.get();
+                CompletableFuture.anyOf(answer, interrupted).join();
+                if (!answer.isDone()) {
+                    throw Exit.plain(Exit.SIGNALED, "");
+                }
+                if (warned) {
+                    terminal.warn(cluster + " is available again");
+                }
+                return answer.join();
+            } catch (CompletionException e) {
+                if (!Failures.isOutage(e)) {
+                    throw failure(e);
+                }
+                if (!warned) {
+                    terminal.warn("Warning: waiting for " + cluster + ": "
+                            + failure(e).explanation());
+                }
+                LockSupport.parkNanos(RETRY_NANOS);
+            }
+        }
+    }
+
+    /** For a stream, which reconnects in silence: says why, if the first connection cannot be made. */
+    void warnIfUnreachable(CompletableFuture<?> opened) {
+        CompletableFuture.delayedExecutor(arguments.duration("dial-timeout").toNanos(), TimeUnit.NANOSECONDS)
+                .execute(() -> {
+                    if (!opened.isDone()) {
+                        var unused = client().call(
+                                        MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
+                                .whenComplete((status, failure) -> {
+                                    if (failure != null && !opened.isDone()) {
+                                        terminal.warn("Warning: waiting for the cluster: "
+                                                + failure(failure).explanation());
+                                    }
+                                });
+                    }
+                });
     }
 
     Exit failure(Throwable failure) {

@@ -1,6 +1,5 @@
 package dev.quoin.etcdctl.v3;
 
-import io.grpc.StatusRuntimeException;
 import dev.quoin.client.Watch;
 import dev.quoin.etcdctl.cli.Arguments;
 import dev.quoin.etcdctl.cli.Command;
@@ -11,6 +10,7 @@ import dev.quoin.etcdctl.cli.Utf8;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import dev.quoin.rpc.mvccpb.Event;
+import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -124,6 +124,7 @@ final class WatchCommand {
                             }
                         });
         watches.add(watch);
+        session.warnIfUnreachable(watch.created());
         return watch.done().handle((nothing, failure) -> {
             if (failure != null && !canceled.isDone()) {
                 Exit exit = session.failure(failure);

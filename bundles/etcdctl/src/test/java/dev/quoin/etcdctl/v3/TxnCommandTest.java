@@ -69,7 +69,7 @@ class TxnCommandTest {
                         .getValue()
                         .size())
                 .isEqualTo(600_000);
-        assertThatThrownBy(() -> TxnCommand.request("put k " + escapes)).isInstanceOf(Exit.class);
+        assertThat(TxnCommand.request("put k " + escapes).hasRequestPut()).isTrue();
         assertThatThrownBy(() -> TxnCommand.compare("value(" + escapes)).isInstanceOf(Exit.class);
     }
 

@@ -32,10 +32,13 @@ public enum LogLevel {
     /** The level that {@code --log-level} names, all in lower or all in upper case. */
     public static Optional<LogLevel> named(String name) {
         for (LogLevel level : values()) {
-            if (level.lower.equals(name) || level.name().equals(name)) {
+            if (level.lower.equalsIgnoreCase(name)) {
                 return Optional.of(level);
             }
         }
-        return name.equals("dpanic") ? Optional.of(PANIC) : Optional.empty();
+        if (name.equalsIgnoreCase("warning")) {
+            return Optional.of(WARN);
+        }
+        return name.equalsIgnoreCase("dpanic") ? Optional.of(PANIC) : Optional.empty();
     }
 }

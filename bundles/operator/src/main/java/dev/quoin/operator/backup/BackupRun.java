@@ -1,5 +1,6 @@
 package dev.quoin.operator.backup;
 
+import java.util.Map;
 import dev.quoin.client.Client;
 import dev.quoin.client.ClientBuilder;
 import dev.quoin.operator.runtime.EtcdConnection;
@@ -42,7 +43,8 @@ final class BackupRun {
     }
 
     static EtcdConnection connect(KubernetesClient kubernetes, String namespace, BackupSpec spec) throws IOException {
-        ClientBuilder builder = Client.builder().endpoints(spec.endpoints());
+        // HTTPS_PROXY is for the object store.
+        ClientBuilder builder = Client.builder().endpoints(spec.endpoints()).proxyVariables(Map.of());
         if (!spec.authSecret().isEmpty()) {
             SecretData user = SecretData.read(kubernetes, namespace, spec.authSecret(), "spec.clientAuthSecret");
             builder.credentials(user.required("username"), user.required("password"));

@@ -64,6 +64,7 @@ final class GrpcEtcdAdmin implements EtcdAdmin {
         ClientBuilder builder = Client.builder()
                 .endpoints(List.copyOf(urls.values()))
                 .failoverTimeout(CONNECT_TIMEOUT)
+                .proxyVariables(Map.of())
                 .requestTimeout(PROBE_TIMEOUT);
         EtcdConnection connection = EtcdConnection.open(builder, tls);
         GrpcEtcdAdmin admin = new GrpcEtcdAdmin(connection, login);

@@ -2,7 +2,10 @@ package dev.quoin.peer.http;
 
 import dev.quoin.api.endpoint.MemberUrl;
 import dev.quoin.api.endpoint.PeerTls;
-import dev.quoin.peer.http.ProxyRules.Proxy;
+import dev.quoin.gocompat.net.Address;
+import dev.quoin.gocompat.net.ProxyRules;
+import dev.quoin.gocompat.net.ProxyRules.Proxy;
+import dev.quoin.gocompat.tunnel.ProxyHandlers;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -70,7 +73,7 @@ public final class Dialer {
         }
         CompletableFuture<Channel> connected = new CompletableFuture<>();
         try {
-            Proxy proxy = proxies.of(url, port(url));
+            Proxy proxy = proxies.of(new Address(url.scheme(), url.host(), url.port()));
             if (proxy == null && needsNoLookup(url)) {
                 prepare(url, null, timeoutMillis, connected);
             } else {

@@ -34,7 +34,7 @@ public final class SingleRequests implements PeerRequests {
     public CompletableFuture<PeerResponse> send(PeerRequest request) {
         MemberUrl url;
         try {
-            url = MemberUrl.parse(request.peerUrl());
+            url = PeerAddresses.parse(request.peerUrl());
         } catch (URISyntaxException e) {
             return CompletableFuture.failedFuture(new IOException(e.getMessage(), e));
         }

@@ -5,11 +5,12 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quoin.api.endpoint.MemberUrl;
 import dev.quoin.api.endpoint.PeerTls;
 import dev.quoin.api.peer.PeerRequest;
 import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.endpoint.PeerPort;
+import dev.quoin.gocompat.net.Address;
+import dev.quoin.gocompat.net.ProxyRules;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -67,7 +68,7 @@ final class DialerTest {
     })
     void choosesAsGoDoes(String url, String noProxy, boolean proxied) throws Exception {
         ProxyRules rules = new ProxyRules(Map.of("http_proxy", "proxy.test:3128", "NO_PROXY", noProxy));
-        assertThat(rules.of(MemberUrl.parse(url), 1) != null).isEqualTo(proxied);
+        assertThat(rules.of(Address.parse(url, "")) != null).isEqualTo(proxied);
     }
 
     @Test

@@ -6,6 +6,7 @@ import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.MemberUrl;
 import dev.quoin.client.Client;
 import dev.quoin.client.ClientTls;
+import dev.quoin.gocompat.net.Address;
 import dev.quoin.proxy.grpc.call.Futures;
 import dev.quoin.proxy.host.Network;
 import dev.quoin.proxy.http.HttpBackends;
@@ -33,7 +34,7 @@ final class MemberMetricsHandler implements HttpHandler {
         this.cluster = cluster;
         members = new HttpBackends(
                 network, tls == null ? ClientTls.system() : tls, new HttpBackends.Timeouts(DIAL_MILLIS_MAX, 0, 0));
-        defaultScheme = tls == null ? "http://" : "https://";
+        defaultScheme = tls == null ? "http" : "https";
     }
 
     @Override
@@ -58,7 +59,8 @@ final class MemberMetricsHandler implements HttpHandler {
 
     private CompletableFuture<byte[]> fetch(String endpoint) {
         try {
-            MemberUrl url = MemberUrl.parse(endpoint.contains("://") ? endpoint : defaultScheme + endpoint);
+            MemberUrl url =
+                    MemberUrl.parse(Address.parse(endpoint, defaultScheme).toString());
             return url.isFile()
                     ? CompletableFuture.failedFuture(new IOException("metrics are not read from a Unix socket"))
                     : members.get(url, "/metrics", PAGE_BYTES_MAX, TIMEOUT);

@@ -4,6 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import dev.quoin.api.endpoint.MemberUrl;
 import dev.quoin.client.ClientTls;
+import dev.quoin.gocompat.net.Address;
+import dev.quoin.gocompat.net.ProxyRules;
+import dev.quoin.gocompat.tunnel.ProxyHandlers;
 import dev.quoin.proxy.host.Network;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -30,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
 
 /** Pooled HTTP/1.1 connections to members. All state belongs to one event loop. */
 public final class HttpBackends {
@@ -60,6 +64,7 @@ public final class HttpBackends {
     private final EventLoop loop;
     private final ClientTls tls;
     private final Timeouts timeouts;
+    private final ProxyRules proxies = new ProxyRules(System.getenv());
     private final Map<MemberUrl, Deque<Channel>> idle = new HashMap<>();
 
     public HttpBackends(Network network, ClientTls tls, Timeouts timeouts) {
@@ -102,40 +107,70 @@ public final class HttpBackends {
     }
 
     private void dial(MemberUrl member, Exchange exchange) {
-        int port = member.port() >= 0 ? member.port() : member.secure() ? 443 : 80;
-        Promise<Channel> dialled = network.connect(loop, member.host(), port, timeouts.dial());
+        Address address = new Address(member.scheme(), member.host(), member.port()).withPort();
+        ProxyRules.Proxy proxy;
+        try {
+            proxy = proxies.of(address);
+        } catch (IOException e) {
+            exchange.fail(e);
+            return;
+        }
+        Promise<Channel> dialled = proxy == null
+                ? network.connect(loop, address.host(), address.port(), timeouts.dial())
+                : network.connect(loop, proxy.host(), proxy.port(), timeouts.dial());
         Network.whenDone(dialled, () -> {
             if (!dialled.isSuccess()) {
                 exchange.fail(dialled.cause());
-                return;
+            } else if (proxy == null || !member.secure()) {
+                connected(member, address, proxy, dialled.getNow(), exchange);
+            } else {
+                Channel channel = dialled.getNow();
+                var unused = ProxyHandlers.tunnel(channel, proxy, address.authority())
+                        .whenComplete((open, failure) -> {
+                            if (failure == null) {
+                                connected(member, address, null, channel, exchange);
+                            } else {
+                                exchange.fail(failure);
+                                var unusedClose = channel.close();
+                            }
+                        });
+                channel.config().setAutoRead(true);
             }
-            Channel channel = dialled.getNow();
-            SslHandler handshake = member.secure() ? handshake(member.host(), port) : null;
-            if (handshake != null) {
-                channel.pipeline().addLast(handshake);
-            }
-            if (timeouts.write() > 0) {
-                channel.pipeline().addLast(new WriteTimeoutHandler(timeouts.write(), TimeUnit.MILLISECONDS));
-            }
-            channel.pipeline()
-                    .addLast(
-                            new HttpClientCodec(HEADER_BYTES_MAX, HEADER_BYTES_MAX, CHUNK_BYTES_MAX),
-                            new Exchange.Slot());
-            Network.whenDone(
-                    channel.closeFuture(),
-                    () -> requireNonNull(idle.get(member)).remove(channel));
-            channel.config().setAutoRead(true);
-            if (handshake == null) {
+        });
+    }
+
+    /** {@code forwarder} is the proxy that plain requests go to, if any. */
+    private void connected(
+            MemberUrl member,
+            Address address,
+            ProxyRules.@Nullable Proxy forwarder,
+            Channel channel,
+            Exchange exchange) {
+        SslHandler handshake = member.secure() ? handshake(address.host(), address.port()) : null;
+        if (handshake != null) {
+            channel.pipeline().addLast(handshake);
+        }
+        if (timeouts.write() > 0) {
+            channel.pipeline().addLast(new WriteTimeoutHandler(timeouts.write(), TimeUnit.MILLISECONDS));
+        }
+        channel.pipeline()
+                .addLast(new HttpClientCodec(HEADER_BYTES_MAX, HEADER_BYTES_MAX, CHUNK_BYTES_MAX), new Exchange.Slot());
+        if (forwarder != null) {
+            ProxyHandlers.forward(channel, forwarder, address.authority());
+        }
+        Network.whenDone(
+                channel.closeFuture(), () -> requireNonNull(idle.get(member)).remove(channel));
+        channel.config().setAutoRead(true);
+        if (handshake == null) {
+            exchange.start(channel);
+            return;
+        }
+        Network.whenDone(handshake.handshakeFuture(), () -> {
+            if (handshake.handshakeFuture().isSuccess()) {
                 exchange.start(channel);
-                return;
+            } else {
+                exchange.fail(handshake.handshakeFuture().cause());
             }
-            Network.whenDone(handshake.handshakeFuture(), () -> {
-                if (handshake.handshakeFuture().isSuccess()) {
-                    exchange.start(channel);
-                } else {
-                    exchange.fail(handshake.handshakeFuture().cause());
-                }
-            });
         });
     }
 

@@ -1,6 +1,7 @@
 package dev.quoin.proxy.v2;
 
 import dev.quoin.api.endpoint.MemberUrl;
+import dev.quoin.gocompat.net.Address;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,7 +31,8 @@ final class Director {
     /** Empty unless the text is an http or https URL. */
     static Optional<MemberUrl> parse(String url) {
         try {
-            return Optional.of(MemberUrl.parse(url)).filter(parsed -> !parsed.isFile());
+            return Optional.of(MemberUrl.parse(Address.parse(url, "").toString()))
+                    .filter(parsed -> !parsed.isFile());
         } catch (URISyntaxException e) {
             return Optional.empty();
         }

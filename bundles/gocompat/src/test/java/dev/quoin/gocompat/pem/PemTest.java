@@ -1,4 +1,4 @@
-package dev.quoin.client;
+package dev.quoin.gocompat.pem;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,6 +42,8 @@ final class PemTest {
         try {
             for (PrivateKey key : KEYS) {
                 Files.writeString(file, pem("PRIVATE KEY", key.getEncoded()));
+                assertThat(Pem.privateKey(file)).isEqualTo(key);
+                Files.writeString(file, "\uFEFF" + pem("RSA PRIVATE KEY", key.getEncoded()));
                 assertThat(Pem.privateKey(file)).isEqualTo(key);
             }
             for (int round = 0; round < 45; round++) {

@@ -1,11 +1,11 @@
-package dev.quoin.peer.http;
+package dev.quoin.gocompat.net;
 
-import dev.quoin.api.endpoint.MemberUrl;
-import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.net.InetAddress;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
@@ -13,30 +13,51 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** {@code HTTP_PROXY}, {@code HTTPS_PROXY} and {@code NO_PROXY}, which etcd applies to its peer connections as Go does. */
+/** {@code HTTP_PROXY}, {@code HTTPS_PROXY} and {@code NO_PROXY}, as Go applies them. */
 public final class ProxyRules {
-    private static final int HTTP_PORT = 80;
+    /** {@code credentials} is {@code user:password}, or empty. */
+    public record Proxy(String host, int port, String credentials) {
+        /** The value of {@code Proxy-Authorization}. */
+        public String authorization() {
+            return "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));
+        }
 
-    /** {@code authorization} is the value of {@code Proxy-Authorization}, or empty. */
-    record Proxy(String host, int port, String authorization) {}
-
-    private final Map<String, String> environment;
-
-    public ProxyRules(Map<String, String> environment) {
-        this.environment = environment;
+        @Override
+        public String toString() {
+            return host + ":" + port;
+        }
     }
 
-    /** The proxy for a URL and its effective port, or null for a direct connection. */
-    @Nullable
-    Proxy of(MemberUrl url, int port) throws IOException {
+    private final Map<String, String> environment;
+    private final @Nullable Proxy fixed;
+
+    public ProxyRules(Map<String, String> environment) {
+        this(environment, null);
+    }
+
+    private ProxyRules(Map<String, String> environment, @Nullable Proxy fixed) {
+        this.environment = environment;
+        this.fixed = fixed;
+    }
+
+    /** One proxy for all addresses, as a flag names it. */
+    public static ProxyRules always(String flag, String value) throws IOException {
+        return new ProxyRules(Map.of(), parse(flag, value));
+    }
+
+    /** The proxy for a URL, or null for a direct connection. */
+    public @Nullable Proxy of(Address url) throws IOException {
+        if (fixed != null) {
+            return fixed;
+        }
         String name = url.secure() ? "HTTPS_PROXY" : "HTTP_PROXY";
         String value = variable(name);
         String host = url.host().toLowerCase(Locale.ROOT);
-        if (value.isEmpty() || url.isFile() || isLoopback(host)) {
+        if (value.isEmpty() || url.isSocketFile() || isLoopback(host)) {
             return null;
         }
         for (String entry : variable("NO_PROXY").toLowerCase(Locale.ROOT).split(",", -1)) {
-            if (exempts(entry.strip(), host, port)) {
+            if (exempts(entry.strip(), host, url.withPort().port())) {
                 return null;
             }
         }
@@ -50,22 +71,18 @@ public final class ProxyRules {
 
     /** The message leaves the value out, which may hold a password. */
     private static Proxy parse(String name, String value) throws IOException {
-        String refusal = name + " must have the form http://[user:password@]host:port; list the members in NO_PROXY"
-                + " to connect to them directly";
+        String refusal = name + " must have the form http://[user:password@]host:port"
+                + (name.endsWith("_PROXY") ? "; list the members in NO_PROXY to connect to them directly" : "");
         String rest = value.replaceFirst("(?i)^http://", "");
         if (rest.contains("://")) {
             throw new IOException(refusal);
         }
         int at = rest.lastIndexOf('@');
         try {
-            MemberUrl url = MemberUrl.parse("http://" + rest.substring(at + 1));
-            String authorization = "";
-            if (at > 0) {
-                String user = URLDecoder.decode(rest.substring(0, at).replace("+", "%2B"), StandardCharsets.UTF_8);
-                byte[] credentials = (user.contains(":") ? user : user + ":").getBytes(StandardCharsets.UTF_8);
-                authorization = "Basic " + Base64.getEncoder().encodeToString(credentials);
-            }
-            return new Proxy(url.host(), url.port() < 0 ? HTTP_PORT : url.port(), authorization);
+            Address url = Address.parse(rest.substring(at + 1), "http").withPort();
+            String user =
+                    URLDecoder.decode(rest.substring(0, Math.max(0, at)).replace("+", "%2B"), StandardCharsets.UTF_8);
+            return new Proxy(url.host(), url.port(), user.isEmpty() || user.contains(":") ? user : user + ":");
         } catch (URISyntaxException | IllegalArgumentException e) {
             throw new IOException(refusal);
         }
@@ -82,14 +99,14 @@ public final class ProxyRules {
         if (entry.contains("/")) {
             return inNetwork(host, entry);
         }
-        int colon = NetUtil.isValidIpV6Address(entry) ? -1 : entry.lastIndexOf(':');
+        int colon = ipAddress(entry) != null ? -1 : entry.lastIndexOf(':');
         if (colon >= 0 && !entry.substring(colon + 1).equals(Integer.toString(port))) {
             return false;
         }
         String name = colon < 0 ? entry : entry.substring(0, colon);
-        byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
+        byte[] address = ipAddress(host);
         if (address != null) {
-            return Arrays.equals(address, NetUtil.createByteArrayFromIpAddressString(name));
+            return Arrays.equals(address, ipAddress(name));
         }
         String domain = name.startsWith("*.") ? name.substring(1) : name;
         return domain.startsWith(".") ? host.endsWith(domain) : host.equals(domain) || host.endsWith("." + domain);
@@ -97,13 +114,26 @@ public final class ProxyRules {
 
     private static boolean inNetwork(String host, String network) {
         int slash = network.indexOf('/');
-        byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
-        byte[] base = NetUtil.createByteArrayFromIpAddressString(network.substring(0, slash));
+        byte[] address = ipAddress(host);
+        byte[] base = ipAddress(network.substring(0, slash));
         String prefix = network.substring(slash + 1);
         if (address == null || base == null || address.length != base.length || !prefix.matches("\\d{1,3}")) {
             return false;
         }
         int hostBits = 8 * address.length - Integer.parseInt(prefix);
         return new BigInteger(1, address).xor(new BigInteger(1, base)).bitLength() <= hostBits;
+    }
+
+    /** The bytes of an IP address, or null for anything else. Nothing is looked up. */
+    private static byte @Nullable [] ipAddress(String text) {
+        String address = text.replaceAll("^\\[|(%[^\\]]*)?]?$", "");
+        boolean v4 = address.matches("((25[0-5]|2[0-4]\\d|1?\\d?\\d)(\\.(?!$)|$)){4}");
+        try {
+            return v4 || (address.contains(":") && address.matches("[\\p{XDigit}:.]+"))
+                    ? InetAddress.getByName(v4 ? address : "[" + address + "]").getAddress()
+                    : null;
+        } catch (UnknownHostException e) {
+            return null;
+        }
     }
 }

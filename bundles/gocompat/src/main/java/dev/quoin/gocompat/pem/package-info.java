@@ -1,0 +1,5 @@
+/** Keys, certificates and the system's authorities as Go reads them. */
+@NullMarked
+package dev.quoin.gocompat.pem;
+
+import org.jspecify.annotations.NullMarked;
