@@ -63,7 +63,11 @@ final class MigrateV2Command extends OfflineCommand {
                     ? member.v2Stores().recover(snapshot.get().data())
                     : member.v2Stores().create();
             List<Entry> entries = stopped.takeLog().entries();
-            member.replay(tree, entries);
+            member.replay(
+                    tree,
+                    entries,
+                    stopped.database(),
+                    Schema.number(new EditedDatabase(stopped.database()), Schema.CONSISTENT_INDEX));
             List<V2Node> nodes = nodes(tree);
             if (nodes.stream().allMatch(node -> node.key().equals(KEYS))) {
                 out().println("no v2 keys to migrate");

@@ -1,7 +1,9 @@
 package dev.quoin.server.apply;
 
+import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
+import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.rpc.etcdserverpb.Request;
@@ -17,6 +19,7 @@ final class V2Applier {
     private final Supplier<V2Store> tree;
     private final Membership membership;
     private long lastClientWrite;
+    private long earlierReleaseUntil;
     private long savedTreeIndex = -1;
 
     V2Applier(Supplier<V2Store> tree, Membership membership) {
@@ -27,10 +30,11 @@ final class V2Applier {
     /** Applies a request. A refusal is part of the outcome, and the same on every member. */
     V2Outcome apply(StoreTxn txn, Request request, long entryIndex) throws IOException, UnknownEntryException {
         long before = tree.get().index();
+        boolean as35 = entryIndex > earlierReleaseUntil && membership.appliesFrom(CompatibilityLevel.V3_5);
         try {
             return appliesMembership(txn, request)
                     ? V2Outcome.NOTHING
-                    : new V2Outcome(V2Operations.apply(tree.get(), request), null);
+                    : new V2Outcome(V2Operations.apply(tree.get(), request, as35), null);
         } catch (V2Exception e) {
             return new V2Outcome(null, e);
         } finally {
@@ -43,6 +47,9 @@ final class V2Applier {
     /** Saves the tree's position if it has changed. The tree must be at the index that the transaction makes consistent. */
     void savePosition(StoreTxn txn) {
         long treeIndex = tree.get().index();
+        if (savedTreeIndex < 0) {
+            DirectoryUpdates.save(txn, earlierReleaseUntil);
+        }
         if (treeIndex != savedTreeIndex) {
             new V2Position(treeIndex, lastClientWrite).write(txn);
             savedTreeIndex = treeIndex;
@@ -53,6 +60,8 @@ final class V2Applier {
     void load(StateStore store) throws IOException {
         lastClientWrite =
                 V2Position.read(store).map(V2Position::lastClientWrite).orElse(0L);
+        earlierReleaseUntil =
+                DirectoryUpdates.appliedUntil(key -> store.get(Bucket.LOCAL, key), ConsistentIndex.read(store));
         savedTreeIndex = -1;
     }
 

@@ -6,8 +6,11 @@ import dev.quoin.api.raft.EntryType;
 import dev.quoin.api.v2store.V2Event;
 import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Growth;
+import dev.quoin.api.v2store.V2Node;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.rpc.etcdserverpb.Request;
+import dev.quoin.server.membership.Membership;
+import dev.quoin.server.membership.Version;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -28,13 +31,14 @@ public final class V2Operations {
         return request.getPathBytes().startsWith(CLUSTER_DIRECTORY);
     }
 
-    /** Runs the operation; null for SYNC, which has no single event. */
-    static @Nullable V2Event apply(V2Store tree, Request request) throws V2Exception, UnknownEntryException {
+    /** Runs the operation; null for SYNC, which has no single event. {@code as35} is explained by {@link DirectoryUpdates}. */
+    static @Nullable V2Event apply(V2Store tree, Request request, boolean as35)
+            throws V2Exception, UnknownEntryException {
         String path = text(request.getPathBytes());
         return switch (request.getMethod()) {
             case "POST" ->
                 tree.create(path, request.getDir(), text(request.getValBytes()), true, request.getExpiration());
-            case "PUT" -> put(tree, path, request);
+            case "PUT" -> put(tree, path, request, as35);
             case "DELETE" ->
                 compares(request)
                         ? tree.compareAndDelete(path, text(request.getPrevValueBytes()), request.getPrevIndex())
@@ -49,19 +53,31 @@ public final class V2Operations {
         };
     }
 
-    /** Applies the entries' requests for keys, users and roles to a tree that no member runs on. */
-    public static void replay(V2Store tree, List<Entry> entries) throws IOException {
+    /**
+     * Applies the entries' requests for keys, users and roles to a tree that no member runs on.
+     *
+     * @param earlierUntil from {@link DirectoryUpdates#appliedUntil}
+     */
+    public static void replay(V2Store tree, List<Entry> entries, long earlierUntil) throws IOException {
+        V2Node stored = tree.peek(Membership.versionPath());
+        String version = stored == null ? "" : String.valueOf(stored.value());
         for (Entry entry : entries) {
             if (entry.type() == EntryType.NORMAL && EntryForm.isV2(entry.data())) {
-                replay(tree, Request.parseFrom(entry.data()));
+                Request request = Request.parseFrom(entry.data());
+                if (request.getMethod().equals("PUT") && request.getPath().equals(Membership.versionPath())) {
+                    version = request.getVal();
+                }
+                // Up to 3.5 the version is set by a v2 entry, and later there are none.
+                boolean as35 = Version.parse(version).map(Version::minor).orElse(0) >= 5;
+                replay(tree, request, as35 && entry.index() > earlierUntil);
             }
         }
     }
 
-    private static void replay(V2Store tree, Request request) throws IOException {
+    private static void replay(V2Store tree, Request request, boolean as35) throws IOException {
         try {
             if (!isInternal(request)) {
-                apply(tree, request);
+                apply(tree, request, as35);
             }
         } catch (V2Exception refused) {
             // It changed nothing.
@@ -82,7 +98,7 @@ public final class V2Operations {
         return request.getPrevIndex() != 0 || !request.getPrevValueBytes().isEmpty();
     }
 
-    private static V2Event put(V2Store tree, String path, Request request) throws V2Exception {
+    private static V2Event put(V2Store tree, String path, Request request, boolean as35) throws V2Exception {
         String value = text(request.getValBytes());
         long expiration = request.getExpiration();
         boolean refresh = request.getRefresh();
@@ -92,6 +108,9 @@ public final class V2Operations {
         if (compares(request)) {
             String previous = text(request.getPrevValueBytes());
             return tree.compareAndSwap(path, previous, request.getPrevIndex(), value, expiration, refresh);
+        }
+        if (request.hasPrevExist() && as35) {
+            return DirectoryUpdates.updateKeysOnly(tree, path, value, expiration, refresh);
         }
         return request.hasPrevExist()
                 ? tree.update(path, value, expiration, refresh)

@@ -1,5 +1,6 @@
 package dev.quoin.compat.v2;
 
+import dev.quoin.compat.Release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
@@ -35,9 +36,13 @@ final class Pair implements AutoCloseable {
     final Side quoin;
 
     Pair(Path directory, String... options) throws IOException {
+        this(Release.INSTALLED, directory, options);
+    }
+
+    Pair(Release release, Path directory, String... options) throws IOException {
         boolean onV3 = String.join(" ", options).contains("v2v3");
-        Server real = Server.launch(Kind.ETCD, directory.resolve("etcd"), Map.of(), options);
-        Server ours = Server.launch(Kind.QUOIN, directory.resolve("quoin"), Map.of(), options);
+        Server real = Server.launch(Kind.ETCD, release, directory.resolve("etcd"), Map.of(), options);
+        Server ours = Server.launch(Kind.QUOIN, release, directory.resolve("quoin"), Map.of(), options);
         try {
             etcd = new Side(real, onV3);
             quoin = new Side(ours, onV3);
