@@ -3,6 +3,7 @@ package dev.quoin.launcher;
 import dev.quoin.launcher.flags.Build;
 import dev.quoin.launcher.flags.Launch;
 import dev.quoin.launcher.flags.LaunchLog;
+import dev.quoin.launcher.flags.LoggedSettings;
 import dev.quoin.launcher.flags.ProxyMode;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
@@ -78,18 +79,16 @@ public final class Main {
             log.write(
                     LogLevel.INFO,
                     "starting an etcd server",
-                    "etcd-version",
-                    plan.settings().level().announced(),
-                    "revision",
-                    Build.revision(),
-                    "java-version",
-                    Runtime.version().toString(),
-                    "features",
-                    features,
-                    "name",
-                    plan.settings().text("name"),
-                    "data-dir",
-                    plan.settings().text("data-dir"));
+                    LoggedSettings.after(
+                            plan.settings(),
+                            "etcd-version",
+                            plan.settings().level().announced(),
+                            "revision",
+                            Build.revision(),
+                            "java-version",
+                            Runtime.version().toString(),
+                            "features",
+                            features));
             WritableDirectories.check(
                     plan.settings().text("data-dir"), plan.settings().text("wal-dir"));
             process = ServerProcess.create(home, log, FrameworkFacts.of(plan.settings(), known, features));

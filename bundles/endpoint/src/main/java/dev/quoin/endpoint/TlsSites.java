@@ -123,6 +123,10 @@ final class TlsSites {
     private static void requireCertificate(List<MemberUrl> urls, TlsFiles files, String flags, String kind)
             throws EndpointException {
         for (MemberUrl url : urls) {
+            if (url.secure() && files.absent() && kind.equals("metrics")) {
+                throw new EndpointException(
+                        "client TLS key/cert (" + flags + ") must be provided for metrics secure url " + url);
+            }
             if (url.secure() && files.absent()) {
                 throw new EndpointException("TLS key/cert (" + flags + ") must be provided for " + kind + " url " + url
                         + " with HTTPS scheme");

@@ -8,6 +8,7 @@ import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.calls.CallScope;
 import dev.quoin.endpoint.grpc.CallMeters;
+import dev.quoin.env.fixture.TcpRelay;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import dev.quoin.rpc.grpc.health.HealthGrpc;
@@ -44,6 +45,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -354,6 +356,31 @@ final class EndpointTest {
         expected.put("etcd_network_client_grpc_received_bytes_total[]", 0L);
         expected.put("etcd_network_client_grpc_sent_bytes_total[]", 2L);
         assertThat(meters.values()).containsAllEntriesOf(expected);
+    }
+
+    @Test
+    void aStreamWhoseClientDropsTheConnectionCountsAsCanceled() throws Exception {
+        CountingMeters meters = new CountingMeters();
+        String labels = "grpc_method, Watch, grpc_service, grpc.health.v1.Health, grpc_type, server_stream]";
+        try (Running endpoint = new Running(Map.of());
+                TcpRelay relay = new TcpRelay(endpoint.grpcPort())) {
+            endpoint.metering.use(new CallMeters(meters, false, System::nanoTime));
+            endpoint.services.add(new HealthService(), new CallScope());
+            ManagedChannel channel = NettyChannelBuilder.forTarget(relay.url().substring("http://".length()))
+                    .usePlaintext()
+                    .build();
+            try {
+                HealthGrpc.newBlockingStub(channel)
+                        .watch(HealthCheckRequest.getDefaultInstance())
+                        .next();
+                relay.cut();
+                Awaitility.await()
+                        .untilAsserted(() -> assertThat(meters.values())
+                                .containsEntry("grpc_server_handled_total[grpc_code, Canceled, " + labels, 1L));
+            } finally {
+                channel.shutdownNow();
+            }
+        }
     }
 
     private HttpResponse<String> origin(Running endpoint, String origin) throws Exception {

@@ -7,6 +7,7 @@ import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.metrics.RelayedMeters;
 import dev.quoin.api.operations.Absence;
 import dev.quoin.api.settings.SettingsCheck;
+import dev.quoin.server.http.DebugVarsHandler;
 import dev.quoin.server.http.Health;
 import dev.quoin.server.http.HealthHandler;
 import dev.quoin.server.http.ReadyHandler;
@@ -29,6 +30,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
         property = {
             HttpHandler.PATHS + "=/version",
             HttpHandler.PATHS + "=/health",
+            HttpHandler.PATHS + "=/debug/vars",
             HttpHandler.PATHS + "=/livez",
             HttpHandler.PATHS + "=/livez/",
             HttpHandler.PATHS + "=/readyz",
@@ -97,6 +99,9 @@ public final class ClientRoutes implements HttpHandler {
             VersionHandler.handle(request, responder, versions(listener));
         } else if (listener.equals("peer")) {
             Responses.notFound(responder);
+        } else if (path.equals("/debug/vars") && listener.equals("client")) {
+            DebugVarsHandler.handle(
+                    request, responder, status().map(MemberStatus::running).map(ClientRoutes::raftStatus));
         } else if (path.equals("/health")) {
             health.handle(request, responder);
         } else if (path.startsWith("/livez") || path.startsWith("/readyz")) {
@@ -117,6 +122,15 @@ public final class ClientRoutes implements HttpHandler {
         return listener.equals("peer")
                 ? status().map(MemberStatus::running).map(EtcdServer::versions)
                 : status().flatMap(MemberStatus::versions).or(() -> lastVersions);
+    }
+
+    private static DebugVarsHandler.RaftStatus raftStatus(EtcdServer server) {
+        return new DebugVarsHandler.RaftStatus(
+                server.headers.memberId(),
+                server.loop().term(),
+                server.loop().leader(),
+                server.loop().committed(),
+                server.state.applied().get());
     }
 
     private String waitingFor() {

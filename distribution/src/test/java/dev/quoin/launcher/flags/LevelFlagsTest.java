@@ -47,6 +47,17 @@ class LevelFlagsTest {
     private Path directory;
 
     @Test
+    void warnsOfWhat36DeprecatesAndLogsWhatCounts() throws IOException {
+        String level = "--compatibility-level=3.7";
+        Launched launched = Launched.with(directory, level, "--max-snapshots=9", "--v2-deprecation=gone");
+        assertThat(String.join("\n", launched.log()))
+                .contains("--max-snapshots is deprecated", "--v2-deprecation is deprecated");
+        assertThat(LoggedSettings.after(launched.settings())).containsSequence("v2-deprecation", "write-only");
+        assertThat(Launched.with(directory, level, "--v2-deprecation=not-yet").status())
+                .isEqualTo(2);
+    }
+
+    @Test
     void level33KnowsThe62FlagsOfEtcd33WithTheirDefaults() {
         FlagTable table = FlagTable.load();
         assertThat(DEFAULTS_3_3.split("\\s+", -1)).hasSize(62).allSatisfy(line -> {

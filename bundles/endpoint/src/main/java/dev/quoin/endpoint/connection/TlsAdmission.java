@@ -3,6 +3,7 @@ package dev.quoin.endpoint.connection;
 import dev.quoin.endpoint.tls.ClientCertificates;
 import dev.quoin.endpoint.tls.ReloadingTls;
 import dev.quoin.endpoint.tls.RemoteAddress;
+import dev.quoin.gocompat.pem.TlsAlerts;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.NotSslRecordException;
@@ -107,7 +108,8 @@ public record TlsAdmission(ReloadingTls tls, Executor lookups, String listener, 
             // Netty's message holds the bytes that came instead, which may be a password.
             logRejection(ctx, "tls: first record does not look like a TLS handshake");
         } else {
-            logRejection(ctx, failure.getMessage() == null ? failure.toString() : failure.getMessage());
+            logRejection(
+                    ctx, failure.getMessage() == null ? failure.toString() : TlsAlerts.reworded(failure.getMessage()));
         }
     }
 

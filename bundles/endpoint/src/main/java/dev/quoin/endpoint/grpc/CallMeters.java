@@ -9,6 +9,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -113,6 +114,14 @@ public final class CallMeters extends ServerStreamTracer.Factory {
         };
     }
 
+    /** A client that closes its connection has canceled its calls. Netty calls that unavailable, and alerts would fire. */
+    private static Status.Code code(Status status) {
+        String description = String.valueOf(status.getDescription());
+        boolean clientLeft = description.startsWith("connection terminated")
+                || (status.getCause() instanceof IOException && description.matches("io exception|channel closed"));
+        return clientLeft ? Status.Code.CANCELLED : status.getCode();
+    }
+
     /** {@code INVALID_ARGUMENT} is {@code InvalidArgument} in Go, and {@code OK} stays. */
     private static String goName(Status.Code code) {
         if (code == Status.Code.OK) {
@@ -160,7 +169,7 @@ public final class CallMeters extends ServerStreamTracer.Factory {
 
         @Override
         public void streamClosed(Status status) {
-            method.handled.get(status.getCode().value()).increment();
+            method.handled.get(code(status).value()).increment();
             if (method.seconds != null) {
                 method.seconds.observeNanos(nanos.getAsLong() - began);
             }

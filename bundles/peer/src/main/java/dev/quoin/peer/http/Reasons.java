@@ -1,5 +1,6 @@
 package dev.quoin.peer.http;
 
+import dev.quoin.gocompat.pem.TlsAlerts;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.timeout.TimeoutException;
@@ -21,7 +22,7 @@ public final class Reasons {
         if (isRefusal(cause)) {
             return "connect: connection refused";
         }
-        return cause.getMessage() == null ? cause.getClass().getSimpleName() : text;
+        return cause.getMessage() == null ? cause.getClass().getSimpleName() : TlsAlerts.reworded(text);
     }
 
     /** Whether nobody listened where a connection was tried last. */

@@ -1,5 +1,6 @@
 package dev.quoin.peer.stream;
 
+import dev.quoin.gocompat.pem.TlsAlerts;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,6 +14,7 @@ public final class PeerStatus {
     private final PeerMeters meters;
     private volatile long since;
     private boolean stopped;
+    private boolean refusalLogged;
 
     public PeerStatus(long id, LongSupplier nanos, PeerMeters meters) {
         this.id = Long.toHexString(id);
@@ -34,6 +36,7 @@ public final class PeerStatus {
             LOG.atInfo().addKeyValue("peer-id", id).log("peer became active");
             long now = nanos.getAsLong();
             since = now == 0 ? 1 : now;
+            refusalLogged = false;
             meters.activated();
         }
     }
@@ -41,6 +44,13 @@ public final class PeerStatus {
     /** {@code action} on {@code source} failed for this reason. */
     public synchronized void deactivate(String source, String action, String reason) {
         String error = "failed to " + action + " " + id + " on " + source + " (" + reason + ")";
+        if (since == 0 && !refusalLogged && reason.contains(TlsAlerts.REMOTE_ERROR)) {
+            refusalLogged = true;
+            LOG.atWarn()
+                    .addKeyValue("peer-id", id)
+                    .addKeyValue("error", error)
+                    .log("peer refused this member's TLS handshake");
+        }
         if (since == 0) {
             LOG.atDebug().addKeyValue("peer-id", id).addKeyValue("error", error).log("peer deactivated again");
             return;

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -99,6 +100,12 @@ final class DialerTest {
                 assertThat(response.get(60, SECONDS).body()).asString(US_ASCII).isEqualTo("hi");
             }
         }
+    }
+
+    @Test
+    void aTlsAlertIsReportedInGosWords() {
+        assertThat(Reasons.of(new SSLHandshakeException("Received fatal alert: certificate_unknown")))
+                .isEqualTo("remote error: tls: bad certificate");
     }
 
     @Test

@@ -80,6 +80,9 @@ public final class Bootstrap {
             return found();
         }
         source.warnIfIgnored();
+        if (parts.backend().exists(directory.snap())) {
+            etcdDatabase.deleteIfEmpty();
+        }
         createDirectories();
         return restartRepaired(false);
     }
@@ -114,6 +117,12 @@ public final class Bootstrap {
         if (parts.backend().exists(directory.snap())) {
             throw new BootException("there is a backend in " + directory.snap() + " but no log in " + directory.wal()
                     + "; give the right --wal-dir, or restore a snapshot into a new --data-dir");
+        }
+        if (options.cluster().forceNewCluster() && parts.disk().exists(directory.snap())) {
+            throw new BootException(
+                    "--force-new-cluster found " + directory.snap() + " but no log in " + directory.wal()
+                            + ", as after a backup that failed (etcd's etcdctl backup --with-v3 fails on Quoin's directory);"
+                            + " make the backup again with Quoin's etcdutl, or give an empty --data-dir for an empty cluster");
         }
         if (options.initialClusterState().equals("existing")) {
             return join();

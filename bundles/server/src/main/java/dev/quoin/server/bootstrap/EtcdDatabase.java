@@ -3,6 +3,7 @@ package dev.quoin.server.bootstrap;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.env.Disk;
+import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.server.apply.ConsistentIndex;
@@ -40,6 +41,19 @@ final class EtcdDatabase {
         this.snap = directory.snap();
         this.authInstalled = parts.auth() != null;
         this.file = directory.etcdDatabase();
+    }
+
+    /** etcd's {@code etcdctl backup --with-v3} leaves an empty file when it fails on our directory. */
+    void deleteIfEmpty() throws IOException {
+        if (exists()) {
+            boolean empty;
+            try (DiskFile open = disk.openReadOnly(file)) {
+                empty = open.size() == 0;
+            }
+            if (empty) {
+                disk.delete(file);
+            }
+        }
     }
 
     boolean exists() {

@@ -1,5 +1,7 @@
 package dev.quoin.compat.v2;
 
+import java.util.concurrent.TimeUnit;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.compat.Etcdutl;
@@ -29,8 +31,19 @@ class V2BackupTest {
                         .status())
                 .isZero();
 
+        etcdsToolFailsWithV3AndNoMemberStartsOnWhatItLeaves(data, directory.resolve("failed"));
+
         assertThat(lastValue(Kind.QUOIN, running)).contains("\"value\":\"running\"");
         assertThat(lastValue(Kind.ETCD, killed)).contains("\"value\":\"killed\"");
+    }
+
+    private static void etcdsToolFailsWithV3AndNoMemberStartsOnWhatItLeaves(Path data, Path backup) throws Exception {
+        assertThat(new V2Etcdctl("http://127.0.0.1:1").run("backup --with-v3 --data-dir " + data + " --backup-dir " + backup))
+                .startsWith("1 ");
+        try (Server server = Server.launch(Kind.QUOIN, backup, Map.of(), "--force-new-cluster")) {
+            assertThat(server.process().waitFor(2, TimeUnit.MINUTES)).isTrue();
+            assertThat(server.log()).contains("as after a backup that failed");
+        }
     }
 
     private static String lastValue(Kind kind, Path backup) throws Exception {
