@@ -83,7 +83,7 @@ class PermutedOptionsTest {
         Files.delete(directory);
     }
 
-    @Property(tries = 100, shrinking = ShrinkingMode.OFF)
+    @Property(shrinking = ShrinkingMode.OFF)
     void v3(@ForAll(supplier = Fuzz.Seeds.class) long seed) throws Exception {
         Random random = new Random(seed);
         for (int i = Math.floorMod(seed, SHARES); i < V3.size(); i += SHARES) {
@@ -103,7 +103,7 @@ class PermutedOptionsTest {
                 }
                 int odds = option.name().equals("user") ? 8 : 3;
                 boolean needed = option.name().matches("peer-urls|once")
-                        || sample[0].equals("user passwd") && option.name().equals("interactive");
+                        || (sample[0].equals("user passwd") && option.name().equals("interactive"));
                 if (!LEFT_OUT.matcher(option.name()).matches() && (needed || random.nextInt(odds) == 0)) {
                     line.add(option, value(random, option, sample[0]));
                 }
@@ -112,7 +112,7 @@ class PermutedOptionsTest {
         }
     }
 
-    @Property(tries = 100, shrinking = ShrinkingMode.OFF)
+    @Property(shrinking = ShrinkingMode.OFF)
     void v2(@ForAll(supplier = Fuzz.Seeds.class) long seed) throws Exception {
         Random random = new Random(seed);
         for (int i = Math.floorMod(seed, SHARES); i < V2.size(); i += SHARES) {

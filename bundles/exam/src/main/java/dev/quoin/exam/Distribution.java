@@ -87,7 +87,7 @@ public final class Distribution {
         try {
             return Files.readAllLines(home.resolve("etc/features.cfg")).stream()
                     .map(line -> line.replace("\uFEFF", "").strip())
-.filter(line -> !line.startsWith("#"))
+                    .filter(line -> !line.startsWith("#"))
                     .flatMap(line -> Stream.of(line.split("[,\\s]+", -1)))
                     .filter(name -> !name.isEmpty())
                     .toList();

@@ -1,6 +1,5 @@
 package dev.quoin.operator.backup;
 
-import java.util.Map;
 import dev.quoin.client.Client;
 import dev.quoin.client.ClientBuilder;
 import dev.quoin.operator.runtime.EtcdConnection;
@@ -17,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt: take a snapshot, verify it, store it, read it back, and only then delete the oldest. */

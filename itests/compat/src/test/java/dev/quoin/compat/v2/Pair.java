@@ -1,11 +1,11 @@
 package dev.quoin.compat.v2;
 
-import dev.quoin.compat.Release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.quoin.compat.Release;
 import dev.quoin.compat.Server;
 import dev.quoin.compat.Server.Kind;
 import java.io.IOException;

@@ -1,13 +1,13 @@
 package dev.quoin.compat.v2;
 
-import java.util.concurrent.TimeUnit;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.compat.Etcdutl;
 import dev.quoin.compat.Server;
 import dev.quoin.compat.Server.Kind;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,7 +38,8 @@ class V2BackupTest {
     }
 
     private static void etcdsToolFailsWithV3AndNoMemberStartsOnWhatItLeaves(Path data, Path backup) throws Exception {
-        assertThat(new V2Etcdctl("http://127.0.0.1:1").run("backup --with-v3 --data-dir " + data + " --backup-dir " + backup))
+        assertThat(new V2Etcdctl("http://127.0.0.1:1")
+                        .run("backup --with-v3 --data-dir " + data + " --backup-dir " + backup))
                 .startsWith("1 ");
         try (Server server = Server.launch(Kind.QUOIN, backup, Map.of(), "--force-new-cluster")) {
             assertThat(server.process().waitFor(2, TimeUnit.MINUTES)).isTrue();

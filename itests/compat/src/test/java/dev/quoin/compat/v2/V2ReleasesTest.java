@@ -65,7 +65,11 @@ class V2ReleasesTest {
                 quoin = V2Client.of(quoinServer);
                 write(DIRECTORY_UPDATES, 0, etcd, quoin);
                 for (long seed : Seeds.of(Seeds.full() ? 50 : 2).toArray()) {
-                    write(new RandomScript(seed).lines(100), etcd.get("/v2/keys?quorum=true").index(), etcd, quoin);
+                    write(
+                            new RandomScript(seed).lines(100),
+                            etcd.get("/v2/keys?quorum=true").index(),
+                            etcd,
+                            quoin);
                     assertThat(quoin.tree()).as("-Dseed=%d", seed).isEqualTo(etcd.tree());
                 }
                 etcdServer.stop();
@@ -82,7 +86,8 @@ class V2ReleasesTest {
         int turn = 0;
         for (String line : lines) {
             String[] words = line.replaceAll("\\$I-\\d", Long.toString(index)).split(" ", 3);
-            if (Set.of("PUT", "POST", "DELETE").contains(words[0]) && !line.matches("DELETE /v2/keys/seed-?\\d+\\?.*")) {
+            if (Set.of("PUT", "POST", "DELETE").contains(words[0])
+                    && !line.matches("DELETE /v2/keys/seed-?\\d+\\?.*")) {
                 members[turn++ % members.length].send(words[0], words[1], words.length > 2 ? words[2] : "");
             }
         }

@@ -22,7 +22,13 @@ final class ClassesTest {
     private static final Pattern EMPTY_WORDS = Pattern.compile(".*(Impl|Utils?|Helper|Manager)|Abstract.*");
 
     /** Libraries of ours that their users embed. */
-    private static final Set<String> EMBEDDED = Set.of("dev.quoin.kubernetes", "dev.quoin.calls", "dev.quoin.gocompat.flags", "dev.quoin.gocompat.net", "dev.quoin.gocompat.pem", "dev.quoin.gocompat.tunnel");
+    private static final Set<String> EMBEDDED = Set.of(
+            "dev.quoin.kubernetes",
+            "dev.quoin.calls",
+            "dev.quoin.gocompat.flags",
+            "dev.quoin.gocompat.net",
+            "dev.quoin.gocompat.pem",
+            "dev.quoin.gocompat.tunnel");
 
     private static final Map<String, JavaClasses> READ = new HashMap<>();
 
