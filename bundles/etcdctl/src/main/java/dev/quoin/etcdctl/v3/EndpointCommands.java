@@ -57,9 +57,15 @@ final class EndpointCommands {
     }
 
     private static void health(Session session) {
-        List<CompletableFuture<Health>> checks = session.clusterEndpoints().stream()
-                .map(endpoint -> check(session, endpoint))
-                .toList();
+        List<String> endpoints;
+        try {
+            endpoints = session.clusterEndpoints();
+        } catch (Exit e) {
+            // Also a failed login is an unhealthy cluster.
+            throw e.reworded(Exit.ERROR, e.reason());
+        }
+        List<CompletableFuture<Health>> checks =
+                endpoints.stream().map(endpoint -> check(session, endpoint)).toList();
         List<Health> all = checks.stream().map(session::await).toList();
         Printer printer = session.printer;
         printer.result()

@@ -120,15 +120,9 @@ final class Session implements AutoCloseable {
         if (!arguments.on("cluster")) {
             return endpoints();
         }
-        try {
-            return call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())
-                    .getMembersList()
-                    .stream()
-                    .flatMap(member -> member.getClientURLsList().stream())
-                    .toList();
-        } catch (Exit e) {
-            throw e.code() == Exit.BAD_CONNECTION ? e.reworded(Exit.ERROR, e.reason()) : e;
-        }
+        return call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance()).getMembersList().stream()
+                .flatMap(member -> member.getClientURLsList().stream())
+                .toList();
     }
 
     synchronized Client client() {
