@@ -60,7 +60,8 @@ class PermutedOptionsTest {
                     + "|endpoints?|peers|help|version|no-sync|dest-user|write-out");
 
     /** They reach the same end by other requests. */
-    private static final Set<String> OWN_REQUESTS = Set.of("make-mirror", "check datascale", "check perf", "elect");
+    private static final Set<String> OWN_REQUESTS =
+            Set.of("make-mirror", "check datascale", "check perf", "elect", "endpoint health");
 
     private static RecordingServer server;
     private static Path directory;
