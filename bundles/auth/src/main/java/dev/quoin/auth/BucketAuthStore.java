@@ -162,6 +162,7 @@ final class BucketAuthStore implements AuthStore {
 
     @Override
     public void close() {
+        tokens.revokeAll();
         if (audit != null) {
             audit.close();
         }

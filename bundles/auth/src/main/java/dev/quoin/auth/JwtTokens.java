@@ -7,6 +7,7 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import dev.quoin.api.auth.Identity;
 import dev.quoin.api.env.Clock;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.server.MemberException;
 import java.io.IOException;
 import java.text.ParseException;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 final class JwtTokens implements Tokens {
     private static final Logger LOG = LoggerFactory.getLogger(JwtTokens.class);
-    private static final int CACHED_CHARS_MAX = 32 << 20;
+
     private static final int TOKEN_CHARS_MAX = 16 << 10;
     private static final int REPLACED_KEYS_MAX = 4;
 
@@ -47,10 +48,8 @@ final class JwtTokens implements Tokens {
     private final JwtKeyFiles files;
     private final long ttlMillis;
     private final Clock clock;
-    private final Cache<String, Verified> verified = CacheBuilder.newBuilder()
-            .maximumWeight(CACHED_CHARS_MAX)
-            .<String, Verified>weigher((token, result) -> token.length())
-            .build();
+    private final Cache<String, Verified> verified =
+            TokenCaches.build(CacheBuilder.newBuilder(), 2, MemoryBudget.PROCESS);
 
     /** Newest first. */
     private volatile List<Generation> keys;
@@ -125,6 +124,12 @@ final class JwtTokens implements Tokens {
                 && claims.getClaim("revision") instanceof Number revision) {
             verified.put(token, new Verified(new Identity(user, revision.longValue()), expires, generation));
         }
+    }
+
+    /** Forgets the checked signatures. A JWT itself cannot be revoked. */
+    @Override
+    public void revokeAll() {
+        verified.invalidateAll();
     }
 
     /** Files that cannot be used, as while only one of a pair has been replaced, leave the current key in place. */

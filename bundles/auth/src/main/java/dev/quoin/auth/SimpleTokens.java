@@ -3,8 +3,11 @@ package dev.quoin.auth;
 import com.google.common.base.Ticker;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Interner;
+import com.google.common.collect.Interners;
 import dev.quoin.api.auth.Identity;
 import dev.quoin.api.env.Clock;
+import dev.quoin.api.memory.MemoryBudget;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -15,24 +18,28 @@ import org.jspecify.annotations.Nullable;
  * and keeps them in memory only. Each use restarts a token's time to live on the member that is asked.
  */
 final class SimpleTokens implements Tokens {
-    /** Beyond this the least recently used tokens are dropped, and their clients log in again. */
-    static final int TOKENS_MAX = 200_000;
 
     private static final long DEFAULT_TTL_SECONDS = 300;
 
     private final Cache<String, String> owners;
 
+    /** A name may be long, so all tokens of a user share one copy. */
+    private final Interner<String> names = Interners.newWeakInterner();
+
     SimpleTokens(long ttlSeconds, Clock clock) {
-        owners = CacheBuilder.newBuilder()
-                .maximumSize(TOKENS_MAX)
+        this(ttlSeconds, clock, MemoryBudget.PROCESS);
+    }
+
+    SimpleTokens(long ttlSeconds, Clock clock, MemoryBudget budget) {
+        CacheBuilder<Object, Object> expiring = CacheBuilder.newBuilder()
                 .expireAfterAccess(Duration.ofSeconds(ttlSeconds > 0 ? ttlSeconds : DEFAULT_TTL_SECONDS))
                 .ticker(new Ticker() {
                     @Override
                     public long read() {
                         return clock.nanos();
                     }
-                })
-                .build();
+                });
+        owners = TokenCaches.build(expiring, 1, budget);
     }
 
     /** The log index in a token; 0 if it is not a simple token. */
@@ -63,7 +70,7 @@ final class SimpleTokens implements Tokens {
             return "";
         }
         String token = prefix + "." + index;
-        owners.put(token, user);
+        owners.put(token, names.intern(user));
         return token;
     }
 

@@ -3,6 +3,7 @@ package dev.quoin.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.auth.Identity;
+import dev.quoin.api.memory.MemoryBudget;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -12,6 +13,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SimpleTokensTest {
     private final SetClock clock = new SetClock();
     private final SimpleTokens tokens = new SimpleTokens(10, clock);
+
+    @Test
+    void theOldestTokensEndWhenTheirShareOfTheBudgetIsUsedUp() {
+        MemoryBudget budget = new MemoryBudget(8 << 20);
+        SimpleTokens few = new SimpleTokens(10, clock, budget);
+        for (int index = 1; index <= 10_000; index++) {
+            few.assign("n".repeat(4_000), "prefix", index);
+        }
+        assertThat(budget.used()).isBetween(budget.cacheBytesMax() * 9 / 10, budget.cacheBytesMax());
+        assertThat(few.identify("prefix.1", 0)).isNull();
+        assertThat(few.identify("prefix.10000", 0).user())
+                .isSameAs(few.identify("prefix.9999", 0).user());
+        few.revokeAll();
+        assertThat(budget.used()).isZero();
+    }
 
     @Test
     void eachUseRestartsTheTtl() {

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,14 +23,11 @@ import org.slf4j.LoggerFactory;
  * <p>Waiting requests poll the member. A service event would reach them only after other bundles' listeners, which may block.
  */
 public final class ReadinessGate {
-    /** The refusal of a request that finds no room to wait. */
+    /** The refusal of a request that finds no memory while the gate is closed. Clients then try another member. */
     public static final String FULL = "the member is starting, and too many requests wait for it; try another member";
 
-    /** What a waiting request holds beside its headers and its body. */
-    static final int OVERHEAD_BYTES = 2 << 10;
-
     private static final Logger LOG = LoggerFactory.getLogger(ReadinessGate.class);
-    private static final int HEAP_SHARE = 16;
+
     private static final int POLL_MILLIS = 10;
 
     /** The interval grows by a millisecond for this many waiters, so that polling does not slow the start. */
@@ -38,20 +35,15 @@ public final class ReadinessGate {
 
     private final Supplier<@Nullable Member> member;
     private final Supplier<@Nullable Absence> absence;
-    private final long bytesMax;
-    private final AtomicLong bytes = new AtomicLong();
+    private final AtomicInteger count = new AtomicInteger();
 
     /** Each set belongs to its loop, and is here while a poll is scheduled. */
     private final Map<EventExecutor, Set<Waiter>> waiters = new ConcurrentHashMap<>();
 
     public ReadinessGate(Supplier<@Nullable Member> member, Supplier<@Nullable Absence> absence) {
-        this(member, absence, Runtime.getRuntime().maxMemory() / HEAP_SHARE);
-    }
 
-    public ReadinessGate(Supplier<@Nullable Member> member, Supplier<@Nullable Absence> absence, long bytesMax) {
         this.member = member;
         this.absence = absence;
-        this.bytesMax = bytesMax;
     }
 
     /** Whether requests for the member wait. */
@@ -83,23 +75,19 @@ public final class ReadinessGate {
         return known == null ? "" : known.reason();
     }
 
-    /** The bytes that waiting requests hold. */
-    public long waitingBytes() {
-        return bytes.get();
+    /** The number of requests that wait. */
+    public int waiting() {
+        return count.get();
     }
 
     /**
-     * Lets a request wait. Called on {@code loop}, where all else about the waiter happens too.
+     * Lets a request wait, which keeps its charge meanwhile. Called on {@code loop}, where all else about the waiter happens too.
      *
-     * @param size the bytes that the request holds so far
      * @param resume run once when {@code waits} is no longer true
-     * @return null if there is no room
      */
-    public @Nullable Waiter hold(EventExecutor loop, long size, BooleanSupplier waits, Runnable resume) {
+    public Waiter hold(EventExecutor loop, BooleanSupplier waits, Runnable resume) {
         Waiter waiter = new Waiter(loop, waits, resume);
-        if (!waiter.grow(OVERHEAD_BYTES + size)) {
-            return null;
-        }
+
         Set<Waiter> ofLoop = waiters.get(loop);
         if (ofLoop == null) {
             // A loop that ended took its connections with it.
@@ -109,6 +97,7 @@ public final class ReadinessGate {
             schedule(loop, ofLoop);
         }
         ofLoop.add(waiter);
+        count.incrementAndGet();
         return waiter;
     }
 
@@ -141,7 +130,6 @@ public final class ReadinessGate {
         private final EventExecutor loop;
         private final BooleanSupplier waits;
         private final Runnable resume;
-        private long held;
 
         private Waiter(EventExecutor loop, BooleanSupplier waits, Runnable resume) {
             this.loop = loop;
@@ -149,23 +137,12 @@ public final class ReadinessGate {
             this.resume = resume;
         }
 
-        /** Counts more bytes. If there is no room, cancels the wait and returns false. */
-        public boolean grow(long more) {
-            held += more;
-            if (bytes.addAndGet(more) <= bytesMax) {
-                return true;
-            }
-            cancel();
-            return false;
-        }
-
         /** Ends the wait without resuming the request. */
         public void cancel() {
-            bytes.addAndGet(-held);
-            held = 0;
+
             Set<Waiter> ofLoop = waiters.get(loop);
-            if (ofLoop != null) {
-                ofLoop.remove(this);
+            if (ofLoop != null && ofLoop.remove(this)) {
+                count.decrementAndGet();
             }
         }
     }

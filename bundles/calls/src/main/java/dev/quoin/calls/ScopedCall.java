@@ -1,14 +1,17 @@
 package dev.quoin.calls;
 
+import dev.quoin.api.endpoint.CallContext;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.server.EtcdError;
 import io.grpc.Context;
-import io.grpc.InternalMetadata;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
+import io.grpc.StatusException;
+import io.grpc.StatusRuntimeException;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.netty.util.internal.ThreadExecutorMap;
@@ -17,13 +20,15 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * A gRPC call between the transport and its service. It waits at the gate before the service hears of it, and ends when the
- * service throws or its bundle stops. No message is requested while it waits. Confined to the call's event loop.
+ * service throws or its bundle stops. No message is requested while it waits, and none is decoded before the memory budget
+ * has room for it. Confined to the call's event loop.
  */
 final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope.Call {
     private static final Logger LOG = LoggerFactory.getLogger(ScopedCall.class);
@@ -32,6 +37,11 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
 
     private final ServerCall<Q, R> call;
     private final CallScope scope;
+    private final CallMemory memory;
+
+    /** Whether the call came from within the process, so that no transport closes its memory. */
+    private final boolean ownsMemory;
+
     private final EventExecutor loop =
             Objects.requireNonNullElse(ThreadExecutorMap.currentExecutor(), ImmediateEventExecutor.INSTANCE);
 
@@ -51,6 +61,16 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
     private ScopedCall(ServerCall<Q, R> call, CallScope scope) {
         this.call = call;
         this.scope = scope;
+        Supplier<@Nullable CallMemory> transport = call.getAttributes().get(CallMemory.OF_NEW_CALL);
+        // The context has it when this call is within one that waited for its service.
+        CallMemory given = CallMemory.KEY.get();
+        if (given == null && transport != null) {
+            given = transport.get();
+        }
+        ownsMemory = given == null;
+        memory = given == null
+                ? new CallMemory(MemoryBudget.PROCESS.account(), CallKind.of(call.getMethodDescriptor()))
+                : given;
     }
 
     /** @param waits whether a call has to wait at the gate */
@@ -59,26 +79,20 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
         ServerCallHandler<Q, R> service = method.getServerCallHandler();
         return method.withServerCallHandler((call, headers) -> {
             ScopedCall<Q, R> scoped = new ScopedCall<>(LoginCall.wrap(call), scope);
-            if (!scope.enter(scoped)) {
+            Context context = Context.current()
+                    .withValues(CallMemory.KEY, scoped.memory, CallContext.MEMORY, scoped.memory.call());
+            String refusal = scoped.ownsMemory ? scoped.memory.admit(0) : null;
+            if (refusal != null) {
+                scoped.close(Status.RESOURCE_EXHAUSTED.withDescription(refusal));
+            } else if (!scope.enter(scoped)) {
                 scoped.close(STOPPED);
             } else if (waits.getAsBoolean()) {
-                scoped.hold(gate, waits, service, headers);
+                scoped.waiter = gate.hold(scoped.loop, waits, context.wrap(() -> scoped.resume(service, headers)));
             } else {
-                scoped.start(service, headers);
+                context.run(() -> scoped.start(service, headers));
             }
             return scoped;
         });
-    }
-
-    private void hold(ReadinessGate gate, BooleanSupplier waits, ServerCallHandler<Q, R> service, Metadata headers) {
-        long bytes = 0;
-        for (byte[] nameOrValue : InternalMetadata.serialize(headers)) {
-            bytes += nameOrValue.length + Long.SIZE;
-        }
-        waiter = gate.hold(loop, bytes, waits, Context.current().wrap(() -> resume(service, headers)));
-        if (waiter == null) {
-            close(Status.UNAVAILABLE.withDescription(ReadinessGate.FULL));
-        }
     }
 
     private void resume(ServerCallHandler<Q, R> service, Metadata headers) {
@@ -108,7 +122,26 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
 
     @Override
     public void onMessage(Q message) {
-        forward(service -> service.onMessage(message));
+        forward(service -> receive(service, message));
+    }
+
+    @SuppressWarnings("unchecked") // the method's own marshaller decodes it
+    private void receive(ServerCall.Listener<Q> service, Q message) {
+        if (!(message instanceof EncodedRequest request)) {
+            service.onMessage(message);
+            return;
+        }
+        long bytes;
+        Q decoded;
+        try {
+            bytes = memory.decoding(request);
+            decoded = (Q) request.decode();
+        } catch (StatusException | StatusRuntimeException e) {
+            close(Status.fromThrowable(e));
+            return;
+        }
+        service.onMessage(decoded);
+        memory.taken(bytes);
     }
 
     @Override
@@ -209,6 +242,9 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
             log(e);
         } finally {
             scope.leave(this);
+            if (ownsMemory) {
+                memory.close();
+            }
         }
     }
 

@@ -36,6 +36,9 @@ public final class ServiceTable extends HandlerRegistry {
 
     private volatile List<ServerServiceDefinition> services = List.of();
 
+    /** By the path of each method that is or has been served. */
+    private final Map<String, CallKind> kinds = new ConcurrentHashMap<>();
+
     /** The methods that have gone and are not back, by full name. */
     private final Map<String, MethodDescriptor.MethodType> departed = new ConcurrentHashMap<>();
 
@@ -105,6 +108,11 @@ public final class ServiceTable extends HandlerRegistry {
                 () -> gate.replacing() && !methods.containsKey(methodName));
     }
 
+    /** How the calls to a path are charged. */
+    public CallKind kind(String path) {
+        return kinds.getOrDefault(path, CallKind.UNKNOWN);
+    }
+
     /** Whether a new call may have to wait: for the member, or for a service that is being replaced. */
     public boolean holdsCalls() {
         return gate.closed() || (!departed.isEmpty() && gate.replacing());
@@ -132,9 +140,9 @@ public final class ServiceTable extends HandlerRegistry {
         for (Entry entry : byName.values()) {
             BooleanSupplier waits = entry.name().equals(HEALTH) ? () -> false : gate::closed;
             for (ServerMethodDefinition<?, ?> method : entry.definition.getMethods()) {
-                next.put(
-                        method.getMethodDescriptor().getFullMethodName(),
-                        ScopedCall.wrap(method, entry.scope, gate, waits));
+                String name = method.getMethodDescriptor().getFullMethodName();
+                kinds.put("/" + name, CallKind.of(method.getMethodDescriptor()));
+                next.put(name, EncodedRequest.deferDecoding(ScopedCall.wrap(method, entry.scope, gate, waits)));
             }
         }
         methods = next;

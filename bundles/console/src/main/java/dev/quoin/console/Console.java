@@ -3,13 +3,13 @@ package dev.quoin.console;
 import dev.quoin.api.endpoint.ClientTls;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.memory.Charge;
 import dev.quoin.api.operations.Operations;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
-import dev.quoin.kubernetes.Decoder;
 import dev.quoin.rpc.etcdserverpb.MemberListRequest;
 import dev.quoin.rpc.etcdserverpb.MemberListResponse;
 import java.io.IOException;
@@ -100,7 +100,8 @@ final class Console implements AutoCloseable {
             case "api/session" -> session(member, caller, responder);
             case "api/members" -> asUser.accept(list -> later(responder, () -> probe.members(list)));
             case "api/kubernetes" ->
-                asUser.accept(list -> later(responder, () -> kubernetes.decode(request.body(), Decoder.heapShare())));
+                asUser.accept(
+                        list -> later(responder, () -> kubernetes.decode(request.body(), responder.memory()::tryAdd)));
             case "api/parts" -> asRoot.accept(user -> Parts.state(operations, user));
             case "api/backend" ->
                 asRoot.accept(user -> Parts.switchBackend(operations, user, request.parameter("name")));
@@ -130,20 +131,29 @@ final class Console implements AutoCloseable {
     }
 
     private static <T> Reply<T> reply(HttpResponder responder, Consumer<T> next) {
+        Charge memory = responder.memory();
+        memory.retain();
         return new Reply<>() {
             @Override
             public void done(T response) {
-                next.accept(response);
+                try {
+                    next.accept(response);
+                } finally {
+                    memory.release();
+                }
             }
 
             @Override
             public void failed(MemberException refusal) {
+                memory.release();
                 Response.error(refusal).send(responder);
             }
         };
     }
 
     private void later(HttpResponder responder, Callable<Response> work) {
+        Charge memory = responder.memory();
+        memory.retain();
         try {
             threads.execute(() -> {
                 Response response;
@@ -152,9 +162,11 @@ final class Console implements AutoCloseable {
                 } catch (Exception e) {
                     response = Response.error(500, "the console failed: " + e);
                 }
+                memory.release();
                 response.send(responder);
             });
         } catch (RejectedExecutionException e) {
+            memory.release();
             Response.error(503, "the console is busy or stopping; try again").send(responder);
         }
     }

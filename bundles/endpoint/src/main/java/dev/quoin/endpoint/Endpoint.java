@@ -38,7 +38,7 @@ final class Endpoint implements AutoCloseable {
     private static final int CALLS_END_MILLIS_MAX = 500;
 
     /** What the listeners of one kind share. */
-    private record Kind(HttpPipeline http, ConnectionLimit connections, TransferLimits grpc) {}
+    private record Kind(HttpPipeline http, ConnectionLimit connections, TransferLimits limits) {}
 
     private final EndpointSettings settings;
     private final Surroundings around;
@@ -73,10 +73,10 @@ final class Endpoint implements AutoCloseable {
         int clientsMax = settings.clientConnectionsMax() > 0
                 ? settings.clientConnectionsMax()
                 : ConnectionLimit.forClients(heap);
-        Kind client = kind("client", settings.access(), clientsMax, TransferLimits.clients(bodyBytesMax, heap));
-        Kind metrics =
-                kind("metrics", null, ConnectionLimit.INTERNAL_MAX, TransferLimits.clients(bodyBytesMax, heap / 8));
-        Kind peer = kind("peer", null, ConnectionLimit.INTERNAL_MAX, TransferLimits.peers(heap));
+        TransferLimits clients = TransferLimits.clients(bodyBytesMax, around.budget());
+        Kind client = kind("client", settings.access(), clientsMax, clients);
+        Kind metrics = kind("metrics", null, ConnectionLimit.INTERNAL_MAX, clients);
+        Kind peer = kind("peer", null, ConnectionLimit.INTERNAL_MAX, TransferLimits.peers(around.budget()));
         boolean split = !settings.clientHttp().isEmpty();
         for (MemberUrl url : settings.peer()) {
             listen(url, peer, tls.peer(url, loops), around.peers());
@@ -138,14 +138,14 @@ final class Endpoint implements AutoCloseable {
 
     private Kind kind(String listener, @Nullable AccessRules access, int connectionsMax, TransferLimits limits) {
         HttpSite site = new HttpSite(listener, around.paths(), access, limits, new HttpDate(System::currentTimeMillis));
-        TransferLimits grpc = limits.forGrpc(Runtime.getRuntime().maxMemory());
-        return new Kind(new HttpPipeline(site), new ConnectionLimit(listener, connectionsMax, connections), grpc);
+
+        return new Kind(new HttpPipeline(site), new ConnectionLimit(listener, connectionsMax, connections), limits);
     }
 
     private void serve(MemberUrl url, Kind kind, boolean withHttp, @Nullable TlsAdmission admission)
             throws EndpointException {
         GrpcListener listener = new GrpcListener(
-                loops.loops(), around.services(), settings.limits(), around.metering(), kind.connections, kind.grpc);
+                loops.loops(), around.services(), settings.limits(), around.metering(), kind.connections, kind.limits);
         SocketAddress address = prepare(url);
         Server server =
                 listener.server(address, channels(address), options(url), admission, withHttp ? kind.http : null);

@@ -1,6 +1,7 @@
 package dev.quoin.endpoint;
 
 import dev.quoin.api.endpoint.HttpHandler;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.calls.CallScope;
 import dev.quoin.calls.ReadinessGate;
@@ -68,7 +69,7 @@ final class LiveEndpoint implements AutoCloseable {
         this.metering = metering;
         this.services = new ServiceTable(clients, metering::register);
         this.paths = new PathTable(clients);
-        this.around = new Surroundings(paths, services, metering, peers, sockets);
+        this.around = new Surroundings(paths, services, metering, peers, sockets, MemoryBudget.PROCESS);
     }
 
     /** Whether a member may start: the ports are open, or cannot be opened in a container, which goes on without them. */
@@ -101,8 +102,12 @@ final class LiveEndpoint implements AutoCloseable {
         worker.execute(() -> reopen(next));
     }
 
-    void addHandler(HttpHandler handler, CallScope scope, @Nullable Object handlerPaths, @Nullable Object listeners) {
+    synchronized void addHandler(
+            HttpHandler handler, CallScope scope, @Nullable Object handlerPaths, @Nullable Object listeners) {
         paths.add(handler, scope, strings(handlerPaths), Set.copyOf(strings(listeners)));
+        if (meters != null) {
+            paths.observe(meters);
+        }
     }
 
     void removeHandler(HttpHandler handler, Supplier<String> absence) {
@@ -185,6 +190,7 @@ final class LiveEndpoint implements AutoCloseable {
         }
         metering.use(new CallMeters(meters, settings.extensive(), System::nanoTime));
         services.getServices().forEach(metering::register);
+        paths.observe(meters);
     }
 
     /** A service property that may be one string, an array or absent. */

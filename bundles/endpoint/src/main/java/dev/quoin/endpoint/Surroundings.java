@@ -1,5 +1,6 @@
 package dev.quoin.endpoint;
 
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.calls.ServiceTable;
 import dev.quoin.endpoint.connection.Gate;
 import dev.quoin.endpoint.grpc.Metering;
@@ -13,5 +14,12 @@ import dev.quoin.endpoint.http.PathTable;
  * @param metering what counts calls
  * @param peers what the connections of other members pass
  * @param sockets what goes on listening while everything else here is replaced
+ * @param budget what the connections are charged to
  */
-record Surroundings(PathTable paths, ServiceTable services, Metering metering, Gate peers, KeptSockets sockets) {}
+record Surroundings(
+        PathTable paths,
+        ServiceTable services,
+        Metering metering,
+        Gate peers,
+        KeptSockets sockets,
+        MemoryBudget budget) {}

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.endpoint.MemberUrl;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.calls.ReadinessGate;
 import dev.quoin.calls.ServiceTable;
 import dev.quoin.endpoint.connection.Gate;
@@ -58,7 +59,8 @@ final class EndpointSettingsTest {
                                 new ServiceTable(new ReadinessGate(() -> null, () -> null), metering::register),
                                 metering,
                                 new Gate(),
-                                new KeptSockets())))
+                                new KeptSockets(),
+                                MemoryBudget.PROCESS)))
                 .isInstanceOf(EndpointException.class)
                 .hasMessageContaining("does not have the form \"host:port\": http://127.0.0.1");
     }

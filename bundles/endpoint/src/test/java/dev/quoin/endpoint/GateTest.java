@@ -11,6 +11,7 @@ import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.HttpUpload;
 import dev.quoin.api.endpoint.StreamingHttpHandler;
+import dev.quoin.api.memory.Charge;
 import dev.quoin.api.server.Member;
 import dev.quoin.calls.CallScope;
 import dev.quoin.calls.CallScopes;
@@ -55,7 +56,7 @@ final class GateTest {
 
     @BeforeEach
     void open() throws Exception {
-        endpoint = new Running(Map.of());
+        endpoint = new Running(Map.of(), Running.BUDGET_BYTES);
         endpoint.member = (Member) Proxy.newProxyInstance(
                 Member.class.getClassLoader(),
                 new Class<?>[] {Member.class},
@@ -79,7 +80,7 @@ final class GateTest {
         put("connects", 0).get();
         starts();
         Future<PutResponse> put = put("held", 100_000);
-        await().until(() -> endpoint.gate.waitingBytes() > 100_000);
+        await().until(() -> endpoint.gate.waiting() > 0 && endpoint.budget.used() > 100_000);
         CompletableFuture<String> echoed = hold("/echo", "pear");
         CompletableFuture<String> uploaded = hold("/upload", "plum");
 
@@ -92,14 +93,14 @@ final class GateTest {
         put.get();
         assertThat(echoed.get()).isEqualTo("200 pear");
         assertThat(uploaded.get()).isEqualTo("200 plum");
-        await().until(() -> endpoint.gate.waitingBytes() == 0);
+        await().until(() -> endpoint.gate.waiting() == 0);
     }
 
     @Test
     void aNewGrpcConnectionIsNotReadyBeforeTheMember() throws Exception {
         starts();
         Future<PutResponse> put = put("late", 0);
-        await().until(() -> endpoint.gate.waitingBytes() > 0);
+        await().until(() -> endpoint.gate.waiting() > 0);
         assertThat(clients.post("/health", "").get()).isEqualTo("200 probe");
         assertThat(clients.channel.getState(false)).isEqualTo(ConnectivityState.CONNECTING);
         serving = true;
@@ -113,7 +114,7 @@ final class GateTest {
             var out = socket.getOutputStream();
             out.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII));
             out.write(new byte[] {0, 0, 0, 4, 0, 0, 0, 0, 0});
-            await().until(() -> endpoint.gate.waitingBytes() > 0);
+            await().until(() -> endpoint.gate.waiting() > 0);
             // HEADERS: GET, http, and the path as a literal.
             out.write(new byte[] {0, 0, 11, 1, 5, 0, 0, 0, 1, (byte) 0x82, (byte) 0x86, 4, 7});
             out.write("/health".getBytes(US_ASCII));
@@ -123,7 +124,8 @@ final class GateTest {
                 assertThat(next).isNotNegative();
                 received.append((char) next);
             }
-            assertThat(endpoint.gate.waitingBytes()).isZero();
+            // The response may be read before the event loop has left the gate.
+            await().until(() -> endpoint.gate.waiting() == 0);
         }
     }
 
@@ -135,12 +137,12 @@ final class GateTest {
                         .withDeadlineAfter(200, TimeUnit.MILLISECONDS)
                         .put(PutRequest.getDefaultInstance()))
                 .hasMessageStartingWith("DEADLINE_EXCEEDED");
-        await().until(() -> endpoint.gate.waitingBytes() == 0);
+        await().until(() -> endpoint.gate.waiting() == 0);
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), endpoint.grpcPort())) {
             socket.getOutputStream().write("GET /echo HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(US_ASCII));
-            await().until(() -> endpoint.gate.waitingBytes() > 0);
+            await().until(() -> endpoint.gate.waiting() > 0);
         }
-        await().until(() -> endpoint.gate.waitingBytes() == 0);
+        await().until(() -> endpoint.gate.waiting() == 0);
         serving = true;
         put("after", 0).get();
         assertThat(served).containsExactly("connects", "after");
@@ -150,11 +152,12 @@ final class GateTest {
     void whatFindsNoRoomIsRefusedAtOnce() throws Exception {
         put("connects", 0).get();
         starts();
-        assertThatThrownBy(put("large", Running.WAITING_BYTES_MAX)::get)
-                .hasMessageEndingWith("UNAVAILABLE: " + ReadinessGate.FULL);
-        assertThat(clients.post("/echo", "x".repeat(Running.WAITING_BYTES_MAX)).get())
-                .isEqualTo("503 " + ReadinessGate.FULL + "\n");
-        await().until(() -> endpoint.gate.waitingBytes() == 0);
+        Charge others = endpoint.budget.account().open(Charge.Kind.REQUEST);
+        others.add(Running.BUDGET_BYTES);
+        assertThatThrownBy(put("refused", 0)::get).hasMessageEndingWith("UNAVAILABLE: " + ReadinessGate.FULL);
+        assertThat(clients.post("/echo", "x").get()).isEqualTo("503 " + ReadinessGate.FULL + "\n");
+        others.close();
+        await().until(() -> endpoint.budget.used() == 0);
         assertThat(served).containsExactly("connects");
     }
 
@@ -185,16 +188,16 @@ final class GateTest {
         endpoint.absence = Away.REPLACING;
         endpoint.services.remove(puts, () -> "stopped");
         Future<PutResponse> put = put("held", 100_000);
-        await().until(() -> endpoint.gate.waitingBytes() > 100_000);
+        await().until(() -> endpoint.gate.waiting() > 0 && endpoint.budget.used() > 100_000);
         Puts successor = new Puts();
         endpoint.services.add(successor, new CallScope());
         put.get();
         assertThat(served).containsExactly("held");
-        await().until(() -> endpoint.gate.waitingBytes() == 0);
+        await().until(() -> endpoint.gate.waiting() == 0);
 
         endpoint.services.remove(successor, () -> "stopped");
         Future<PutResponse> inVain = put("refused", 0);
-        await().until(() -> endpoint.gate.waitingBytes() > 0);
+        await().until(() -> endpoint.gate.waiting() > 0);
         endpoint.absence = Away.stopped("dev.quoin.v3");
         assertThatThrownBy(inVain::get).hasMessageEndingWith("temporarily unavailable: dev.quoin.v3 is not running");
     }
@@ -213,9 +216,9 @@ final class GateTest {
     }
 
     private CompletableFuture<String> hold(String path, String body) {
-        long before = endpoint.gate.waitingBytes();
+        int before = endpoint.gate.waiting();
         CompletableFuture<String> answer = clients.post(path, body);
-        await().until(() -> endpoint.gate.waitingBytes() > before + 1024);
+        await().until(() -> endpoint.gate.waiting() > before);
         return answer;
     }
 

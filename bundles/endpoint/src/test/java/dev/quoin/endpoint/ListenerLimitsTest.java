@@ -3,27 +3,9 @@ package dev.quoin.endpoint;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quoin.calls.CallScope;
-import dev.quoin.calls.ReadinessGate;
-import dev.quoin.calls.ServiceTable;
-import dev.quoin.endpoint.connection.ConnectionLimit;
-import dev.quoin.endpoint.connection.Gate;
-import dev.quoin.endpoint.connection.TransferLimits;
-import dev.quoin.endpoint.grpc.CallLimits;
-import dev.quoin.endpoint.grpc.GrpcListener;
-import dev.quoin.endpoint.grpc.Metering;
-import dev.quoin.rpc.grpc.health.HealthGrpc;
-import dev.quoin.rpc.health.HealthCheckRequest;
-import dev.quoin.rpc.health.HealthCheckResponse.ServingStatus;
-import io.grpc.ManagedChannel;
-import io.grpc.Server;
-import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.util.Map;
@@ -55,49 +37,6 @@ final class ListenerLimitsTest {
             }
             assertThat(admitted).isTrue();
         }
-    }
-
-    @Test
-    void largeGrpcRequestsAreRefusedWhileOthersHoldTheBudget() throws Exception {
-        TransferLimits limits = TransferLimits.clients(1 << 20, 8 << 20);
-        Metering metering = new Metering();
-        ServiceTable services = new ServiceTable(new ReadinessGate(() -> null, () -> null), metering::register);
-        services.add(new HealthService(), new CallScope());
-        try (EventLoops loops = EventLoops.start()) {
-            ConnectionLimit connections = new ConnectionLimit("client", 10, new Gate());
-            Server server = new GrpcListener(
-                            loops.loops(), services, CallLimits.defaults(), metering, connections, limits)
-                    .server(
-                            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                            NioServerSocketChannel::new,
-                            Map.of(),
-                            null,
-                            null)
-                    .start();
-            ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", server.getPort())
-                    .usePlaintext()
-                    .build();
-            try {
-                limits.requests().add(1 << 20);
-                assertThatThrownBy(() -> check(channel, 500_000))
-                        .hasMessage("RESOURCE_EXHAUSTED: too many large requests are being received; try again");
-                assertThat(check(channel, 100)).isEqualTo(ServingStatus.SERVING);
-                limits.requests().add(-(1 << 20));
-                assertThat(check(channel, 1_500_000)).isEqualTo(ServingStatus.SERVING);
-                assertThat(limits.requests().used()).isZero();
-            } finally {
-                channel.shutdownNow().awaitTermination(60, SECONDS);
-                server.shutdownNow().awaitTermination(60, SECONDS);
-            }
-        }
-    }
-
-    private static ServingStatus check(ManagedChannel channel, int bytes) {
-        return HealthGrpc.newBlockingStub(channel)
-                .check(HealthCheckRequest.newBuilder()
-                        .setService("x".repeat(bytes))
-                        .build())
-                .getStatus();
     }
 
     private static Socket connect(int port) throws IOException {

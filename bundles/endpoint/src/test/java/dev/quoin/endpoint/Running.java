@@ -1,5 +1,6 @@
 package dev.quoin.endpoint;
 
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.operations.Absence;
 import dev.quoin.api.server.Member;
 import dev.quoin.calls.ReadinessGate;
@@ -13,21 +14,24 @@ import java.util.Map;
 
 /** An open endpoint with its tables. */
 final class Running implements AutoCloseable {
-    static final int WAITING_BYTES_MAX = 256 << 10;
+    static final int BUDGET_BYTES = 16 << 20;
 
     volatile Member member;
     volatile Absence absence;
-    final ReadinessGate gate = new ReadinessGate(() -> member, () -> absence, WAITING_BYTES_MAX);
+    final ReadinessGate gate = new ReadinessGate(() -> member, () -> absence);
+    final MemoryBudget budget;
     final PathTable paths = new PathTable(gate);
     final Metering metering = new Metering();
     final ServiceTable services = new ServiceTable(gate, metering::register);
     private final Endpoint endpoint;
 
     /** Settings by flag name; listens for clients alone, on a free port of the loopback, unless told otherwise. */
-    Running(Map<String, Object> flags) throws EndpointException {
+    Running(Map<String, Object> flags) throws EndpointException { this(flags, 16 * BUDGET_BYTES); }
+
+Running(Map<String, Object> flags, long budgetBytes) throws EndpointException { budget = new MemoryBudget(budgetBytes);
         endpoint = Endpoint.open(
                 EndpointSettings.read(config(flags)),
-                new Surroundings(paths, services, metering, new Gate(), new KeptSockets()));
+                new Surroundings(paths, services, metering, new Gate(), new KeptSockets(), budget));
     }
 
     int grpcPort() {

@@ -33,14 +33,10 @@ public final class Decoder {
         this.types = TypeTable.load();
     }
 
-    /** Grants {@link #DECODED_BYTES_MAX} in all. */
-    public static LongPredicate heapShare() {
-        AtomicLong used = new AtomicLong();
-        return bytes -> used.addAndGet(bytes) <= DECODED_BYTES_MAX;
-    }
-
+    /** Decodes a value within a quarter of the heap: for a program that decodes one at a time. */
     public StoredObject decode(ByteString value) throws DecodingException {
-        return decode(value, heapShare());
+        AtomicLong used = new AtomicLong();
+        return decode(value, bytes -> used.addAndGet(bytes) <= DECODED_BYTES_MAX);
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.quoin.metrics;
 
+import dev.quoin.api.memory.MemoryBudget;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -42,6 +43,14 @@ final class JvmReadings {
                         .sum(),
                 "pool",
                 "direct");
+        MemoryBudget budget = MemoryBudget.PROCESS;
+        registry.gauge(
+                "quoin_memory_budget_bytes", "The memory that clients may make this process hold.", budget::limit);
+        registry.gauge("quoin_memory_budget_used_bytes", "The part of the memory budget that is in use.", budget::used);
+        registry.counter(
+                "quoin_memory_budget_refused_total",
+                "Requests that were refused or cut off for lack of memory.",
+                budget::refusals);
         registry.gauge(
                 "jvm_threads_current",
                 "Live threads.",

@@ -2,6 +2,7 @@ package dev.quoin.endpoint;
 
 import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.PeerTls;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.calls.CallScope;
 import dev.quoin.calls.ReadinessGate;
 import dev.quoin.calls.ServiceTable;
@@ -35,7 +36,7 @@ public final class PeerPort implements AutoCloseable {
             return new PeerPort(
                     Endpoint.open(
                             EndpointSettings.read(config(flags)),
-                            new Surroundings(paths, services, metering, gate, new KeptSockets())),
+                            new Surroundings(paths, services, metering, gate, new KeptSockets(), MemoryBudget.PROCESS)),
                     gate);
         } catch (EndpointException e) {
             throw new IllegalStateException(e);

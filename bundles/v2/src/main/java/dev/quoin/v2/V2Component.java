@@ -9,6 +9,7 @@ import dev.quoin.api.operations.Absence;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.v2.cluster.LogLevelHandler;
+import dev.quoin.v2.http.Exchange;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.annotations.Activate;
@@ -75,5 +76,15 @@ public final class V2Component implements HttpHandler {
     @Override
     public void handle(HttpRequest request, HttpResponder responder) {
         routes.handle(member, settings, request, responder);
+    }
+
+    @Override
+    public boolean isEssential(HttpRequest head) {
+        return head.method().equals("DELETE") || head.parameter("refresh").equals("true");
+    }
+
+    @Override
+    public void refuse(HttpRequest head, HttpResponder responder, String reason) {
+        V2Routes.unavailable(new Exchange(head, responder), reason);
     }
 }

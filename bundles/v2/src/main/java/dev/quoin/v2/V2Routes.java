@@ -17,7 +17,6 @@ import dev.quoin.v2.cluster.MembersHandler;
 import dev.quoin.v2.cluster.StatsHandler;
 import dev.quoin.v2.http.Exchange;
 import dev.quoin.v2.http.HttpError;
-import dev.quoin.v2.http.MemoryBudget;
 import dev.quoin.v2.keys.KeyErrors;
 import dev.quoin.v2.keys.KeysHandler;
 import dev.quoin.v2.store.KeyStore;
@@ -30,10 +29,6 @@ import org.jspecify.annotations.Nullable;
 /** Hands each request to the handler of its path. */
 final class V2Routes implements AutoCloseable {
 
-    /** Request bodies, waiting clients and unsent responses may take this part of the heap. */
-    private static final int HEAP_SHARE = 8;
-
-    private final MemoryBudget budget = new MemoryBudget(Runtime.getRuntime().maxMemory() / HEAP_SHARE);
     private final AtomicLong proposedBytes = new AtomicLong();
     private final Passwords passwords = new Passwords();
     private final AuthHandler auth = new AuthHandler();
@@ -51,7 +46,7 @@ final class V2Routes implements AutoCloseable {
     }
 
     void handle(@Nullable Member member, V2Settings settings, HttpRequest request, HttpResponder responder) {
-        Exchange exchange = new Exchange(request, responder, budget);
+        Exchange exchange = new Exchange(request, responder);
         if (request.path().equals(LogLevelHandler.PATH)) {
             if (member == null || member.level().atLeast(CompatibilityLevel.V3_5)) {
                 exchange.notFound();
@@ -71,8 +66,7 @@ final class V2Routes implements AutoCloseable {
         V2Requests v2 = member == null ? null : member.v2().orElse(null);
         if (member == null || v2 == null) {
             notServing(exchange);
-        } else if (request.body().length > 0 && !exchange.reserve(2L * request.body().length)) {
-            unavailable(exchange, MemoryBudget.EXHAUSTED);
+
         } else {
             route(exchange, member, v2, settings);
         }
@@ -110,7 +104,7 @@ final class V2Routes implements AutoCloseable {
         }
     }
 
-    private static void unavailable(Exchange exchange, String reason) {
+    static void unavailable(Exchange exchange, String reason) {
         if (within(exchange.request().path(), KeysHandler.PATH)) {
             KeyErrors.unavailable(exchange, reason);
         } else {

@@ -28,4 +28,17 @@ public interface HttpHandler {
     default boolean waitsForMember(HttpRequest head) {
         return true;
     }
+
+    /**
+     * Whether a request may use the memory budget's reserve: a health check, a keep-alive, or a request that frees memory. Called on
+     * an event loop.
+     */
+    default boolean isEssential(HttpRequest head) {
+        return !waitsForMember(head);
+    }
+
+    /** Answers a request for which there is no memory, in the form of the handler's protocol. Called on an event loop. */
+    default void refuse(HttpRequest head, HttpResponder responder, String reason) {
+        responder.respond(429, "text/plain; charset=utf-8", reason + "\n");
+    }
 }

@@ -1,5 +1,6 @@
 package dev.quoin.api.endpoint;
 
+import dev.quoin.api.memory.Charge;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -36,6 +37,15 @@ public interface HttpResponder {
     /** The request's path and query as the client sent them, not decoded; empty where that is not known. */
     default String requestTarget() {
         return "";
+    }
+
+    /**
+     * The request's part of the memory budget, which is given back when the response has been given or the client is gone. It
+     * covers three times the request's head and, unless the body comes in parts, its body. A handler adds what else it builds or
+     * keeps, and answers {@link HttpHandler#refuse} where that does not fit.
+     */
+    default Charge memory() {
+        return Charge.uncounted();
     }
 
     /** Whether the request came over TLS. */

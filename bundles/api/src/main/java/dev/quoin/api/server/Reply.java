@@ -1,6 +1,7 @@
 package dev.quoin.api.server;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.api.memory.MemoryBudget;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
@@ -28,7 +29,7 @@ public interface Reply<T> {
      * @return whether the response may take this many bytes in total
      */
     default boolean reserve(long bytes) {
-        return bytes <= Runtime.getRuntime().maxMemory() / 16;
+        return bytes <= MemoryBudget.PROCESS.limit() / 4;
     }
 
     /**

@@ -144,13 +144,10 @@ public final class FirstBytes extends ByteToMessageDecoder {
             protocols.startHttp2(ctx, session);
             ctx.pipeline().remove(this);
         } else if (waiter == null) {
-            waiter = gate.hold(ctx.executor(), in.capacity(), gate::closedToConnections, () -> {
+            waiter = gate.hold(ctx.executor(), gate::closedToConnections, () -> {
                 waiter = null;
                 decodeAgain(ctx);
             });
-            if (waiter == null) {
-                refuse(ctx, in);
-            }
         }
     }
 

@@ -1,53 +1,72 @@
 package dev.quoin.endpoint.connection;
 
+import dev.quoin.api.memory.Account;
+import dev.quoin.api.memory.Charge;
+import dev.quoin.api.memory.MemoryBudget;
+import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
+
 /**
  * What the connections of one kind of listener may hold, and for how long.
  *
  * @param bodyBytesMax largest request body that is read whole, and largest WebSocket message
  * @param stallMillis how long a request or a response may make no progress
  * @param idleMillis how long an HTTP connection may stay open without a request
- * @param requests for requests that are being received
- * @param responses for HTTP responses that the clients have not read
+ * @param kind what their bytes are charged as
  */
 public record TransferLimits(
-        int bodyBytesMax, long stallMillis, long idleMillis, ByteBudget requests, ByteBudget responses) {
+        int bodyBytesMax, long stallMillis, long idleMillis, MemoryBudget budget, Charge.Kind kind) {
+    /** How long a request is not read while it waits for memory. Long enough for stalled holders to be cut off. */
+    public static final long MEMORY_WAIT_MILLIS = 10_000;
 
+    /** While the budget is short, less than this is no progress. */
+    public static final int PROGRESS_BYTES_MIN = 64 << 10;
+
+    /** The stall time-out while the budget is short. */
+    public static final long SHORT_STALL_MILLIS = 5_000;
+
+    private static final AttributeKey<Account> ACCOUNT = AttributeKey.valueOf("quoin-memory-account");
     private static final long CLIENT_STALL_MILLIS = 60_000;
     private static final long CLIENT_IDLE_MILLIS = 300_000;
-    /** The stall time-out while a budget is scarce. */
-    private static final long SCARCE_STALL_MILLIS = 5_000;
+
     /** etcd's read and write time-outs between members. */
     private static final long PEER_MILLIS = 5_000;
+
     /** Peers send batches of entries and, without a stream, whole messages. */
     private static final int PEER_BODY_BYTES_MAX = 64 << 20;
 
-    /** For clients and for metrics, in a heap of the given size. */
-    public static TransferLimits clients(int bodyBytesMax, long heapBytes) {
-        return new TransferLimits(
-                bodyBytesMax,
-                CLIENT_STALL_MILLIS,
-                CLIENT_IDLE_MILLIS,
-                new ByteBudget(heapBytes / 8),
-                new ByteBudget(heapBytes / 4));
-    }
-
-    /** The same for gRPC, whose requests have a budget of their own because they wait in direct memory. */
-    public TransferLimits forGrpc(long heapBytes) {
-        return new TransferLimits(bodyBytesMax, stallMillis, idleMillis, new ByteBudget(heapBytes / 4), responses);
+    /** For clients and for metrics. */
+    public static TransferLimits clients(int bodyBytesMax, MemoryBudget budget) {
+        return new TransferLimits(bodyBytesMax, CLIENT_STALL_MILLIS, CLIENT_IDLE_MILLIS, budget, Charge.Kind.REQUEST);
     }
 
     /** For other members. */
-    public static TransferLimits peers(long heapBytes) {
-        return new TransferLimits(
-                PEER_BODY_BYTES_MAX,
-                PEER_MILLIS,
-                PEER_MILLIS,
-                new ByteBudget(heapBytes / 4),
-                new ByteBudget(heapBytes / 4));
+    public static TransferLimits peers(MemoryBudget budget) {
+        return new TransferLimits(PEER_BODY_BYTES_MAX, PEER_MILLIS, PEER_MILLIS, budget, Charge.Kind.PEER);
     }
 
-    /** The stall time-out that holds now for a holder of bytes of this budget. */
-    public long stallMillis(ByteBudget budget) {
-        return budget.scarce() ? Math.min(stallMillis, SCARCE_STALL_MILLIS) : stallMillis;
+    /** The account of a connection. On its event loop. */
+    public Account account(Channel channel) {
+        Account account = channel.attr(ACCOUNT).get();
+        if (account == null) {
+            account = budget.account();
+            channel.attr(ACCOUNT).set(account);
+        }
+        return account;
+    }
+
+    /** Opens a charge of a connection. On its event loop. */
+    public Charge charge(Channel channel) {
+        return account(channel).open(kind);
+    }
+
+    /** The stall time-out that holds now. */
+    public long currentStallMillis() {
+        return budget.isShort() ? Math.min(stallMillis, SHORT_STALL_MILLIS) : stallMillis;
+    }
+
+    /** The HTTP/2 window of a stream: what a client can send of a request that is not being read. */
+    public int windowBytes() {
+        return (int) Math.max(64 << 10, Math.min(budget.limit() / 1024, 1 << 20));
     }
 }

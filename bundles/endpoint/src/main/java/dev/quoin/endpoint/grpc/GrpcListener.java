@@ -53,13 +53,15 @@ public final class GrpcListener {
             @Nullable TlsAdmission admission,
             @Nullable HttpPipeline http) {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address)
-                .protocolNegotiator(new OnePort(admission, http, connections, transfers, services))
+                .protocolNegotiator(
+                        new OnePort(admission, http, connections, transfers, services, limits.messageBytesMax()))
                 .channelFactory(channels)
                 .bossEventLoopGroup(loops)
                 .workerEventLoopGroup(loops)
                 .directExecutor()
                 .fallbackHandlerRegistry(services)
                 .addStreamTracerFactory(tracer)
+                .flowControlWindow(transfers.windowBytes())
                 .maxInboundMessageSize(limits.messageBytesMax())
                 .maxInboundMetadataSize(HEADER_BYTES_MAX)
                 .maxConcurrentCallsPerConnection(limits.callsMax())

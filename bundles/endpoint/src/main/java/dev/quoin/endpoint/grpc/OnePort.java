@@ -1,9 +1,11 @@
 package dev.quoin.endpoint.grpc;
 
+import dev.quoin.calls.CallMemory;
 import dev.quoin.calls.ReadinessGate;
 import dev.quoin.calls.ServiceTable;
 import dev.quoin.endpoint.connection.ConnectionLimit;
 import dev.quoin.endpoint.connection.FirstBytes;
+import dev.quoin.endpoint.connection.Http2Input;
 import dev.quoin.endpoint.connection.Protocols;
 import dev.quoin.endpoint.connection.TlsAdmission;
 import dev.quoin.endpoint.connection.TransferLimits;
@@ -32,6 +34,7 @@ final class OnePort implements InternalProtocolNegotiator.ProtocolNegotiator {
     private final ConnectionLimit connections;
     private final TransferLimits limits;
     private final ServiceTable services;
+    private final int messageBytesMax;
 
     /** {@code http} is null on a listener that speaks gRPC alone. */
     OnePort(
@@ -39,7 +42,9 @@ final class OnePort implements InternalProtocolNegotiator.ProtocolNegotiator {
             @Nullable HttpPipeline http,
             ConnectionLimit connections,
             TransferLimits limits,
-            ServiceTable services) {
+            ServiceTable services,
+            int messageBytesMax) {
+        this.messageBytesMax = messageBytesMax;
         this.services = services;
         this.limits = limits;
         this.admission = admission;
@@ -84,11 +89,13 @@ final class OnePort implements InternalProtocolNegotiator.ProtocolNegotiator {
 
         @Override
         public void startHttp2(ChannelHandlerContext ctx, @Nullable SSLSession session) {
-            IncompleteMessages.install(connection, limits, services);
+            ChargedStreams streams =
+                    ChargedStreams.install(connection, ctx.channel(), limits, services, messageBytesMax);
             if (http != null) {
                 http.shareHttp2(connection, ctx.channel(), session);
             }
             Attributes.Builder attributes = Attributes.newBuilder()
+                    .set(CallMemory.OF_NEW_CALL, streams::ofNewCall)
                     .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, ctx.channel().localAddress())
                     .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, ctx.channel().remoteAddress())
                     .set(
@@ -101,6 +108,8 @@ final class OnePort implements InternalProtocolNegotiator.ProtocolNegotiator {
                         event, new InternalChannelz.Security(new InternalChannelz.Tls(session)));
             }
             ctx.pipeline().addAfter(ctx.name(), null, InternalProtocolNegotiators.grpcNegotiationHandler(connection));
+            ctx.pipeline().addAfter(ctx.name(), null, new Http2Input(limits.charge(ctx.channel())));
+            ctx.pipeline().addLast(new UnreadOutput(streams));
             // Without this event the connection would hang: grpc begins when it comes.
             ctx.fireUserEventTriggered(InternalProtocolNegotiationEvent.withAttributes(event, attributes.build()));
         }

@@ -1,6 +1,7 @@
 package dev.quoin.endpoint.http;
 
-import dev.quoin.endpoint.connection.Reservation;
+import dev.quoin.api.memory.Charge;
+import dev.quoin.calls.Refusals;
 import dev.quoin.endpoint.connection.StallTimer;
 import dev.quoin.endpoint.connection.TransferLimits;
 import io.netty.buffer.ByteBuf;
@@ -16,6 +17,7 @@ import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpHeadersFactory;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
@@ -44,6 +46,8 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
     private static final int WAITING_MAX = 32;
 
     private static final int WAITING_BYTES_MAX = 64 << 10;
+    private static final int SHORT_HEAD_BYTES = 4 << 10;
+
     /** The decoder keeps the buffer of its longest line, so a connection is closed after a longer head. */
     private static final int KEPT_HEAD_BYTES_MAX = 64 << 10;
     /** How long unwanted request bytes are read after a response. A close would reset the connection and lose it. */
@@ -60,8 +64,11 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
     private final @Nullable SSLSession session;
     /** Heads and parts. */
     private final Queue<Object> waiting = new ArrayDeque<>();
-    /** The bytes of a head that is not complete. */
-    private final Reservation undecoded;
+
+    private final PartialHead partial = new PartialHead();
+
+    /** For a head that is not complete, and for what is read ahead. */
+    private final Charge unserved;
     /** Runs between requests. */
     private final StallTimer timer;
 
@@ -80,12 +87,16 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
         this.channel = channel;
         this.session = session;
         TransferLimits limits = site.limits();
-        this.undecoded = new Reservation(limits.requests());
+        this.unserved = limits.charge(channel);
         this.timer = new StallTimer(
                 channel.eventLoop(),
-                () -> undecoded.bytes() > 0 ? limits.stallMillis(limits.requests()) : limits.idleMillis(),
+                () -> partial.bytes() > 0 ? limits.currentStallMillis() : limits.idleMillis(),
                 this::drop);
         timer.restart();
+    }
+
+    HttpHeadersFactory headers() {
+        return partial;
     }
 
     /** Bytes are about to be decoded. */
@@ -93,14 +104,22 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
         if (webSocket != null) {
             webSocket.received(bytes);
         } else if (!inBody && !closing && bytes > 0) {
-            if (turn == null && undecoded.bytes() == 0) {
+            if (turn == null && partial.bytes() == 0) {
                 timer.restart();
             }
-            // One read may hold a short head and a long body: only what earlier reads left is known to be head.
-            long head = undecoded.bytes();
-            if (!undecoded.grow(bytes) && head > 0) {
-                drop();
-            }
+            partial.received(bytes);
+        }
+    }
+
+    /** The bytes of a read have been decoded. */
+    void decoded() {
+        long held = partial.bytes() + waitingBytes;
+        // A short one is let through, so that a health check gets as far as its handler.
+        if (held <= SHORT_HEAD_BYTES) {
+            unserved.set(held);
+        } else if (!unserved.trySet(held)) {
+            Refusals.reason(unserved, 0);
+            drop();
         }
     }
 
@@ -123,7 +142,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
         closing = true;
         waiting.clear();
         timer.cancel();
-        undecoded.release();
+        unserved.close();
         if (turn != null) {
             turn.request.close(false);
             turn = null;
@@ -151,7 +170,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
     private void enqueue(Object message) {
         if (message instanceof HttpRequest head) {
             inBody = true;
-            undecoded.release();
+            partial.completed();
             if (!closing) {
                 waiting.add(head);
                 waitingBytes += IncomingRequest.size(head);
@@ -180,6 +199,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
         } finally {
             advancing = false;
         }
+        unserved.set(Math.min(unserved.bytes(), partial.bytes() + waitingBytes));
         boolean full = waiting.size() >= WAITING_MAX || waitingBytes >= WAITING_BYTES_MAX;
         boolean paused = webSocket != null ? webSocket.paused() : (turn != null && turn.request.paused());
         channel.config().setAutoRead(closing || !(full || paused));
@@ -248,7 +268,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
                 ctx.write(response);
                 ctx.write(LastHttpContent.EMPTY_LAST_CONTENT);
                 webSocket = upgraded;
-                undecoded.release();
+                partial.completed();
                 waiting.clear();
                 waitingBytes = 0;
                 upgraded.start(ctx.pipeline());

@@ -2,6 +2,8 @@ package dev.quoin.endpoint.http;
 
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.WebSocket;
+import dev.quoin.api.memory.Charge;
+import dev.quoin.calls.Refusals;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -32,6 +34,7 @@ final class HttpExchange implements HttpResponder {
     private final Transport transport;
     private final HttpRequest request;
     private final ResponseQueue out;
+    private final RequestMemory memory;
     private final Runnable begun;
     private final AtomicBoolean answered = new AtomicBoolean();
     private final AtomicBoolean ended = new AtomicBoolean();
@@ -44,12 +47,13 @@ final class HttpExchange implements HttpResponder {
     private boolean disconnected;
 
     /** {@code begun} is run on the event loop when the response begins. */
-    HttpExchange(HttpSite site, Transport transport, HttpRequest request, Runnable begun) {
+    HttpExchange(HttpSite site, Transport transport, HttpRequest request, RequestMemory memory, Runnable begun) {
+        this.memory = memory;
         this.site = site;
         this.transport = transport;
         this.request = request;
         this.begun = begun;
-        this.out = new ResponseQueue(transport, site.limits());
+        this.out = new ResponseQueue(transport, site, memory.open());
         this.cors = site.access();
     }
 
@@ -111,8 +115,7 @@ final class HttpExchange implements HttpResponder {
     public HttpBody stream(int status, Map<String, String> headers) {
         HttpResponse head = head(status, headers);
         claim();
-        out.onLoop(begun);
-        out.begin(head);
+        beginLasting(head);
         return new Body();
     }
 
@@ -121,12 +124,11 @@ final class HttpExchange implements HttpResponder {
         HttpResponse head = head(101, headers);
         String refusal = WebSocketSession.handshake(request, head.headers());
         claim();
-        WebSocketSession session = new WebSocketSession(site.limits(), transport, out, listener);
+        WebSocketSession session = new WebSocketSession(site.limits(), transport, out, memory.open(), listener);
         if (refusal == null) {
             webSocket = session;
             onDisconnect(session::closed);
-            out.onLoop(begun);
-            out.begin(head);
+            beginLasting(head);
         } else {
             session.refused();
             HttpResponse error = head(400, ERROR_HEADERS);
@@ -162,8 +164,21 @@ final class HttpExchange implements HttpResponder {
     }
 
     @Override
+    public Charge memory() {
+        return memory.handler();
+    }
+
+    @Override
     public boolean secure() {
         return transport.session() != null;
+    }
+
+    private void beginLasting(HttpResponse head) {
+        out.onLoop(() -> {
+            memory.lasts();
+            begun.run();
+        });
+        out.begin(head);
     }
 
     private void claim() {
@@ -174,15 +189,19 @@ final class HttpExchange implements HttpResponder {
 
     private void send(HttpResponse head, byte[] body) {
         ended.set(true);
-        out.onLoop(begun);
+        out.onLoop(() -> {
+            memory.answered();
+            begun.run();
+        });
         int status = head.status().code();
         boolean bodiless = status == 204 || status == 304;
         if (!bodiless && !head.headers().contains(HttpHeaderNames.CONTENT_LENGTH)) {
             head.headers().set("Content-Length", body.length);
         }
         if (!out.offer(head, (bodiless || isHead()) ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(body))) {
-            HttpResponse busy = head(503, ERROR_HEADERS);
-            send(busy, "too many responses are waiting to be read; try again\n".getBytes(StandardCharsets.UTF_8));
+            String refusal = Refusals.reason(memory.handler(), 0)
+                    + ": the response was dropped; a write may have taken effect\n";
+            send(head(429, ERROR_HEADERS), refusal.getBytes(StandardCharsets.UTF_8));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.quoin.endpoint.http;
 
+import dev.quoin.endpoint.connection.Http2Input;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -31,7 +32,6 @@ public final class HttpPipeline {
     private static final int HEAD_BYTES_MAX = 1 << 20;
 
     private static final int PART_BYTES_MAX = 64 << 10;
-    private static final int WINDOW_BYTES = 1 << 20;
 
     private final HttpSite site;
 
@@ -46,6 +46,7 @@ public final class HttpPipeline {
                 .setMaxInitialLineLength(HEAD_BYTES_MAX)
                 .setMaxHeaderSize(HEAD_BYTES_MAX)
                 .setMaxChunkSize(PART_BYTES_MAX)
+                .setHeadersFactory(connection.headers())
                 // As in Go, a line of the head may end with a bare LF. Those of a chunked body may not.
                 .setStrictLineParsing(false);
         pipeline.addLast(
@@ -69,11 +70,11 @@ public final class HttpPipeline {
                 .frameListener(new Http2FrameAdapter())
                 .initialSettings(new Http2Settings()
                         .maxConcurrentStreams(Http2Requests.STREAMS_MAX)
-                        .initialWindowSize(WINDOW_BYTES)
+                        .initialWindowSize(site.limits().windowBytes())
                         .maxHeaderListSize(HEAD_BYTES_MAX))
                 .build();
         new Http2Requests(site, handler, pipeline.channel(), session, false).install();
-        pipeline.addLast(handler, new CloseOnError());
+        pipeline.addLast(new Http2Input(site.limits().charge(pipeline.channel())), handler, new CloseOnError());
     }
 
     /** Serves the streams that are not gRPC on a connection of gRPC's. */
@@ -90,10 +91,10 @@ public final class HttpPipeline {
 
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
-            if (message instanceof ByteBuf bytes) {
-                connection.received(bytes.readableBytes());
-            }
+            int bytes = message instanceof ByteBuf buffer ? buffer.readableBytes() : 0;
+            connection.received(bytes);
             ctx.fireChannelRead(message);
+            connection.decoded();
         }
     }
 

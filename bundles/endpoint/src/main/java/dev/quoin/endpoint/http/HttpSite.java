@@ -10,4 +10,20 @@ import org.jspecify.annotations.Nullable;
  * @param access CORS and the host whitelist; null where the listener has neither
  */
 public record HttpSite(
-        String listener, PathTable paths, @Nullable AccessRules access, TransferLimits limits, HttpDate date) {}
+        String listener,
+        PathTable paths,
+        @Nullable AccessRules access,
+        TransferLimits limits,
+        HttpDate date,
+        SharedArrays shared) {
+    public HttpSite(
+            String listener, PathTable paths, @Nullable AccessRules access, TransferLimits limits, HttpDate date) {
+        this(
+                listener,
+                paths,
+                access,
+                limits,
+                date,
+                new SharedArrays(limits.budget().account().open(limits.kind())));
+    }
+}

@@ -4,7 +4,6 @@ import dev.quoin.api.endpoint.HttpUpload;
 import dev.quoin.api.endpoint.StreamingHttpHandler;
 import dev.quoin.calls.CallScope;
 import dev.quoin.calls.ReadinessGate;
-import dev.quoin.endpoint.connection.Reservation;
 import dev.quoin.endpoint.connection.StallTimer;
 import dev.quoin.endpoint.connection.TransferLimits;
 import io.netty.handler.codec.http.HttpRequest;
@@ -18,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One request from its head to the end of its body, over any transport. The body is collected within the listener's limits,
- * or handed on in parts to a {@link StreamingHttpHandler}. While the request waits for the member, its body is collected. Confined to the connection's event loop.
+ * or handed on in parts to a {@link StreamingHttpHandler}. While the request waits for the member, its body is collected;
+ * while it waits for memory, its body is not read. Confined to the connection's event loop.
  */
 final class IncomingRequest implements CallScope.Call {
-    private static final String BUSY = "too many large requests are being received; try again\n";
-    /** What a part costs beyond its bytes: a client may send one byte at a time. */
-    private static final int PART_OVERHEAD_BYTES = 32;
+    /** The objects of a header or of a query parameter. */
+    private static final int ENTRY_BYTES = 64;
 
     private final Transport transport;
     private final HttpRequest head;
@@ -31,13 +30,14 @@ final class IncomingRequest implements CallScope.Call {
     private final HttpExchange exchange;
     private final Router router;
     private final ReadinessGate gate;
-    private final Reservation held;
+    private final RequestMemory memory;
     private final StallTimer timer;
     private final List<byte[]> parts = new ArrayList<>(1);
     private @Nullable UploadFlow upload;
     private ReadinessGate.@Nullable Waiter waiter;
     private @Nullable CallScope scope;
     private long size;
+    private long progress;
     private boolean complete;
     private boolean closed;
 
@@ -45,20 +45,25 @@ final class IncomingRequest implements CallScope.Call {
         this.transport = transport;
         this.head = head;
         this.limits = site.limits();
-        this.exchange = new HttpExchange(site, transport, head, this::responseBegun);
-        this.router = new Router(site, transport, head, exchange, this::enter);
+        var parsed = Router.parse(site, transport, head);
+        this.memory = new RequestMemory(
+                limits.account(transport.channel()).open(limits.kind(), Router.isEssential(site, parsed)));
+        this.exchange = new HttpExchange(site, transport, head, memory, this::release);
+        this.router = new Router(site, transport, head, parsed, exchange, this::enter);
         this.gate = site.paths().gate();
-        this.held = new Reservation(limits.requests());
         this.timer = new StallTimer(
-                transport.channel().eventLoop(), () -> limits.stallMillis(limits.requests()), this::stalled);
+                transport.channel().eventLoop(),
+                () -> memory.waits() ? TransferLimits.MEMORY_WAIT_MILLIS : limits.currentStallMillis(),
+                this::stalled);
     }
 
     /** The bytes of a request's target and headers. */
     static long size(HttpRequest head) {
         long bytes = head.uri().length();
+        bytes += ENTRY_BYTES * Math.min(head.uri().chars().filter(c -> c == '&').count(), RequestParser.PARAMETERS_MAX);
         for (var headers = head.headers().iteratorCharSequence(); headers.hasNext(); ) {
             Map.Entry<CharSequence, CharSequence> header = headers.next();
-            bytes += header.getKey().length() + header.getValue().length() + PART_OVERHEAD_BYTES;
+            bytes += header.getKey().length() + header.getValue().length() + ENTRY_BYTES;
         }
         return bytes;
     }
@@ -77,16 +82,19 @@ final class IncomingRequest implements CallScope.Call {
         return upload != null;
     }
 
-    /** Whether the handler wants no more of the body for now. */
+    /** Whether no more of the body is to be read for now. */
     boolean paused() {
-        return upload != null && upload.paused();
+        return memory.waits() || (upload != null && upload.paused());
     }
 
     /** Routes the request; {@link #part} follows at least once. Returns false if it has been answered already. */
     boolean begin() {
-        if (!held.grow(size(head))) {
-            exchange.fail(503, BUSY);
-        } else if (router.admit() && !waitsAtGate()) {
+        if (!router.admit()) {
+            return false;
+        }
+        if (!memory.admit(size(head))) {
+            refuse();
+        } else if (!waitsAtGate()) {
             route();
         }
         watch();
@@ -96,10 +104,7 @@ final class IncomingRequest implements CallScope.Call {
     /** Returns true if the request waits from now on, or has been answered. */
     private boolean waitsAtGate() {
         if (router.waits()) {
-            waiter = gate.hold(loop(), held.bytes(), router::waits, this::passGate);
-            if (waiter == null) {
-                exchange.fail(503, ReadinessGate.FULL + "\n");
-            }
+            waiter = gate.hold(loop(), router::waits, this::passGate);
         }
         return waiter != null || exchange.answered();
     }
@@ -119,8 +124,8 @@ final class IncomingRequest implements CallScope.Call {
         HttpUpload receiver = router.beginUpload();
         if (receiver != null) {
             parts.clear();
-            held.shrink(size);
-            UploadFlow flow = new UploadFlow(transport, receiver, new Reservation(limits.requests()), this::resumed);
+            memory.uncollect();
+            UploadFlow flow = new UploadFlow(transport, receiver, memory.open(), this::resumed);
             upload = flow;
             if (closed) {
                 flow.abort(new IOException("answered before the end"));
@@ -132,12 +137,40 @@ final class IncomingRequest implements CallScope.Call {
             tooLarge();
         } else if (complete && !exchange.answered()) {
             router.dispatch(body());
+        } else if (size == 0 && !exchange.answered()) {
+            expectBody(HttpUtil.getContentLength(head, 0L));
         }
+    }
+
+    private void expectBody(long length) {
+        if (length > 0 && !memory.expect(length, this::granted)) {
+            refuse();
+        }
+    }
+
+    /** Any thread. */
+    private void granted() {
+        if (loop().isShuttingDown()) {
+            return;
+        }
+        loop().execute(() -> {
+            if (memory.waits() && !closed) {
+                memory.granted();
+                timer.cancel();
+                dispatchIfComplete();
+                resumed();
+            }
+        });
+    }
+
+    private void refuse() {
+        router.refuse(memory.refusal());
     }
 
     /** The next bytes of the body. */
     void part(byte[] bytes, boolean last) {
         complete = last;
+        progress += bytes.length;
         if (upload != null) {
             upload.part(bytes, last);
         } else if (!exchange.answered()) {
@@ -160,12 +193,12 @@ final class IncomingRequest implements CallScope.Call {
             return;
         }
         closed = true;
-        timer.cancel();
         release();
         if (upload != null) {
             upload.abort(new IOException(responded ? "answered before the end" : "unexpected EOF"));
         }
         exchange.disconnected();
+        memory.close();
         if (scope != null) {
             scope.leave(this);
         }
@@ -201,15 +234,17 @@ final class IncomingRequest implements CallScope.Call {
         size += bytes.length;
         if (size > limits.bodyBytesMax()) {
             tooLarge();
-        } else if (!held.grow(bytes.length + PART_OVERHEAD_BYTES)) {
-            exchange.fail(503, BUSY);
-        } else if (waiter != null && !waiter.grow(bytes.length + PART_OVERHEAD_BYTES)) {
-            exchange.fail(503, ReadinessGate.FULL + "\n");
+        } else if (!memory.collected(size, parts.size() + 1)) {
+            refuse();
         } else {
             parts.add(bytes);
-            if (complete && waiter == null && !waitsAtGate()) {
-                router.dispatch(body());
-            }
+            dispatchIfComplete();
+        }
+    }
+
+    private void dispatchIfComplete() {
+        if (complete && waiter == null && !memory.waits() && !waitsAtGate()) {
+            router.dispatch(body());
         }
     }
 
@@ -232,10 +267,15 @@ final class IncomingRequest implements CallScope.Call {
 
     /** A request stream may be silent once its response streams too, as that of a watch is. */
     private void watch() {
-        if (complete || closed || paused() || exchange.answered()) {
+        if (closed || exchange.answered() || (!memory.waits() && (complete || paused()))) {
             timer.cancel();
-        } else {
+        } else if (!memory.waits()
+                && (progress >= TransferLimits.PROGRESS_BYTES_MIN
+                        || !limits.budget().isShort())) {
+            progress = 0;
             timer.restart();
+        } else {
+            timer.run(true);
         }
     }
 
@@ -244,22 +284,19 @@ final class IncomingRequest implements CallScope.Call {
         transport.resumeReading();
     }
 
-    private void responseBegun() {
-        timer.cancel();
-        release();
-    }
-
     private void release() {
+        timer.cancel();
         if (waiter != null) {
             waiter.cancel();
             waiter = null;
         }
         parts.clear();
-        held.release();
     }
 
     private void stalled() {
-        if (upload == null) {
+        if (memory.waits()) {
+            refuse();
+        } else if (upload == null) {
             exchange.fail(408, "timed out reading the request body\n");
         } else {
             transport.abort();

@@ -1,6 +1,7 @@
 package dev.quoin.endpoint.http;
 
 import dev.quoin.api.endpoint.HttpHandler;
+import dev.quoin.api.metrics.Meters;
 import dev.quoin.calls.CallScope;
 import dev.quoin.calls.Departures;
 import dev.quoin.calls.ReadinessGate;
@@ -63,6 +64,19 @@ public final class PathTable {
         }
         entries.removeIf(entry -> entry.handler == handler);
         rebuild();
+    }
+
+    /** Publishes a gauge for each path that is served now. It stays, at 0, when its handler has gone. */
+    public void observe(Meters meters) {
+        table.forEach((listener, paths) -> paths.keySet()
+                .forEach(path -> meters.gauge(
+                        "quoin_http_route_served",
+                        "Whether a handler serves an HTTP path on a listener.",
+                        () -> table.getOrDefault(listener, Map.of()).containsKey(path) ? 1 : 0,
+                        "listener",
+                        listener,
+                        "path",
+                        path)));
     }
 
     /** Why somebody who is gone may answer for a path again; else empty. */

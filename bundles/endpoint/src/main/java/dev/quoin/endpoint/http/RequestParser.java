@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Converts Netty's requests to those of the API. */
 final class RequestParser {
     /** Parameters beyond it are ignored, against floods of colliding names. */
-    private static final int PARAMETERS_MAX = 1024;
+    static final int PARAMETERS_MAX = 1024;
 
     private static final byte[] NO_BODY = {};
 

@@ -1,8 +1,8 @@
 package dev.quoin.endpoint.http;
 
-import dev.quoin.endpoint.connection.ByteBudget;
+import dev.quoin.api.memory.Charge;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.endpoint.connection.StallTimer;
-import dev.quoin.endpoint.connection.TransferLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
@@ -26,6 +26,9 @@ final class ResponseQueue {
     private static final Logger LOG = LoggerFactory.getLogger(ResponseQueue.class);
     /** The largest write, and the number of unsent bytes from which a writer is asked to wait. */
     private static final int SLICE_BYTES = 64 << 10;
+    /** The largest write while memory is short, since each slice in flight is a copy. */
+    private static final int SHORT_SLICE_BYTES = 16 << 10;
+
     /** Before the event loop serves other connections. */
     private static final int FLUSHES_IN_A_ROW_MAX = 16;
 
@@ -46,14 +49,13 @@ final class ResponseQueue {
 
     private final Transport transport;
     private final EventLoop loop;
-    private final ByteBudget budget;
+    private final Charge memory;
+    private final SharedArrays arrays;
     private final StallTimer timer;
     /** A head, then parts. */
     private final Queue<Object> queue = new ConcurrentLinkedQueue<>();
     /** Queued or in flight. */
     private final AtomicLong unsent = new AtomicLong();
-    /** What the budget counts for this response, shared arrays included. */
-    private final AtomicLong held = new AtomicLong();
 
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile boolean closed;
@@ -66,19 +68,20 @@ final class ResponseQueue {
     private boolean draining;
     private boolean lastWritten;
 
-    ResponseQueue(Transport transport, TransferLimits limits) {
+    ResponseQueue(Transport transport, HttpSite site, Charge memory) {
         this.transport = transport;
         this.loop = transport.channel().eventLoop();
-        this.budget = limits.responses();
-        this.timer = new StallTimer(loop, () -> limits.stallMillis(budget), this::stalled);
+        this.memory = memory;
+        this.arrays = site.shared();
+        this.timer = new StallTimer(loop, site.limits()::currentStallMillis, this::stalled);
     }
 
-    /** Queues a whole response, unless unread responses have used up the budget. */
+    /** Queues a whole response, unless it is large and others need the memory. */
     boolean offer(HttpResponse head, ByteBuf body) {
         int size = body.readableBytes();
-        count(size);
-        if (budget.refuses(size)) {
-            count(-size);
+        if (size <= MemoryBudget.SMALL_BYTES || !memory.budget().isShort()) {
+            memory.add(size);
+        } else if (!memory.tryAdd(size) && !closed) {
             return false;
         }
         unsent.addAndGet(size);
@@ -101,8 +104,7 @@ final class ResponseQueue {
 
     /** Queues an array that may also be part of other responses, as an event is for all who wait for it. */
     boolean add(byte[] part) {
-        return add(new Part(
-                Unpooled.wrappedBuffer(part), false, part.length > ByteBudget.SMALL_BYTES ? part : null, null));
+        return add(new Part(Unpooled.wrappedBuffer(part), false, part.length > SHORT_SLICE_BYTES ? part : null, null));
     }
 
     /** Queues a part, and runs a task on the event loop when it has left. The task must not write. */
@@ -117,14 +119,13 @@ final class ResponseQueue {
         int size = part.bytes.readableBytes();
         long before = unsent.getAndAdd(size);
         if (part.shared == null) {
-            count(size);
+            memory.add(size);
         } else {
-            held.addAndGet(size);
-            budget.hold(part.shared);
+            arrays.hold(part.shared);
         }
         queue.add(part);
         wake();
-        if (before >= SLICE_BYTES && budget.refuses(held.get())) {
+        if (before >= SLICE_BYTES && memory.isOverdrawn()) {
             // The writer does not wait for a client that does not read.
             later(this::stalled);
         }
@@ -176,19 +177,8 @@ final class ResponseQueue {
         return !closed && unsent.get() < SLICE_BYTES;
     }
 
-    private void count(long bytes) {
-        held.addAndGet(bytes);
-        budget.add(bytes);
-    }
-
-    private void release(byte[] shared) {
-        held.addAndGet(-shared.length);
-        budget.release(shared);
-    }
-
-    /** Smaller while memory is short, since each slice in flight is a copy. */
     private int sliceBytes() {
-        return budget.scarce() ? ByteBudget.SMALL_BYTES : SLICE_BYTES;
+        return memory.budget().isShort() ? SHORT_SLICE_BYTES : SLICE_BYTES;
     }
 
     private void wake() {
@@ -251,14 +241,14 @@ final class ResponseQueue {
         int size = Math.min(part.bytes.readableBytes(), sliceBytes());
         ByteBuf slice = part.bytes.readRetainedSlice(size);
         if (part.shared != null) {
-            count(size);
+            memory.add(size);
         }
         boolean whole = !part.bytes.isReadable();
         if (whole) {
             queue.remove();
             lastWritten = part.last;
             if (part.shared != null) {
-                release(part.shared);
+                arrays.release(part.shared);
             }
         }
         Runnable sent = whole ? part.sent : null;
@@ -272,7 +262,7 @@ final class ResponseQueue {
         bytesInFlight -= size;
         writesInFlight--;
         unsent.addAndGet(-size);
-        count(-size);
+        memory.add(-size);
         timer.run(false);
         if (success && sent != null) {
             sent.run();
@@ -299,9 +289,9 @@ final class ResponseQueue {
             if (item instanceof Part part) {
                 unsent.addAndGet(-part.bytes.readableBytes());
                 if (part.shared == null) {
-                    count(-part.bytes.readableBytes());
+                    memory.add(-part.bytes.readableBytes());
                 } else {
-                    release(part.shared);
+                    arrays.release(part.shared);
                 }
             }
         }

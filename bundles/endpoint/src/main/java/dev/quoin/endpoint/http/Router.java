@@ -31,20 +31,53 @@ final class Router {
     private final io.netty.handler.codec.http.HttpRequest head;
     private final HttpExchange exchange;
     private final Predicate<CallScope> enter;
-    private @Nullable HttpRequest parsed;
+    private final @Nullable HttpRequest parsed;
 
-    /** {@code enter} adds the request to its handler's scope, and returns false if that is closed. */
+    /**
+     * @param parsed from {@link #parse}
+     * @param enter adds the request to its handler's scope, and returns false if that is closed
+     */
     Router(
             HttpSite site,
             Transport transport,
             io.netty.handler.codec.http.HttpRequest head,
+            @Nullable HttpRequest parsed,
             HttpExchange exchange,
             Predicate<CallScope> enter) {
+        this.parsed = parsed;
         this.enter = enter;
         this.site = site;
         this.transport = transport;
         this.head = head;
         this.exchange = exchange;
+    }
+
+    /** The request without its body; null if it is malformed. */
+    static @Nullable HttpRequest parse(
+            HttpSite site, Transport transport, io.netty.handler.codec.http.HttpRequest head) {
+        try {
+            return head.decoderResult().isFailure()
+                    ? null
+                    : RequestParser.head(
+                            head,
+                            site.listener(),
+                            transport.channel().remoteAddress(),
+                            ClientCertificates.commonName(transport.session()));
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    /** As {@link HttpHandler#isEssential}. */
+    static boolean isEssential(HttpSite site, @Nullable HttpRequest request) {
+        PathTable.Entry entry = request == null ? null : site.paths().find(site.listener(), request.path());
+        try {
+            return request != null
+                    && (isProbe(request) || (entry != null && entry.handler().isEssential(request)));
+        } catch (RuntimeException | Error e) {
+            LOG.debug("an HTTP handler failed", e);
+            return false;
+        }
     }
 
     /** Returns false if the request is malformed or its host is not allowed; it has been answered then. */
@@ -66,14 +99,26 @@ final class Router {
             exchange.fail(421, AccessRules.refusal(shown));
             return false;
         }
-        try {
-            String name = ClientCertificates.commonName(transport.session());
-            parsed = RequestParser.head(
-                    head, site.listener(), transport.channel().remoteAddress(), name);
-            return true;
-        } catch (IllegalArgumentException e) {
+        if (parsed == null) {
             exchange.fail(400, "400 Bad Request\n");
-            return false;
+        }
+        return parsed != null;
+    }
+
+    /** Answers that there is no memory for the request, in the words of its handler. */
+    void refuse(String reason) {
+        HttpRequest request = parsed;
+        PathTable.Entry entry = request == null ? null : site.paths().find(site.listener(), request.path());
+        if (waits()) {
+            exchange.fail(503, ReadinessGate.FULL + "\n");
+        } else if (request == null || entry == null) {
+            exchange.fail(429, reason + "\n");
+        } else if (!exchange.answered()) {
+            try {
+                entry.handler().refuse(request, exchange, reason);
+            } catch (RuntimeException | Error e) {
+                failed(request, e);
+            }
         }
     }
 

@@ -1,7 +1,8 @@
 package dev.quoin.endpoint.http;
 
 import dev.quoin.api.endpoint.HttpUpload;
-import dev.quoin.endpoint.connection.Reservation;
+import dev.quoin.api.memory.Charge;
+import dev.quoin.calls.Refusals;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -13,9 +14,11 @@ import org.slf4j.LoggerFactory;
 final class UploadFlow {
     private static final Logger LOG = LoggerFactory.getLogger(UploadFlow.class);
 
+    private static final int PART_BYTES = 32;
+
     private final Transport transport;
     private final HttpUpload receiver;
-    private final Reservation reserved;
+    private final Charge reserved;
     private final Runnable resumed;
     /** What arrived during a pause: the rest of one read, or of one HTTP/2 window. */
     private final Queue<byte[]> held = new ArrayDeque<>();
@@ -25,7 +28,7 @@ final class UploadFlow {
     private boolean over;
 
     /** {@code resumed} is run when a pause has ended. */
-    UploadFlow(Transport transport, HttpUpload receiver, Reservation reserved, Runnable resumed) {
+    UploadFlow(Transport transport, HttpUpload receiver, Charge reserved, Runnable resumed) {
         this.transport = transport;
         this.receiver = receiver;
         this.reserved = reserved;
@@ -44,8 +47,10 @@ final class UploadFlow {
         complete = last;
         if (bytes.length > 0) {
             held.add(bytes);
-            if (!reserved.grow(bytes.length) && paused) {
-                fail(new IOException("too many large requests are being received"));
+            if (!paused) {
+                reserved.add(bytes.length + PART_BYTES);
+            } else if (!reserved.tryAdd(bytes.length + PART_BYTES)) {
+                fail(new IOException(Refusals.reason(reserved, 0)));
                 return;
             }
         }
@@ -57,7 +62,7 @@ final class UploadFlow {
         if (!over) {
             over = true;
             held.clear();
-            reserved.release();
+            reserved.close();
             HttpExchange.runGuarded(() -> receiver.aborted(cause));
         }
     }
@@ -66,7 +71,7 @@ final class UploadFlow {
         try {
             while (!paused && !held.isEmpty()) {
                 byte[] next = held.remove();
-                reserved.shrink(next.length);
+                reserved.add(-next.length - PART_BYTES);
                 paused = !receiver.part(next, this::resume);
             }
             if (complete && held.isEmpty() && !over) {

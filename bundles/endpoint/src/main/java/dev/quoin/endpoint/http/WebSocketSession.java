@@ -1,7 +1,8 @@
 package dev.quoin.endpoint.http;
 
 import dev.quoin.api.endpoint.WebSocket;
-import dev.quoin.endpoint.connection.Reservation;
+import dev.quoin.api.memory.Charge;
+import dev.quoin.calls.Refusals;
 import dev.quoin.endpoint.connection.StallTimer;
 import dev.quoin.endpoint.connection.TransferLimits;
 import io.netty.buffer.ByteBuf;
@@ -52,8 +53,8 @@ final class WebSocketSession implements WebSocket {
     private final ResponseQueue out;
     private final Listener listener;
     private final AtomicBoolean closeSent = new AtomicBoolean();
-    /** The bytes of the message that is being received. */
-    private final Reservation incomplete;
+    /** For the message that is being received, and those that wait. Each is there as frames and as an array. */
+    private final Charge incomplete;
 
     private final StallTimer timer;
     /** Whole messages of the last read that the listener has not taken yet. */
@@ -63,18 +64,20 @@ final class WebSocketSession implements WebSocket {
     /** The latest ping that waits for the previous pong to leave. Section 5.5.3 allows to answer only that one. */
     private byte @Nullable [] unansweredPing;
 
+    private long waitingBytes;
+    private long progress;
     private boolean pongUnsent;
     private boolean paused = true;
     private boolean over;
 
-    WebSocketSession(TransferLimits limits, Transport transport, ResponseQueue out, Listener listener) {
+    WebSocketSession(
+            TransferLimits limits, Transport transport, ResponseQueue out, Charge incomplete, Listener listener) {
         this.limits = limits;
         this.transport = transport;
         this.out = out;
         this.listener = listener;
-        this.incomplete = new Reservation(limits.requests());
-        this.timer = new StallTimer(
-                transport.channel().eventLoop(), () -> limits.stallMillis(limits.requests()), transport::abort);
+        this.incomplete = incomplete;
+        this.timer = new StallTimer(transport.channel().eventLoop(), limits::currentStallMillis, transport::abort);
     }
 
     /** Adds the headers that accept a request, or says why it cannot be accepted. */
@@ -127,8 +130,15 @@ final class WebSocketSession implements WebSocket {
         if (over || closeSent.get()) {
             return;
         }
-        timer.restart();
-        if (!incomplete.grow(bytes)) {
+        progress += bytes;
+        if (progress >= TransferLimits.PROGRESS_BYTES_MIN || !limits.budget().isShort()) {
+            progress = 0;
+            timer.restart();
+        } else {
+            timer.run(true);
+        }
+        if (!incomplete.tryAdd(2L * bytes)) {
+            Refusals.reason(incomplete, 0);
             close(WebSocketCloseStatus.TRY_AGAIN_LATER);
         }
     }
@@ -146,7 +156,7 @@ final class WebSocketSession implements WebSocket {
         } else if (!(frame instanceof PongWebSocketFrame)) {
             fragment(payload, frame.isFinalFragment());
         }
-        incomplete.shrink(incomplete.bytes() - fragments.size());
+        incomplete.set(2 * (fragments.size() + waitingBytes));
         timer.run(fragments.size() > 0);
     }
 
@@ -164,7 +174,7 @@ final class WebSocketSession implements WebSocket {
         if (!over) {
             over = true;
             timer.cancel();
-            incomplete.release();
+            incomplete.close();
             messages.clear();
             HttpExchange.runGuarded(listener::closed);
         }
@@ -229,6 +239,7 @@ final class WebSocketSession implements WebSocket {
         }
         fragments.writeBytes(payload);
         if (last) {
+            waitingBytes += fragments.size();
             messages.add(fragments.toByteArray());
             fragments = new ByteArrayOutputStream(0);
             deliver();
@@ -238,7 +249,10 @@ final class WebSocketSession implements WebSocket {
     private void deliver() {
         try {
             while (!paused && !messages.isEmpty()) {
-                paused = !listener.message(messages.remove(), this::resume);
+                byte[] next = messages.remove();
+                waitingBytes -= next.length;
+                incomplete.add(-2L * next.length);
+                paused = !listener.message(next, this::resume);
             }
         } catch (RuntimeException | Error e) {
             LOG.error("a WebSocket listener failed", e);

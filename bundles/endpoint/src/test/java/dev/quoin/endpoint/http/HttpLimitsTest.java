@@ -3,7 +3,11 @@ package dev.quoin.endpoint.http;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.api.endpoint.HttpHandler;
+import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.memory.Charge;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.calls.CallScope;
 import dev.quoin.calls.ReadinessGate;
 import dev.quoin.endpoint.connection.TransferLimits;
@@ -32,10 +36,12 @@ final class HttpLimitsTest {
     private final PathTable paths = new PathTable(new ReadinessGate(() -> null, () -> null));
     private final Queue<HttpResponder> polls = new ArrayDeque<>();
     private final List<Client> clients = new ArrayList<>();
-    /** 2 MiB for requests, 4 MiB for responses. */
-    private TransferLimits limits = TransferLimits.clients(2 * MIB, 16 * MIB);
+    /** Large requests and responses get 7 MiB of it, and a body counts three times. */
+    private final MemoryBudget budget = new MemoryBudget(10 * MIB);
 
-    private int handled;
+    private TransferLimits limits = TransferLimits.clients(2 * MIB, budget);
+
+    private final SharedArrays shared = new SharedArrays(budget.account().open(Charge.Kind.REQUEST)); private int handled;
 
     @BeforeEach
     void routes() {
@@ -53,8 +59,7 @@ final class HttpLimitsTest {
     @AfterEach
     void everyByteIsGivenBack() {
         clients.forEach(Client::leave);
-        assertThat(limits.requests().used()).isZero();
-        assertThat(limits.responses().used()).isZero();
+        assertThat(budget.used()).isZero();
     }
 
     @Test
@@ -62,7 +67,7 @@ final class HttpLimitsTest {
         Client client = new Client().send(get(100_000).repeat(2_000));
         assertThat(handled).isEqualTo(1);
         assertThat(client.channel.config().isAutoRead()).isFalse();
-        assertThat(limits.responses().used()).isEqualTo(100_000);
+        assertThat(budget.used()).isBetween(100_000L, 500_000L);
         client.read(10);
         assertThat(handled).isGreaterThan(1).isLessThan(10);
     }
@@ -85,7 +90,7 @@ final class HttpLimitsTest {
 
     @Test
     void aSlowPeerThatStillReadsOneLargeWriteStaysConnected() {
-        limits = TransferLimits.peers(64 * MIB);
+        limits = TransferLimits.peers(budget);
         Client peer = new Client().send("GET /poll HTTP/1.1\r\n\r\n");
         polls.remove().stream(200, Map.of()).write(new byte[4 * MIB]);
         for (int i = 0; i < 20; i++) {
@@ -97,8 +102,8 @@ final class HttpLimitsTest {
 
     @Test
     void unreadResponsesHaveABudgetThatSparesSmallOnes() {
-        Client greedy = new Client().send(get(4 * MIB));
-        assertThat(new Client().send(get(MIB)).readAll()).startsWith("HTTP/1.1 503 ");
+        Client greedy = new Client().send(get(7 * MIB));
+        assertThat(new Client().send(get(MIB)).readAll()).startsWith("HTTP/1.1 429 ");
         assertThat(new Client().send(get(100)).readAll()).startsWith("HTTP/1.1 200 ");
         assertThat(greedy.pass(6).open()).isFalse();
         assertThat(new Client().send(get(MIB)).readAll()).startsWith("HTTP/1.1 200 ");
@@ -106,18 +111,82 @@ final class HttpLimitsTest {
 
     @Test
     void oneResponseMayExceedTheBudget() {
-        assertThat(new Client().send(get(5 * MIB)).readAll()).hasSizeGreaterThan(5 * MIB);
+        assertThat(new Client().send(get(11 * MIB)).readAll()).hasSizeGreaterThan(11 * MIB);
     }
 
     @Test
-    void stalledBodiesHaveABudgetAndATimeOut() {
-        String put = "PUT /bytes?n=1 HTTP/1.1\r\nContent-Length: " + 2 * MIB + "\r\n\r\n";
-        Client stalled = new Client().send(put + "x".repeat(2 * MIB - 1_000));
-        assertThat(new Client().send(put + "x".repeat(MIB)).readAll()).startsWith("HTTP/1.1 503 ");
+    void aBodyIsNotReadUntilAStalledOneHasBeenCutOff() {
+        Client stalled = new Client().send(put(2 * MIB) + "x".repeat(2 * MIB - 1_000));
+        Client waiting = new Client().send(put(MIB) + "x");
+        assertThat(waiting.channel.config().isAutoRead()).isFalse();
         assertThat(new Client().send(get(1)).readAll()).startsWith("HTTP/1.1 200 ");
+
         assertThat(stalled.pass(7).readAll()).startsWith("HTTP/1.1 408 ");
         assertThat(stalled.pass(6).open()).isFalse();
-        assertThat(new Client().send(put + "x".repeat(2 * MIB)).readAll()).startsWith("HTTP/1.1 200 ");
+        assertThat(waiting.pass(1).channel.config().isAutoRead()).isTrue();
+        assertThat(waiting.send("x".repeat(MIB - 1)).readAll()).startsWith("HTTP/1.1 200 ");
+    }
+
+    @Test
+    void aBodyThatGetsNoMemoryInTimeIsRefusedInTheWordsOfItsHandler() {
+        paths.add(
+                new HttpHandler() {
+                    @Override
+                    public void handle(HttpRequest request, HttpResponder responder) {
+                        responder.respond(200, "text/plain", "served");
+                    }
+
+                    @Override
+                    public boolean isEssential(HttpRequest head) {
+                        return head.method().equals("DELETE");
+                    }
+
+                    @Override
+                    public void refuse(HttpRequest head, HttpResponder responder, String reason) {
+                        responder.respond(503, "text/plain", "own: " + reason);
+                    }
+                },
+                new CallScope(),
+                List.of("/own"),
+                Set.of("client"));
+        try (Charge others = budget.account().open(Charge.Kind.REQUEST)) {
+            others.add(7 * MIB);
+            Client waiting = new Client().send("PUT /own HTTP/1.1\r\nContent-Length: 100000\r\n\r\n");
+            assertThat(waiting.pass(8).readAll()).isEmpty();
+            assertThat(waiting.pass(3).readAll())
+                    .startsWith("HTTP/1.1 503 ")
+                    .endsWith("own: etcdserver: too many requests");
+
+            others.add(4 * MIB);
+            assertThat(new Client().send(get(1)).readAll()).startsWith("HTTP/1.1 429 ");
+            assertThat(new Client().send("DELETE /own HTTP/1.1\r\n\r\n").readAll())
+                    .endsWith("served");
+        }
+    }
+
+    @Test
+    void aTrickleIsNoProgressWhileOthersNeedTheMemory() {
+        Client trickling = new Client().send(put(2 * MIB));
+        for (int i = 0; i < 7; i++) {
+            trickling.pass(1).send("x");
+        }
+        assertThat(trickling.readAll()).startsWith("HTTP/1.1 408 ");
+    }
+
+    @Test
+    void aHeadIsChargedForEachOfItsHeaders() {
+        Client client = new Client().send("GET /poll HTTP/1.1\r\n" + "a:\r\n".repeat(100_000));
+        assertThat(client.open()).isFalse();
+    }
+
+    @Test
+    void aRequestThatItsHandlerRetainsStaysChargedAfterItsClientHasLeft() {
+        Client client = new Client().send("PUT /poll HTTP/1.1\r\nContent-Length: 100000\r\n\r\n" + "x".repeat(100_000));
+        Charge memory = polls.remove().memory();
+        memory.retain();
+        client.leave();
+        assertThat(budget.used()).isGreaterThan(300_000);
+        memory.release();
     }
 
     @Test
@@ -169,6 +238,10 @@ final class HttpLimitsTest {
         assertThat(clients.get(99).readAll()).hasSizeGreaterThan(MIB);
     }
 
+    private static String put(int bytes) {
+        return "PUT /bytes?n=1 HTTP/1.1\r\nContent-Length: " + bytes + "\r\n\r\n";
+    }
+
     private static String get(int bytes) {
         return "GET /bytes?n=" + bytes + " HTTP/1.1\r\nHost: x\r\n\r\n";
     }
@@ -183,7 +256,7 @@ final class HttpLimitsTest {
         Client() {
             channel.freezeTime();
             channel.pipeline().addLast(this);
-            new HttpPipeline(new HttpSite("client", paths, null, limits, new HttpDate(() -> 0)))
+            new HttpPipeline(new HttpSite("client", paths, null, limits, new HttpDate(() -> 0), shared))
                     .addHttp1(channel.pipeline(), null);
             clients.add(this);
         }

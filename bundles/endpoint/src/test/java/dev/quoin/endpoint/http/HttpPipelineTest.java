@@ -3,6 +3,7 @@ package dev.quoin.endpoint.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.calls.CallScope;
 import dev.quoin.calls.ReadinessGate;
 import dev.quoin.endpoint.connection.TransferLimits;
@@ -35,7 +36,7 @@ final class HttpPipelineTest {
                 new CallScope(),
                 List.of("/fail"),
                 Set.of("client"));
-        TransferLimits limits = TransferLimits.clients(100, 1 << 20);
+        TransferLimits limits = TransferLimits.clients(100, new MemoryBudget(16 << 20));
         new HttpPipeline(new HttpSite("client", paths, AccessRules.open(), limits, new HttpDate(() -> 0)))
                 .addHttp1(channel.pipeline(), null);
     }

@@ -6,6 +6,7 @@ import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.HttpUpload;
 import dev.quoin.api.endpoint.StreamingHttpHandler;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.calls.CallScope;
 import dev.quoin.calls.ReadinessGate;
 import dev.quoin.endpoint.connection.TransferLimits;
@@ -73,7 +74,12 @@ final class UploadTest {
     void start() {
         PathTable paths = new PathTable(new ReadinessGate(() -> null, () -> null));
         paths.add(handler, new CallScope(), List.of("/put"), Set.of("peer"));
-        new HttpPipeline(new HttpSite("peer", paths, null, TransferLimits.clients(10, 1 << 20), new HttpDate(() -> 0)))
+        new HttpPipeline(new HttpSite(
+                        "peer",
+                        paths,
+                        null,
+                        TransferLimits.clients(10, new MemoryBudget(16 << 20)),
+                        new HttpDate(() -> 0)))
                 .addHttp1(channel.pipeline(), null);
     }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.endpoint.WebSocket;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.calls.CallScope;
 import dev.quoin.calls.ReadinessGate;
 import dev.quoin.endpoint.connection.TransferLimits;
@@ -51,11 +52,12 @@ final class WebSocketSessionTest {
     void aClientThatReadsNoPongIsNotReadAndGetsTheLatest() {
         try (Connection connection = new Connection()) {
             connection.reading = false;
+            long before = connection.limits.budget().used();
             for (int i = 0; i < 1_000; i++) {
                 connection.send(encode(new PingWebSocketFrame(Unpooled.copyInt(i))));
             }
             assertThat(connection.channel.config().isAutoRead()).isFalse();
-            assertThat(connection.limits.responses().used()).isEqualTo(6);
+            assertThat(connection.limits.budget().used()).isEqualTo(before + 6);
             connection.read();
             assertThat(connection.frames()).containsExactly("pong 00000000", "pong 000003e7");
             assertThat(connection.channel.config().isAutoRead()).isTrue();
@@ -124,7 +126,7 @@ final class WebSocketSessionTest {
     /** An upgraded connection to a handler that echoes. A write is complete when the client has read it. */
     private static final class Connection extends ChannelOutboundHandlerAdapter
             implements WebSocket.Listener, AutoCloseable {
-        private final TransferLimits limits = TransferLimits.clients(1 << 20, 64 << 20);
+        private final TransferLimits limits = TransferLimits.clients(1 << 20, new MemoryBudget(64 << 20));
         private final EmbeddedChannel channel = new EmbeddedChannel(this);
         private final ByteArrayOutputStream received = new ByteArrayOutputStream();
         private final List<ChannelPromise> unread = new ArrayList<>();
@@ -211,8 +213,7 @@ final class WebSocketSessionTest {
             }
             channel.runPendingTasks();
             assertThat(closings).isEqualTo(1);
-            assertThat(limits.requests().used()).isZero();
-            assertThat(limits.responses().used()).isZero();
+            assertThat(limits.budget().used()).isZero();
         }
     }
 }

@@ -2,6 +2,8 @@ package dev.quoin.proxy.gateway;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.quoin.api.discovery.SrvRecord;
+import dev.quoin.api.memory.Charge;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.proxy.host.Network;
 import dev.quoin.proxy.host.ProxyException;
 import io.netty.bootstrap.ServerBootstrap;
@@ -20,7 +22,6 @@ import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +29,9 @@ import org.slf4j.LoggerFactory;
 final class TcpGateway implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TcpGateway.class);
     private static final int CONNECT_MILLIS_MAX = 5_000;
-    private static final int CONNECTIONS_MAX = 100_000;
+
+    /** The channels and pipelines of a pair. */
+    private static final int PAIR_BYTES = 4 << 10;
     /** As in etcd, for a retry delay of 0. */
     private static final long RETRY_MILLIS_DEFAULT = 300_000;
 
@@ -36,7 +39,6 @@ final class TcpGateway implements AutoCloseable {
     private final List<SrvRecord> endpoints;
     private final EndpointPicker picker;
     private final long retryMillis;
-    private final AtomicInteger connections = new AtomicInteger();
 
     TcpGateway(List<SrvRecord> endpoints, long retryMillis) {
         this.endpoints = endpoints;
@@ -76,15 +78,16 @@ final class TcpGateway implements AutoCloseable {
 
     private void accept(Channel client) {
         network.track(client);
-        Network.whenDone(client.closeFuture(), connections::decrementAndGet);
-        if (connections.incrementAndGet() > CONNECTIONS_MAX) {
+        Charge memory = MemoryBudget.PROCESS.account().open(Charge.Kind.LASTING);
+        Network.whenDone(client.closeFuture(), memory::close);
+        if (!memory.tryAdd(PAIR_BYTES)) {
             var unused = client.close();
         } else {
-            connect(client, new HashSet<>());
+            connect(client, memory, new HashSet<>());
         }
     }
 
-    private void connect(Channel client, Set<SrvRecord> tried) {
+    private void connect(Channel client, Charge memory, Set<SrvRecord> tried) {
         SrvRecord endpoint = client.isOpen() ? picker.pick(tried) : null;
         if (endpoint == null) {
             var unused = client.close();
@@ -96,7 +99,7 @@ final class TcpGateway implements AutoCloseable {
         Network.whenDone(dialled, () -> {
             if (dialled.isSuccess()) {
                 activate(endpoint);
-                Pipe.join(client, dialled.getNow());
+                Pipe.join(client, dialled.getNow(), memory);
                 return;
             }
             if (picker.deactivate(endpoint)) {
@@ -106,7 +109,7 @@ final class TcpGateway implements AutoCloseable {
                         .addKeyValue("error", dialled.cause().getMessage())
                         .log("deactivated endpoint");
             }
-            connect(client, tried);
+            connect(client, memory, tried);
         });
     }
 

@@ -1,12 +1,14 @@
 package dev.quoin.proxy.grpc;
 
+import dev.quoin.api.memory.Charge;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.client.Client;
 import dev.quoin.client.Keys;
 import dev.quoin.proxy.grpc.call.Backend;
 import dev.quoin.proxy.grpc.call.CallLog;
+import dev.quoin.proxy.grpc.call.ChargedResponses;
 import dev.quoin.proxy.grpc.call.Forwarder;
-import dev.quoin.proxy.grpc.call.MemoryBudget;
 import dev.quoin.proxy.grpc.call.UnaryHandler;
 import dev.quoin.proxy.grpc.kv.CachingBackend;
 import dev.quoin.proxy.grpc.kv.Leasing;
@@ -69,6 +71,7 @@ final class Services implements AutoCloseable {
 
     private final Client backend;
     private final Options options;
+    private final Charge caches = MemoryBudget.PROCESS.account().open(Charge.Kind.LASTING);
     private final Registration registration;
     private final @Nullable Leasing leasing;
     private final Map<String, ServerMethodDefinition<?, ?>> handlers = new HashMap<>();
@@ -76,15 +79,17 @@ final class Services implements AutoCloseable {
     Services(Client cluster, ScheduledExecutorService loop, Meters meters, Options options) {
         this.options = options;
         Namespace namespace = options.namespace().isEmpty() ? null : new Namespace(Keys.of(options.namespace()));
-        backend = namespace == null ? cluster : cluster.intercept(namespace);
+        Client charged = cluster.intercept(new ChargedResponses(MemoryBudget.PROCESS));
+        backend = namespace == null ? charged : charged.intercept(namespace);
         registration = new Registration(backend, loop, options.registration());
         Backend direct = Backend.over(backend.channel());
         Ordering ordering = options.ordering() ? new Ordering(direct, cluster, loop) : null;
         Backend ordered = ordering == null ? direct : ordering;
         leasing = options.leasingPrefix().isEmpty()
                 ? null
-                : new Leasing(ordered, backend, loop, Keys.of(options.leasingPrefix()));
-        RangeCache cache = new RangeCache(meters, System::nanoTime);
+                : new Leasing(
+                        ordered, backend, loop, Keys.of(options.leasingPrefix()), caches.child(Charge.Kind.LASTING));
+        RangeCache cache = new RangeCache(meters, System::nanoTime, caches.child(Charge.Kind.LASTING));
         Backend cached = new CachingBackend(
                 leasing == null ? ordered : leasing, cache, ordering == null ? () -> 0 : ordering::floor);
         for (MethodDescriptor<?, ?> method : KVGrpc.getServiceDescriptor().getMethods()) {
@@ -98,7 +103,7 @@ final class Services implements AutoCloseable {
         for (MethodDescriptor<?, ?> method : CachingBackend.LOCKS_AND_ELECTIONS) {
             unary(method, cached);
         }
-        NamespaceGuard guard = namespace == null ? null : new NamespaceGuard(namespace, cluster.channel(), cached);
+        NamespaceGuard guard = namespace == null ? null : new NamespaceGuard(namespace, charged.channel(), cached);
         unary(LeaseGrpc.getLeaseRevokeMethod(), guard == null ? cached : guard);
         if (guard != null) {
             handle(MaintenanceGrpc.getSnapshotMethod(), guard::refuseSnapshot);
@@ -128,10 +133,7 @@ final class Services implements AutoCloseable {
     }
 
     List<ServerServiceDefinition> definitions() {
-        List<ServerInterceptor> interceptors = new ArrayList<>(List.of(new MemoryBudget()));
-        if (options.logCalls()) {
-            interceptors.add(new CallLog());
-        }
+        List<ServerInterceptor> interceptors = options.logCalls() ? List.of(new CallLog()) : List.of();
         List<ServerServiceDefinition> definitions = new ArrayList<>();
         for (ServiceDescriptor service : SERVICES) {
             ServerServiceDefinition.Builder definition = ServerServiceDefinition.builder(service.getName());
@@ -154,6 +156,7 @@ final class Services implements AutoCloseable {
 
     @Override
     public void close() {
+        caches.close();
         registration.close();
         if (leasing != null) {
             leasing.close();

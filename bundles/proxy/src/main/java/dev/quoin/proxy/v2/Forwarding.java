@@ -52,7 +52,7 @@ final class Forwarding implements HttpBackends.Receiver {
     private final HttpBackends members;
     private final Director director;
     private final V2ProxyMeters meters;
-    private final Runnable onFinish;
+
     private final AtomicBoolean finished = new AtomicBoolean();
     private final long started = System.nanoTime();
     private final Map<String, String> headers = new LinkedHashMap<>();
@@ -69,15 +69,14 @@ final class Forwarding implements HttpBackends.Receiver {
             List<MemberUrl> candidates,
             HttpBackends members,
             Director director,
-            V2ProxyMeters meters,
-            Runnable onFinish) {
+            V2ProxyMeters meters) {
         this.request = request;
         this.responder = responder;
         this.candidates = candidates;
         this.members = members;
         this.director = director;
         this.meters = meters;
-        this.onFinish = onFinish;
+
         target = responder.requestTarget();
     }
 
@@ -189,7 +188,6 @@ final class Forwarding implements HttpBackends.Receiver {
     private void finish() {
         if (finished.compareAndSet(false, true)) {
             current().cancel();
-            onFinish.run();
         }
     }
 }

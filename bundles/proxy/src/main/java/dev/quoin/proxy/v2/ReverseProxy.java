@@ -6,25 +6,22 @@ import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.MemberUrl;
+import dev.quoin.api.memory.Charge;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.proxy.http.HttpBackends;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Semaphore;
 
 /** Answers what the proxy answers itself, and forwards the rest. */
 final class ReverseProxy implements HttpHandler {
     private static final String CONFIG_PATH = "/v2/config/local/proxy";
-    /** Requests that wait for a member, watches included, each counted with its body and a fixed overhead. */
-    private static final int PENDING_BYTES_MAX = 256 << 20;
-
-    private static final int OVERHEAD_BYTES = 4 << 10;
+    /** The connection to the member, which a waiting client keeps for itself. The endpoint has charged the request. */
+    private static final int CONNECTION_BYTES = 4 << 10;
 
     private final HttpBackends members;
     private final Director director;
     private final boolean readOnly;
     private final V2ProxyMeters meters;
-    private final Semaphore budget = new Semaphore(PENDING_BYTES_MAX);
 
     ReverseProxy(HttpBackends members, Director director, boolean readOnly, Meters meters) {
         this.members = members;
@@ -58,18 +55,29 @@ final class ReverseProxy implements HttpHandler {
         }
     }
 
+    @Override
+    public boolean isEssential(HttpRequest head) {
+        return head.method().equals("DELETE");
+    }
+
+    @Override
+    public void refuse(HttpRequest head, HttpResponder responder, String reason) {
+        meters.dropped(head.method(), "too_many_requests");
+        Forwarding.error(responder, 429, "too many requests");
+    }
+
     private void forward(HttpRequest request, HttpResponder responder, List<MemberUrl> available) {
         meters.received(request.method());
-        int bytes = request.body().length + OVERHEAD_BYTES;
+        Charge memory = responder
+                .memory()
+                .child(request.parameter("wait").equals("true") ? Charge.Kind.LASTING : Charge.Kind.REQUEST);
         if (available.isEmpty()) {
             meters.dropped(request.method(), "zero_endpoints");
             Forwarding.error(responder, 503, "zero endpoints currently available");
-        } else if (!budget.tryAcquire(bytes)) {
-            meters.dropped(request.method(), "too_many_requests");
-            Forwarding.error(responder, 429, "too many requests");
+        } else if (!memory.tryAdd(CONNECTION_BYTES)) {
+            refuse(request, responder, memory.refusal(0));
         } else {
-            new Forwarding(request, responder, available, members, director, meters, () -> budget.release(bytes))
-                    .start();
+            new Forwarding(request, responder, available, members, director, meters).start();
         }
     }
 }

@@ -2,6 +2,8 @@ package dev.quoin.server.read;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.memory.Charge;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.mvcc.CompactedException;
 import dev.quoin.api.mvcc.KeyRange;
 import dev.quoin.api.mvcc.RangeContent;
@@ -13,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,10 +22,6 @@ import org.jspecify.annotations.Nullable;
  * keeps little more than that many. Equal ones stay in key order, as in etcd's short lists.
  */
 final class Ranking implements AutoCloseable {
-    /** Heap that all sorting in this process may take together. */
-    private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
-
-    private static final AtomicLong BYTES_IN_USE = new AtomicLong();
 
     /** A rank, with its place in the list and in the sort's work space. */
     private static final int RANK_BYTES = 56;
@@ -43,14 +40,11 @@ final class Ranking implements AutoCloseable {
     private final Query query;
     private final boolean byValue;
     private final KeyRange.Cursor cursor;
+    private final Charge memory = MemoryBudget.PROCESS.account().open(Charge.Kind.REQUEST);
     private final List<Rank> ranks = new ArrayList<>();
     private long seen;
     private long passed;
     private boolean sorted;
-
-    // Guarded by this: closing may come from another thread.
-    private long reserved;
-    private boolean closed;
 
     @SuppressWarnings("ArrayRecordComponent") // never compared as a record
     private record Rank(long number, byte[] prefix, long modRevision, int position) {}
@@ -149,23 +143,16 @@ final class Ranking implements AutoCloseable {
         }
     }
 
-    private synchronized void reserve(long bytes) throws MemberException {
-        if (bytes <= reserved || closed) {
-            return;
-        }
-        long more = bytes - reserved + bytes / 8;
-        reserved += more;
-        if (BYTES_IN_USE.addAndGet(more) > BYTES_MAX) {
+    private void reserve(long bytes) throws MemberException {
+        if (bytes > memory.bytes() && !memory.trySet(bytes + bytes / 8)) {
             throw MemberException.exhausted("not enough memory to sort " + passed
                     + " or more keys; give a limit or a smaller range, or leave the order out");
         }
     }
 
     @Override
-    public synchronized void close() {
-        BYTES_IN_USE.addAndGet(-reserved);
-        reserved = 0;
-        closed = true;
+    public void close() {
+        memory.close();
     }
 
     /** Carries a failed read through the comparator. */

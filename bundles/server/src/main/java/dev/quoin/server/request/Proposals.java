@@ -136,7 +136,7 @@ public final class Proposals implements Proposed {
         long reserved = admission.reserve(request, completion);
         if (reserved != Admission.REFUSED) {
             byte[] data = request.toByteArray();
-            submit(id, register(id, request, data.length, reserved, completion), data);
+            submit(id, register(id, request, reserved, completion), data);
         }
     }
 
@@ -167,12 +167,15 @@ public final class Proposals implements Proposed {
             answer(id, failure(EtcdError.TOO_MANY_REQUESTS));
             return;
         }
+        waiting.held = data;
         waiting.waitFor(Pending.Wait.TURN);
+        // By its ID, so that nothing of a request stays here after its time.
         applied.whenReached(due, () -> {
             delayed.decrementAndGet();
             // Either this or the end of its time takes it.
-            if (waiting.end(Pending.Wait.TURN) && pending.get(id) != null) {
-                propose(id, data);
+            Pending still = pending.get(id);
+            if (still != null && still.end(Pending.Wait.TURN)) {
+                propose(id, Objects.requireNonNull(still.held));
             }
         });
     }
@@ -189,7 +192,7 @@ public final class Proposals implements Proposed {
             completion.complete(failure(EtcdError.NOT_CAPABLE));
             return;
         }
-        Pending unused = register(id, request, request.getSerializedSize(), 0, completion);
+        Pending unused = register(id, request, 0, completion);
         loop.proposeAsLeader(request.toByteArray(), () -> answer(id, failure(EtcdError.NOT_LEADER)));
     }
 
@@ -209,7 +212,7 @@ public final class Proposals implements Proposed {
             return;
         }
         byte[] data = encode(builder.setID(id));
-        Pending waiting = register(id, null, data.length, reserved, completion);
+        Pending waiting = register(id, null, reserved, completion);
         if (completion instanceof V2Service.Write) {
             submit(id, waiting, data);
         } else {
@@ -272,7 +275,7 @@ public final class Proposals implements Proposed {
     /** Proposes a change of membership; its outcome has no response. */
     public void propose(LongFunction<ConfChange> change, Completion completion) {
         long id = ids.next();
-        Pending unused = register(id, null, 0, 0, completion);
+        Pending unused = register(id, null, 0, completion);
         propose(id, change.apply(id));
     }
 
@@ -301,6 +304,7 @@ public final class Proposals implements Proposed {
                 answer(id, outOfTime(waiting));
             }
         });
+        held.removeIf(proposal -> pending.get(proposal.id()) == null);
     }
 
     /** Half of a request's time is left for its entry, so that waiting does not make its outcome unknown. */
@@ -347,9 +351,8 @@ public final class Proposals implements Proposed {
         }
     }
 
-    private Pending register(
-            long id, @Nullable InternalRaftRequest request, int bytes, long reserved, Completion completion) {
-        Pending waiting = new Pending(request, bytes, reserved, clock.nanos(), completion);
+    private Pending register(long id, @Nullable InternalRaftRequest request, long reserved, Completion completion) {
+        Pending waiting = new Pending(request, reserved, clock.nanos(), completion);
         pending.add(id, waiting);
         if (closed) {
             answer(id, failure(EtcdError.STOPPED));

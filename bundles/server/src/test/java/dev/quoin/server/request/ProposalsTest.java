@@ -25,6 +25,7 @@ import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.ScriptedLoop;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,6 +87,25 @@ class ProposalsTest {
         proposals.expire();
         assertThat(answer.failure()).isEqualTo("context deadline exceeded");
         assertThat(answer.code()).isEqualTo(EtcdError.Code.UNKNOWN);
+    }
+
+    @Test
+    void keepsNothingOfARequestThatNoLeaderTookInTime() throws Exception {
+        scripted.raft.dropping = true;
+        WeakReference<byte[]> kept = proposeChange();
+        scripted.settle();
+        clock.pass(Duration.ofMillis(TIMEOUT_MILLIS + 1));
+        proposals.expire();
+        for (int i = 0; i < 10 && kept.get() != null; i++) {
+            System.gc();
+        }
+        assertThat(kept.get()).isNull();
+    }
+
+    private WeakReference<byte[]> proposeChange() {
+        byte[] context = new byte[1];
+        proposals.propose(id -> ConfChange.single(id, ConfChangeType.REMOVE_NODE, 3, context), outcome -> {});
+        return new WeakReference<>(context);
     }
 
     @Test

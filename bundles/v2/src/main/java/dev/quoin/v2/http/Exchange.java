@@ -2,6 +2,7 @@ package dev.quoin.v2.http;
 
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.memory.Charge;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import java.nio.charset.StandardCharsets;
@@ -17,18 +18,16 @@ import org.slf4j.LoggerFactory;
 public final class Exchange {
 
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
-    private static final long ENDED = -1;
 
     private final HttpRequest request;
     private final HttpResponder responder;
-    private final MemoryBudget budget;
+    private final Charge memory;
     private final Map<String, String> headers = new LinkedHashMap<>();
-    private long reserved;
 
-    public Exchange(HttpRequest request, HttpResponder responder, MemoryBudget budget) {
+    public Exchange(HttpRequest request, HttpResponder responder) {
         this.request = request;
         this.responder = responder;
-        this.budget = budget;
+        this.memory = responder.memory();
     }
 
     public HttpRequest request() {
@@ -41,7 +40,7 @@ public final class Exchange {
 
     /** Reads the body as {@link JsonInput} does, and reserves the memory of the result. */
     public JsonInput jsonBody(JsonInput.Fields fields) throws HttpError {
-        return JsonInput.parse(request.body(), fields, this::reserve);
+        return JsonInput.parse(request.body(), fields, memory);
     }
 
     public Exchange header(String name, String value) {
@@ -57,25 +56,16 @@ public final class Exchange {
         return header("Content-Type", "application/json");
     }
 
-    /** Takes bytes of the budget until {@link #releaseAll}; false if they do not fit. Any thread. */
-    public synchronized boolean reserve(long bytes) {
-        if (reserved == ENDED || !budget.take(bytes)) {
-            return false;
+    /** Charges bytes until the request ends. Any thread. */
+    public void reserve(Charge.Kind kind, long bytes) throws HttpError {
+        Charge charge = memory.child(kind);
+        if (!charge.tryAdd(bytes)) {
+            throw HttpError.noMemory(charge.refusal(bytes));
         }
-        reserved += bytes;
-        return true;
-    }
-
-    /** Returns all reserved bytes, for good. Any thread. */
-    public synchronized void releaseAll() {
-        if (reserved > 0) {
-            budget.give(reserved);
-        }
-        reserved = ENDED;
     }
 
     public void respond(int status, byte[] body) {
-        releaseAll();
+
         responder.respond(status, headers, body);
     }
 
@@ -85,7 +75,7 @@ public final class Exchange {
 
     /** Closes the connection without a response. */
     public void abort() {
-        releaseAll();
+
         responder.abort();
     }
 
@@ -103,20 +93,26 @@ public final class Exchange {
         return stopped;
     }
 
-    /** Runs the next step of the request when a future completes. If the step throws, the request ends. */
+    /**
+     * Runs the next step of the request when a future completes. If the step throws, the request ends. It stays charged
+     * until then, also if its client has left.
+     */
     @SuppressWarnings("FutureReturnValueIgnored") // the callback catches everything
     public <T> void after(CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> step) {
+        memory.retain();
         future.whenComplete((result, failure) -> {
             try {
                 step.accept(result, failure);
             } catch (RuntimeException | Error e) {
                 LOG.error("failed to answer a v2 request", e);
                 abort();
+            } finally {
+                memory.release();
             }
         });
     }
 
-    /** Begins a response of unknown length; the caller calls {@link #releaseAll} at its end. */
+    /** Begins a response of unknown length. */
     public HttpResponder.HttpBody stream(int status) {
         return responder.stream(status, headers);
     }

@@ -20,6 +20,11 @@ public final class HttpError extends Exception {
         return new HttpError(401, "Insufficient credentials");
     }
 
+    /** Not 429, which v2 clients take as final: after 503 they try another member. */
+    public static HttpError noMemory(String reason) {
+        return new HttpError(503, reason);
+    }
+
     /** The failure behind the wrappers that futures add. */
     public static Throwable unwrap(Throwable failure) {
         Throwable cause = failure.getCause();

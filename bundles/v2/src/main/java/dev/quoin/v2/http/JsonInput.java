@@ -4,6 +4,7 @@ import com.google.gson.JsonParseException;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
+import dev.quoin.api.memory.Charge;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -15,7 +16,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,15 +46,15 @@ public final class JsonInput {
     /**
      * Reads a request's body. A first pass checks and measures it, and keeps no array.
      *
-     * @param memory is asked for the bytes of heap that the members take, before they are built
+     * @param memory is charged the heap that the members take, before they are built
      * @throws JsonParseException if the body is malformed
      * @throws HttpError if the memory is refused
      */
-    public static JsonInput parse(byte[] utf8, Fields fields, LongPredicate memory) throws HttpError {
+    public static JsonInput parse(byte[] utf8, Fields fields, Charge memory) throws HttpError {
         Pass check = new Pass(reader(utf8), false);
         check.read(fields);
-        if (!memory.test(check.bytes)) {
-            throw new HttpError(503, MemoryBudget.EXHAUSTED);
+        if (!memory.tryAdd(check.bytes)) {
+            throw HttpError.noMemory(memory.refusal(check.bytes));
         }
         return new Pass(reader(utf8), true).read(fields);
     }

@@ -1,6 +1,7 @@
 package dev.quoin.v2.keys;
 
 import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.memory.Charge;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.V2Requests;
@@ -10,7 +11,6 @@ import dev.quoin.rpc.etcdserverpb.Request;
 import dev.quoin.v2.auth.AccessControl;
 import dev.quoin.v2.http.Exchange;
 import dev.quoin.v2.http.HttpError;
-import dev.quoin.v2.http.MemoryBudget;
 import dev.quoin.v2.store.KeyStore;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -120,24 +120,28 @@ public final class KeysHandler implements AutoCloseable {
         byte[] first = encoder.next(read ? EventEncoder.PIECE_CHARS : Integer.MAX_VALUE);
         if (encoder.done()) {
             exchange.respond(status, first);
-        } else if (exchange.reserve(EventEncoder.bytesHeld(event))) {
-            HttpResponder.HttpBody body = exchange.stream(status);
-            body.write(first);
-            body.onWritable(() -> pump(exchange, encoder, body));
-        } else {
-            KeyErrors.unavailable(exchange, MemoryBudget.EXHAUSTED);
+            return;
         }
+        try {
+            exchange.reserve(Charge.Kind.REQUEST, EventEncoder.bytesHeld(event));
+        } catch (HttpError e) {
+            KeyErrors.send(exchange, e);
+            return;
+        }
+        HttpResponder.HttpBody body = exchange.stream(status);
+        body.write(first);
+        body.onWritable(() -> pump(encoder, body));
     }
 
     /** Sends pieces as the connection takes them. */
-    private static void pump(Exchange exchange, EventEncoder encoder, HttpResponder.HttpBody body) {
+    private static void pump(EventEncoder encoder, HttpResponder.HttpBody body) {
         while (body.open() && !encoder.done()) {
             if (!body.write(encoder.next(EventEncoder.PIECE_CHARS))) {
-                body.onWritable(() -> pump(exchange, encoder, body));
+                body.onWritable(() -> pump(encoder, body));
                 return;
             }
         }
-        exchange.releaseAll();
+
         body.end();
     }
 

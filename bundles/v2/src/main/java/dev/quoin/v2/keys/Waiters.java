@@ -1,6 +1,7 @@
 package dev.quoin.v2.keys;
 
 import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.memory.Charge;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.v2store.V2Event;
 import dev.quoin.api.v2store.V2Exception;
@@ -9,7 +10,6 @@ import dev.quoin.api.v2store.V2Watcher;
 import dev.quoin.rpc.etcdserverpb.Request;
 import dev.quoin.v2.http.Exchange;
 import dev.quoin.v2.http.HttpError;
-import dev.quoin.v2.http.MemoryBudget;
 import dev.quoin.v2.store.KeyStore;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,8 +25,8 @@ final class Waiters implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Waiters.class);
 
-    /** The heap that a connection and its watch take. */
-    static final int WAITER_BYTES = 4 << 10;
+    /** The heap that a watch takes beside its request. */
+    static final int WAITER_BYTES = 1 << 10;
 
     /** A stream whose client is this far behind is disconnected; it can resume with {@code waitIndex}. */
     static final int BACKLOG_BYTES_MAX = 8 << 20;
@@ -46,9 +46,7 @@ final class Waiters implements AutoCloseable {
      */
     void add(Exchange exchange, KeyStore store, Request request, LongConsumer headers)
             throws V2Exception, MemberException, HttpError {
-        if (!exchange.reserve(WAITER_BYTES + 4L * request.getSerializedSize())) {
-            throw new HttpError(503, MemoryBudget.EXHAUSTED);
-        }
+        exchange.reserve(Charge.Kind.LASTING, WAITER_BYTES + 4L * request.getSerializedSize());
         Waiter waiter = new Waiter(exchange, request.getStream(), headers);
         waiter.registered(store.watch(request, waiter));
         exchange.responder().onDisconnect(waiter::ended);
@@ -142,7 +140,7 @@ final class Waiters implements AutoCloseable {
                 return;
             }
             waiting.remove(this);
-            exchange.releaseAll();
+
             V2Watch registration = watch;
             HttpResponder.HttpBody out = body;
             if (out == null) {

@@ -87,6 +87,10 @@ public final class TreeStore implements KeyStore {
             @Override
             public void failed(MemberException failure) {
                 proposedBytes.addAndGet(-bytes);
+                if (failure.text().equals(EtcdError.TOO_MANY_REQUESTS.text())) {
+                    result.completeExceptionally(HttpError.noMemory(failure.text()));
+                    return;
+                }
                 boolean full = failure.text().equals(EtcdError.NO_SPACE.text());
                 result.completeExceptionally(full ? new HttpError(413, failure.text() + NO_SPACE_HELP) : failure);
             }

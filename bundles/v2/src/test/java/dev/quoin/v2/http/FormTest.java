@@ -33,7 +33,7 @@ class FormTest {
                 throw new AssertionError("parsing answers nothing");
             }
         };
-        return new Form(new Exchange(request, responder, new MemoryBudget(0)));
+        return new Form(new Exchange(request, responder));
     }
 
     @Property

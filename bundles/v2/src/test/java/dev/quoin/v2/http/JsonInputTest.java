@@ -12,6 +12,8 @@ import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
+import dev.quoin.api.memory.Charge;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.env.fixture.Fuzz;
 import java.io.StringReader;
 import java.util.List;
@@ -29,8 +31,12 @@ class JsonInputTest {
     private static final String VALID = "{\"role\":\"r\\u00e9\\n\",\"x\":[1.5e-3,true,null,{\"role\":[]},\"s\"],"
             + "\"grant\":[\"a\",null,\"b\"],\"kv\":{\"y\":{},\"read\":[\"/*\"]}}";
 
+    private static Charge charge(long limit) {
+        return new MemoryBudget(limit).account().open(Charge.Kind.REQUEST);
+    }
+
     private static JsonInput parse(String text) throws HttpError {
-        return JsonInput.parse(text.getBytes(UTF_8), FIELDS, bytes -> true);
+        return JsonInput.parse(text.getBytes(UTF_8), FIELDS, Charge.uncounted());
     }
 
     @Property
@@ -42,7 +48,7 @@ class JsonInputTest {
             JsonObject tree = tree(text);
             JsonInput read;
             try {
-                read = JsonInput.parse(body, FIELDS, bytes -> true);
+                read = JsonInput.parse(body, FIELDS, Charge.uncounted());
             } catch (JsonParseException e) {
                 assertThat(tree == null || e.getMessage().contains(" must be "))
                         .as("%s", text)
@@ -98,10 +104,9 @@ class JsonInputTest {
     @Test
     void asksForTheMemoryOfWantedMembersOnly() throws HttpError {
         byte[] unwanted = ("{\"x\":[" + "{\"\":0},".repeat(10_000) + "{}],\"role\":\"a\"}").getBytes(UTF_8);
-        assertThat(JsonInput.parse(unwanted, FIELDS, bytes -> bytes < 100).text("role"))
-                .isEqualTo("a");
+        assertThat(JsonInput.parse(unwanted, FIELDS, charge(200)).text("role")).isEqualTo("a");
         byte[] wanted = ("{\"grant\":[" + "\"a\",".repeat(10_000) + "null]}").getBytes(UTF_8);
-        assertThatThrownBy(() -> JsonInput.parse(wanted, FIELDS, bytes -> bytes < 10L * wanted.length))
+        assertThatThrownBy(() -> JsonInput.parse(wanted, FIELDS, charge(10L * wanted.length)))
                 .isInstanceOf(HttpError.class)
                 .hasMessageContaining("too many requests");
     }

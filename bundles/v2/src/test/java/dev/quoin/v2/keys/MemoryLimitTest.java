@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.memory.Charge;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.v2store.V2Event;
 import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Watch;
@@ -12,7 +14,6 @@ import dev.quoin.api.v2store.V2Watcher;
 import dev.quoin.rpc.etcdserverpb.Request;
 import dev.quoin.v2.http.Exchange;
 import dev.quoin.v2.http.HttpError;
-import dev.quoin.v2.http.MemoryBudget;
 import dev.quoin.v2.store.KeyStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Waiting clients and responses against a small budget, and paths that reach the handler without being cleaned. */
 class MemoryLimitTest {
 
-    private final MemoryBudget budget = new MemoryBudget(3 * Waiters.WAITER_BYTES);
+    private final MemoryBudget budget = new MemoryBudget(6 * Waiters.WAITER_BYTES);
+    private final List<Charge> requests = new ArrayList<>();
     private final Waiters waiters = new Waiters();
     private final List<Runnable> disconnects = new ArrayList<>();
     private final AtomicInteger cancelled = new AtomicInteger();
@@ -38,9 +40,11 @@ class MemoryLimitTest {
         await();
         assertThatThrownBy(this::await).isInstanceOf(HttpError.class).hasMessageContaining("too many requests");
         disconnects.get(0).run();
+        requests.get(0).close();
         await();
         waiters.close();
         assertThat(cancelled).hasValue(3);
+        requests.forEach(Charge::close);
         assertThat(budget.used()).isZero();
     }
 
@@ -65,7 +69,7 @@ class MemoryLimitTest {
 
     private Exchange exchange(String target) {
         HttpRequest request = new HttpRequest("GET", target, Map.of(), Map.of(), new byte[0], "client", "", "");
-        return new Exchange(request, new Connection(target), budget);
+        return new Exchange(request, new Connection(target));
     }
 
     /** A store in which nothing changes. */
@@ -92,6 +96,13 @@ class MemoryLimitTest {
 
         Connection(String target) {
             this.target = target;
+        }
+
+        @Override
+        public Charge memory() {
+            Charge memory = budget.account().open(Charge.Kind.REQUEST);
+            requests.add(memory);
+            return memory;
         }
 
         @Override

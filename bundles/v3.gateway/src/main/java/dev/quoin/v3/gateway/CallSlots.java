@@ -6,7 +6,7 @@ import java.util.Set;
 
 /**
  * Applies {@code --max-concurrent-streams} to the gateway as a whole, as etcd does, whose gateway is one gRPC connection.
- * Further calls wait in order; each of them is an open request, which the endpoint limits. Thread-safe.
+ * Further calls wait in order; each of them is an open request, which the endpoint charges. Thread-safe.
  */
 final class CallSlots {
 

@@ -6,14 +6,15 @@ import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.HttpUpload;
 import dev.quoin.api.endpoint.WebSocket;
 import dev.quoin.api.server.EtcdError;
-import dev.quoin.v3.gateway.ResponseBudget.Response;
 import dev.quoin.v3.gateway.Routes.Route;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Status;
 import io.grpc.StatusException;
+import io.grpc.protobuf.ProtoUtils;
 import io.netty.util.internal.ThreadExecutorMap;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -27,6 +28,17 @@ final class Gateway {
 
     private static final Map<String, String> TEXT =
             Map.of("Content-Type", "text/plain; charset=utf-8", "X-Content-Type-Options", "nosniff");
+
+    private static final int RESPONSE_NESTING_MAX = 1024;
+    private static final List<String> ESSENTIAL = List.of(
+            "/deleterange",
+            "/compaction",
+            "/lease/keepalive",
+            "/lease/revoke",
+            "/alarm",
+            "/status",
+            "/unlock",
+            "/resign");
 
     /** Drops the body of a request that has been refused. */
     private static final HttpUpload DISCARD = new HttpUpload() {
@@ -52,11 +64,6 @@ final class Gateway {
 
     private final Set<GatewayCall> calls = ConcurrentHashMap.newKeySet();
     private final CallSlots slots = new CallSlots();
-    private final ResponseBudget budget;
-
-    Gateway(long responseBytesMax) {
-        budget = new ResponseBudget(responseBytesMax);
-    }
 
     /** Whether to read the body in parts: for request streams, and where it may be too large for the endpoint. */
     static boolean streams(HttpRequest head, Target target) {
@@ -65,8 +72,17 @@ final class Gateway {
             return false;
         }
         String length = head.header("content-length");
-        // Up to six digits is below every limit.
-        return route.streamsRequests() || length.isEmpty() || length.length() > 6;
+        return route.streamsRequests()
+                || !length.matches("[0-9]{1,18}")
+                || Long.parseLong(length) > RequestDecoder.textBytesMax(target.messageBytesMax());
+    }
+
+    static boolean isEssential(HttpRequest head) {
+        return ESSENTIAL.stream().anyMatch(head.path()::endsWith);
+    }
+
+    static void fail(HttpResponder responder, Version version, Status status) {
+        responder.respond(version.httpStatus(status), HttpOutput.JSON, version.error(status));
     }
 
     /** Serves a request whose body is complete, or a WebSocket handshake. */
@@ -76,6 +92,8 @@ final class Gateway {
             upgrade(request, responder, route, target);
             return;
         }
+        // The call charges the request itself from here on.
+        responder.memory().add(-3L * request.body().length);
         HttpUpload body = begin(request, responder, target);
         body.part(request.body(), () -> {});
         body.end();
@@ -125,18 +143,19 @@ final class Gateway {
                 throw stopped().asException();
             }
             Executor loop = currentLoop();
-            ClientCall<Message, Response> grpc = channel.newCall(
-                    route.method().toBuilder(route.method().getRequestMarshaller(), budget.marshaller(route.response()))
+            ClientCall<Message, Message> grpc = channel.newCall(
+                    route.method().toBuilder(
+                                    route.method().getRequestMarshaller(),
+                                    ProtoUtils.marshallerWithRecursionLimit(route.response(), RESPONSE_NESTING_MAX))
                             .build(),
                     Forwarding.options(request).withExecutor(loop));
             var context = new GatewayCall.Context(
-                    route, target.version(), target.messageBytesMax(), budget, slots, loop, calls::remove);
+                    route, target.version(), target.messageBytesMax(), responder.memory(), slots, loop, calls::remove);
             GatewayCall call = new GatewayCall(context, grpc, Forwarding.metadata(request), output);
             calls.add(call);
             return call;
         } catch (StatusException e) {
-            Version version = target.version();
-            responder.respond(version.httpStatus(e.getStatus()), HttpOutput.JSON, version.error(e.getStatus()));
+            fail(responder, target.version(), e.getStatus());
             return null;
         }
     }
@@ -157,7 +176,7 @@ final class Gateway {
             responder.respond(404, TEXT, "404 page not found\n".getBytes(StandardCharsets.UTF_8));
         } else if (version.atLeast(Version.V3_6)) {
             Status status = (pathExists ? Status.UNIMPLEMENTED : Status.NOT_FOUND).withDescription(text);
-            responder.respond(version.httpStatus(status), HttpOutput.JSON, version.error(status));
+            fail(responder, version, status);
         } else {
             responder.respond(pathExists ? 405 : 404, TEXT, (text + "\n").getBytes(StandardCharsets.UTF_8));
         }

@@ -3,8 +3,8 @@ package dev.quoin.v3.gateway;
 import com.google.protobuf.Message;
 import dev.quoin.api.endpoint.HttpUpload;
 import dev.quoin.api.endpoint.WebSocket;
+import dev.quoin.api.memory.Charge;
 import dev.quoin.api.server.EtcdError;
-import dev.quoin.v3.gateway.ResponseBudget.Response;
 import dev.quoin.v3.gateway.Routes.Route;
 import dev.quoin.v3.gateway.json.JsonException;
 import io.grpc.ClientCall;
@@ -21,22 +21,23 @@ import org.jspecify.annotations.Nullable;
  * One HTTP request or WebSocket and its gRPC call. Confined to the connection's event loop, where gRPC delivers its
  * callbacks too. The call starts with the first request, so malformed input never reaches the channel.
  */
-final class GatewayCall extends ClientCall.Listener<Response> implements HttpUpload, WebSocket.Listener {
+final class GatewayCall extends ClientCall.Listener<Message> implements HttpUpload, WebSocket.Listener {
 
     /** What a call needs from the gateway. */
     record Context(
             Route route,
             Version version,
             long messageBytesMax,
-            ResponseBudget budget,
+            Charge memory,
             CallSlots slots,
             Executor loop,
             Consumer<GatewayCall> ended) {}
 
     private final Context context;
-    private final ClientCall<Message, Response> call;
+    private final ClientCall<Message, Message> call;
     private final Metadata metadata;
     private final Output output;
+    private final RequestMemory memory;
     private final RequestDecoder decoder;
     private final ResponseFlow responses;
     private final Runnable turn;
@@ -54,15 +55,16 @@ final class GatewayCall extends ClientCall.Listener<Response> implements HttpUpl
     private boolean halfClosed;
     private boolean ended;
 
-    GatewayCall(Context context, ClientCall<Message, Response> call, Metadata metadata, Output output) {
+    GatewayCall(Context context, ClientCall<Message, Message> call, Metadata metadata, Output output) {
         this.context = context;
         this.call = call;
         this.metadata = metadata;
         this.output = output;
         Route route = context.route();
-        decoder = new RequestDecoder(
-                route.request(), context.version().dialect(), context.messageBytesMax(), RequestDecoder::heapShare);
-        responses = new ResponseFlow(output, context.loop(), context.budget(), route.streamsResponses());
+        memory = new RequestMemory(context.memory());
+        decoder = new RequestDecoder(route.request(), context.version().dialect(), context.messageBytesMax(), memory);
+        responses = new ResponseFlow(
+                output, context.loop(), context.memory().child(Charge.Kind.REQUEST), route.streamsResponses());
         turn = () -> context.loop().execute(this::start);
     }
 
@@ -86,7 +88,11 @@ final class GatewayCall extends ClientCall.Listener<Response> implements HttpUpl
         } catch (StatusException e) {
             fail(e.getStatus());
         }
-        if (ended || !entered || (started && call.isReady())) {
+        if (ended || !entered) {
+            return true;
+        }
+        if (started && call.isReady()) {
+            memory.taken();
             return true;
         }
         resumeReading = resume;
@@ -105,6 +111,10 @@ final class GatewayCall extends ClientCall.Listener<Response> implements HttpUpl
             }
             if (last != null) {
                 unsent.add(last);
+            }
+            // Only the member keeps it.
+            if (request != null) {
+                request = context.route().request();
             }
             halfClosed = true;
             send();
@@ -180,7 +190,7 @@ final class GatewayCall extends ClientCall.Listener<Response> implements HttpUpl
     // From gRPC.
 
     @Override
-    public void onMessage(Response response) {
+    public void onMessage(Message response) {
         Status status = responses.write(response, () -> {
             if (closedWith != null) {
                 finish(closedWith);
@@ -195,6 +205,9 @@ final class GatewayCall extends ClientCall.Listener<Response> implements HttpUpl
 
     @Override
     public void onReady() {
+        if (started && unsent.isEmpty()) {
+            memory.taken();
+        }
         Runnable resume = resumeReading;
         resumeReading = null;
         if (resume != null) {

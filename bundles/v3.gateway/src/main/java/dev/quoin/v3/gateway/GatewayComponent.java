@@ -8,6 +8,7 @@ import dev.quoin.api.endpoint.StreamingHttpHandler;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.settings.SettingsCheck;
 import io.grpc.Channel;
+import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -32,7 +33,7 @@ public final class GatewayComponent implements StreamingHttpHandler {
     /** What etcd's gRPC server accepts beyond {@code --max-request-bytes}. */
     private static final int GRPC_OVERHEAD_BYTES = 512 * 1024;
 
-    private final Gateway gateway = new Gateway(Runtime.getRuntime().maxMemory() / 8);
+    private final Gateway gateway = new Gateway();
     private volatile GatewayConfig config;
 
     @Reference(
@@ -78,6 +79,16 @@ public final class GatewayComponent implements StreamingHttpHandler {
     @Override
     public void handle(HttpRequest request, HttpResponder responder) {
         gateway.handle(request, responder, target());
+    }
+
+    @Override
+    public boolean isEssential(HttpRequest head) {
+        return Gateway.isEssential(head);
+    }
+
+    @Override
+    public void refuse(HttpRequest head, HttpResponder responder, String reason) {
+        Gateway.fail(responder, target().version(), Status.RESOURCE_EXHAUSTED.withDescription(reason));
     }
 
     private Gateway.Target target() {

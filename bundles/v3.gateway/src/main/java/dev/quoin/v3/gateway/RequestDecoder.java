@@ -9,22 +9,16 @@ import dev.quoin.v3.gateway.json.TooLargeException;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import java.io.ByteArrayOutputStream;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongPredicate;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the parts of a body into requests. A body is a sequence of JSON values, cut into parts anywhere. */
 final class RequestDecoder {
 
-    /** Limit of the heap that one decoded request takes. A transaction of 128 puts needs 40 kB beside its text. */
-    private static final long DECODED_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
-
     private final Message prototype;
     private final Dialect dialect;
     private final long messageBytesMax;
-    private final Supplier<LongPredicate> memory;
+    private final RequestMemory memory;
     private JsonScanner scanner = new JsonScanner();
     private @Nullable ByteArrayOutputStream incomplete;
 
@@ -32,19 +26,12 @@ final class RequestDecoder {
      * A decoder for one body.
      *
      * @param messageBytesMax limit of a request in protobuf's encoding
-     * @param memory gives, for each request, what is asked for the bytes of heap that decoding it takes
      */
-    RequestDecoder(Message prototype, Dialect dialect, long messageBytesMax, Supplier<LongPredicate> memory) {
+    RequestDecoder(Message prototype, Dialect dialect, long messageBytesMax, RequestMemory memory) {
         this.memory = memory;
         this.prototype = prototype;
         this.dialect = dialect;
         this.messageBytesMax = messageBytesMax;
-    }
-
-    /** Grants {@link #DECODED_BYTES_MAX} in all. */
-    static LongPredicate heapShare() {
-        AtomicLong used = new AtomicLong();
-        return bytes -> used.addAndGet(bytes) <= DECODED_BYTES_MAX;
     }
 
     /** Limit of a request's JSON text, which leaves room for base64, field names and indentation. */
@@ -64,6 +51,9 @@ final class RequestDecoder {
             long textBytes = (long) length + (incomplete == null ? 0 : incomplete.size());
             if (textBytes > textBytesMax(messageBytesMax)) {
                 throw tooLarge(textBytes);
+            }
+            if (end < 0) {
+                memory.buffered(textBytes);
             }
             if (end < 0 && incomplete == null) {
                 incomplete = new ByteArrayOutputStream(length);
@@ -93,13 +83,15 @@ final class RequestDecoder {
         ByteArrayOutputStream buffered = incomplete;
         incomplete = null;
         scanner = new JsonScanner();
+        memory.decoding(buffered == null ? to - from : buffered.size());
         Message request;
         try {
             request = buffered == null
-                    ? MessageReader.read(part, from, to, prototype, dialect, memory.get())
-                    : MessageReader.read(buffered.toByteArray(), 0, buffered.size(), prototype, dialect, memory.get());
+                    ? MessageReader.read(part, from, to, prototype, dialect, memory::object)
+                    : MessageReader.read(
+                            buffered.toByteArray(), 0, buffered.size(), prototype, dialect, memory::object);
         } catch (TooLargeException e) {
-            throw Status.RESOURCE_EXHAUSTED.withDescription(e.getMessage()).asException();
+            throw memory.objectRefusal();
         }
         if (request.getSerializedSize() > messageBytesMax) {
             throw tooLarge(request.getSerializedSize());

@@ -1,11 +1,13 @@
 package dev.quoin.v3.gateway;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import dev.quoin.v3.gateway.ResponseBudget.Response;
+import dev.quoin.api.memory.Charge;
+import dev.quoin.api.memory.MemoryBudget;
+import dev.quoin.rpc.etcdserverpb.TxnResponse;
 import dev.quoin.v3.gateway.json.MessagePrinter;
 import io.grpc.Status;
 import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
 
 /** Prints the responses of one call, one at a time and no faster than the client reads. Confined to its event loop. */
 final class ResponseFlow {
@@ -13,42 +15,64 @@ final class ResponseFlow {
     /** Large enough that ordinary responses are one HTTP chunk, small enough not to hold up the event loop. */
     private static final int PIECE_CHARS = 256 * 1024;
 
+    /** The objects of a message, such as a key-value, beside its bytes. */
+    private static final int MESSAGE_BYTES = 160;
+
     private final Output output;
     private final Executor loop;
-    private final ResponseBudget budget;
+    private final Charge memory;
     private final boolean stream;
-    private @Nullable Response held;
+    private boolean busy;
     private boolean discarded;
 
-    ResponseFlow(Output output, Executor loop, ResponseBudget budget, boolean stream) {
+    ResponseFlow(Output output, Executor loop, Charge memory, boolean stream) {
         this.output = output;
         this.loop = loop;
-        this.budget = budget;
+        this.memory = memory;
         this.stream = stream;
     }
 
     /** Whether a response is being written. */
     boolean busy() {
-        return held != null;
+        return busy;
     }
 
     /** Writes a response and runs {@code written} when the client can take another; or says why it cannot. */
-    Status write(Response response, Runnable written) {
-        Message message = response.message();
-        if (message == null) {
-            return Status.RESOURCE_EXHAUSTED.withDescription(
-                    response.bytes() <= budget.limit()
-                            ? "etcdserver: too many requests"
-                            : "response of " + response.bytes() + " bytes exceeds the JSON gateway's limit of "
-                                    + budget.limit() + "; set \"limit\" and read in pages, or use gRPC");
-        }
-        held = response;
+    Status write(Message response, Runnable written) {
         if (discarded) {
-            release();
-        } else {
-            next(new MessagePrinter(stream ? "{\"result\":" : "", message, stream ? "}" : ""), written);
+            return Status.OK;
         }
+        long bytes = (long) output.copies() * response.getSerializedSize() + MESSAGE_BYTES * listedMessages(response);
+        // The member sends the next response of a stream only when the budget has room.
+        if (stream || bytes <= MemoryBudget.SMALL_BYTES) {
+            memory.add(bytes);
+        } else if (!memory.tryAdd(bytes)) {
+            return Status.RESOURCE_EXHAUSTED.withDescription(memory.refusal(bytes));
+        }
+        busy = true;
+        next(new MessagePrinter(stream ? "{\"result\":" : "", response, stream ? "}" : ""), written);
         return Status.OK;
+    }
+
+    /** The messages in a response's lists, and in those of a transaction's responses. */
+    private static long listedMessages(Message message) {
+        long count = 0;
+        for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
+            if (!field.isRepeated()) {
+                if (field.getContainingOneof() != null
+                        && message.hasField(field)
+                        && message.getField(field) instanceof Message inner) {
+                    count += listedMessages(inner);
+                }
+                continue;
+            }
+            int size = message.getRepeatedFieldCount(field);
+            count += size;
+            for (int i = 0; message instanceof TxnResponse && i < size; i++) {
+                count += listedMessages((Message) message.getRepeatedField(field, i));
+            }
+        }
+        return count;
     }
 
     /** Drops the current response and all later ones. */
@@ -77,9 +101,7 @@ final class ResponseFlow {
     }
 
     private void release() {
-        if (held != null) {
-            budget.release(held);
-            held = null;
-        }
+        busy = false;
+        memory.set(0);
     }
 }

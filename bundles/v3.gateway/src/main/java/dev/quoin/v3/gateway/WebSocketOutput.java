@@ -28,6 +28,12 @@ final class WebSocketOutput implements Output {
         return !last || socket().sendText(message.toByteArray());
     }
 
+    /** A message is sent whole, so its text is gathered in a buffer that grows by doubling. */
+    @Override
+    public int copies() {
+        return 4;
+    }
+
     @Override
     public void onWritable(Runnable task) {
         socket().onWritable(task);

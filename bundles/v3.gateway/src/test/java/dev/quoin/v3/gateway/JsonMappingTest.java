@@ -12,6 +12,8 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import dev.quoin.api.memory.Charge;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.env.fixture.Fuzz;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
@@ -27,7 +29,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -146,7 +147,7 @@ class JsonMappingTest {
             byte[] body = Fuzz.mutate(random, valid.getBytes(UTF_8));
             Dialect dialect = List.of(Dialect.values()).get(random.nextInt(Dialect.values().length));
             RequestDecoder decoder =
-                    new RequestDecoder(prototype, dialect, MESSAGE_BYTES_MAX, RequestDecoder::heapShare);
+                    new RequestDecoder(prototype, dialect, MESSAGE_BYTES_MAX, new RequestMemory(Charge.uncounted()));
             List<Message> read = new ArrayList<>();
             try {
                 decoder.decode(body, read::add);
@@ -174,7 +175,11 @@ class JsonMappingTest {
         String body = "{" + " ".repeat(32 << 20) + "\"success\":["
                 + "{\"request_put\":{},\"request_range\":null},".repeat(50_000) + "{}]}";
         List<Message> read = new ArrayList<>();
-        new RequestDecoder(TxnRequest.getDefaultInstance(), Dialect.PROTOJSON, 64 << 20, () -> bytes -> true)
+        new RequestDecoder(
+                        TxnRequest.getDefaultInstance(),
+                        Dialect.PROTOJSON,
+                        64 << 20,
+                        new RequestMemory(Charge.uncounted()))
                 .decode(body.getBytes(UTF_8), read::add);
         assertThat(((TxnRequest) read.get(0)).getSuccessCount()).isEqualTo(50_001);
         String both = "{\"success\":[{\"request_put\":{},\"request_range\":{}}]}";
@@ -186,20 +191,33 @@ class JsonMappingTest {
     @Test
     void stopsBuildingWhenMemoryIsRefused() {
         byte[] body = ("{\"compare\":[" + "{},".repeat(100_000) + "{}]}").getBytes(UTF_8);
-        AtomicLong asked = new AtomicLong();
+        MemoryBudget budget = new MemoryBudget(2_000_000);
         RequestDecoder decoder = new RequestDecoder(
                 TxnRequest.getDefaultInstance(),
                 Dialect.JSONPB,
                 MESSAGE_BYTES_MAX,
-                () -> bytes -> asked.addAndGet(bytes) < 1_000_000);
+                new RequestMemory(budget.account().open(Charge.Kind.REQUEST)));
         assertThatThrownBy(() -> decoder.decode(body, request -> true))
-                .hasMessageStartingWith("RESOURCE_EXHAUSTED: the request needs too much memory");
-        assertThat(asked.get()).isBetween(1_000_000L, 1_001_000L);
+                .hasMessageStartingWith("RESOURCE_EXHAUSTED: etcdserver: too many requests");
+        assertThat(budget.used()).isBetween(600_000L, 1_400_000L);
+    }
+
+    @Test
+    void chargesATextThatIsNotComplete() {
+        byte[] part = ("{\"key\":\"" + "a".repeat(500_000)).getBytes(UTF_8);
+        RequestDecoder decoder = new RequestDecoder(
+                TxnRequest.getDefaultInstance(),
+                Dialect.JSONPB,
+                MESSAGE_BYTES_MAX,
+                new RequestMemory(new MemoryBudget(2_000_000).account().open(Charge.Kind.REQUEST)));
+        assertThatThrownBy(() -> decoder.decode(part, request -> true))
+                .hasMessageStartingWith("RESOURCE_EXHAUSTED: etcdserver: too many requests");
     }
 
     private static List<Message> decode(String body, Message prototype, Dialect dialect, int partBytes)
             throws JsonException, StatusException {
-        RequestDecoder decoder = new RequestDecoder(prototype, dialect, MESSAGE_BYTES_MAX, RequestDecoder::heapShare);
+        RequestDecoder decoder =
+                new RequestDecoder(prototype, dialect, MESSAGE_BYTES_MAX, new RequestMemory(Charge.uncounted()));
         byte[] bytes = body.getBytes(UTF_8);
         List<Message> requests = new ArrayList<>();
         for (int at = 0; at < bytes.length; at += partBytes) {

@@ -1,12 +1,14 @@
 package dev.quoin.v3.call;
 
+import dev.quoin.api.memory.Charge;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.Reply;
 import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Moves pieces from the member to the connection: waits for a turn in the budget, asks for one piece, writes it, and waits until
+ * Moves pieces from the member to the connection: waits for memory, asks for one piece, writes it, and waits until
  * the connection has taken it. On the call's event loop, but for the methods of {@link Reply}.
  */
 final class PieceFlow<T> implements Reply<T> {
@@ -15,6 +17,8 @@ final class PieceFlow<T> implements Reply<T> {
 
     /** What a piece is taken to need until it has come: most have a quarter of this, and a large value comes whole. */
     private static final int PIECE_BYTES = 1 << 20;
+
+    private static final long WAIT_MILLIS_MAX = 30_000;
 
     /** Where the pieces go. */
     interface Sink<T> {
@@ -28,6 +32,7 @@ final class PieceFlow<T> implements Reply<T> {
     private final Pieces<T> pieces;
     private final Sink<T> sink;
     private final ResponseCall<?, ?> call;
+    private EventLoop.@Nullable Timer timeout;
     private boolean writing;
     private boolean closed;
 
@@ -37,17 +42,30 @@ final class PieceFlow<T> implements Reply<T> {
         this.call = call;
     }
 
-    /** Asks for the next piece when it is this call's turn. */
+    /** Asks for the next piece when there is memory for it. */
     void next() {
-        ResponseBudget.Account account = call.account();
-        account.awaitsClient(false);
-        account.hold(0);
-        if (!account.awaitTurn(PIECE_BYTES, () -> call.loop.later(() -> call.guarded(this::ask)))) {
-            call.end(ResponseCall.NO_MEMORY);
+        Charge memory = call.responseMemory();
+        memory.set(0);
+        Runnable ask = () -> call.loop.later(() -> call.guarded(this::ask));
+        if (memory.addOrWait(PIECE_BYTES, ask)) {
+            ask.run();
+        } else {
+            timeout = call.loop.after(WAIT_MILLIS_MAX, () -> {
+                call.end(call.noMemory());
+                memory.close();
+            });
+        }
+    }
+
+    private void stopWaiting() {
+        if (timeout != null) {
+            timeout.cancel();
+            timeout = null;
         }
     }
 
     private void ask() {
+        stopWaiting();
         if (!closed) {
             pieces.next(this);
         }
@@ -57,7 +75,7 @@ final class PieceFlow<T> implements Reply<T> {
     public void done(T piece) {
         call.loop.later(() -> call.guarded(() -> {
             if (!closed) {
-                call.account().hold(sink.add(piece));
+                call.responseMemory().set(sink.add(piece));
                 writing = true;
                 ready();
             }
@@ -74,7 +92,7 @@ final class PieceFlow<T> implements Reply<T> {
         if (!writing || closed) {
             return;
         }
-        call.account().awaitsClient(true);
+
         if (!sink.write()) {
             return;
         }
@@ -87,6 +105,7 @@ final class PieceFlow<T> implements Reply<T> {
     }
 
     void close() {
+        stopWaiting();
         closed = true;
         pieces.close();
     }

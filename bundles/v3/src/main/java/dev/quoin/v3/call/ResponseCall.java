@@ -1,10 +1,13 @@
 package dev.quoin.v3.call;
 
+import dev.quoin.api.endpoint.CallContext;
+import dev.quoin.api.memory.Charge;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.Reply;
+import dev.quoin.calls.Refusals;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
@@ -16,35 +19,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A call with one request. Its outcome arrives on any thread; the response leaves on the connection's event loop, and is counted in
- * the {@link ResponseBudget} until it is written.
+ * A call with one request. Its outcome arrives on any thread; the response leaves on the connection's event loop. The request
+ * stays charged until the member has answered, also if its client has left.
  */
-abstract class ResponseCall<Q, R> extends ServerCall.Listener<Q> implements ResponseBudget.Holder {
-    static final Status NO_MEMORY = Statuses.of(MemberException.exhausted(
-            "the member's memory for responses is used up by responses that clients have not read yet; try again"));
+abstract class ResponseCall<Q, R> extends ServerCall.Listener<Q> {
 
     private static final Logger LOG = LoggerFactory.getLogger(ResponseCall.class);
+    private static final long WHOLE_BYTES_MAX = 32 << 20;
 
     final ServerCall<Q, R> call;
     final EventLoop loop;
-    final ResponseBudget budget;
+
     final Caller caller;
     private final MemberSlot slot;
+    private final Charge memory = CallContext.memory();
     private final boolean requiresLeader;
     private final @Nullable Deadline deadline = Context.current().getDeadline();
     private @Nullable Q request;
     private @Nullable PieceFlow<?> flow;
     private boolean ended;
 
-    // Guarded by this. Most calls have a small response and never open an account.
-    private ResponseBudget.@Nullable Account account;
+    // Guarded by this. Most calls have a small response, which needs no charge.
+    private @Nullable Charge response;
     private boolean gone;
+    private boolean answered;
 
-    ResponseCall(ServerCall<Q, R> call, Metadata headers, MemberSlot slot, EventLoop loop, ResponseBudget budget) {
+    ResponseCall(ServerCall<Q, R> call, Metadata headers, MemberSlot slot, EventLoop loop) {
         this.call = call;
         this.slot = slot;
         this.loop = loop;
-        this.budget = budget;
+
         this.caller = CallHeaders.caller(call, headers);
         this.requiresLeader = CallHeaders.requiresLeader(headers);
     }
@@ -69,13 +73,16 @@ abstract class ResponseCall<Q, R> extends ServerCall.Listener<Q> implements Resp
         }
         if (whole == null) {
             end(Status.INTERNAL.withDescription("Half-closed without a request"));
-        } else if (budget.overdrawn(this)) {
-            end(NO_MEMORY);
         } else {
+            memory.retain();
             try {
                 begin(slot.require(requiresLeader), whole);
             } catch (MemberException e) {
+                answered();
                 end(Statuses.of(e));
+            } catch (RuntimeException | Error e) {
+                answered();
+                throw e;
             }
         }
     }
@@ -99,41 +106,25 @@ abstract class ResponseCall<Q, R> extends ServerCall.Listener<Q> implements Resp
         if (flow != null) {
             flow.close();
         }
-        ResponseBudget.Account open;
+        Charge open;
         synchronized (this) {
             gone = true;
-            open = account;
+            open = response;
         }
         if (open != null) {
             open.close();
         }
     }
 
-    @Override
-    public final Object connection() {
-        return call.getAttributes();
-    }
-
-    @Override
-    public final void after(long millis, Runnable task) {
-        loop.after(millis, task);
-    }
-
-    @Override
-    public final void stalled() {
-        loop.later(() -> {
-            MessageWriter.reset(
-                    call, Status.RESOURCE_EXHAUSTED.withDescription("the client does not read the response"));
-            onCancel();
-        });
-    }
-
-    @Override
-    public final void starved() {
-        loop.later(() -> {
-            end(NO_MEMORY);
-            onComplete();
-        });
+    /** The member no longer holds the request. Any thread. */
+    final void answered() {
+        synchronized (this) {
+            if (answered) {
+                return;
+            }
+            answered = true;
+        }
+        memory.release();
     }
 
     /** As {@link Reply#nanosLeft}; nobody waits for a call that is gone. */
@@ -144,15 +135,30 @@ abstract class ResponseCall<Q, R> extends ServerCall.Listener<Q> implements Resp
         return deadline == null ? Long.MAX_VALUE : deadline.timeRemaining(TimeUnit.NANOSECONDS);
     }
 
-    /** Any thread. */
-    final synchronized ResponseBudget.Account account() {
-        if (account == null) {
-            account = budget.response(this);
-            if (gone) {
-                account.close();
+    /** For the response until the endpoint has it. Any thread. */
+    final Charge responseMemory() {
+        Charge open;
+        boolean over;
+        synchronized (this) {
+            if (response == null) {
+                response = memory.child(Charge.Kind.REQUEST);
             }
+            open = response;
+            over = gone;
         }
-        return account;
+        if (over) {
+            open.close();
+        }
+        return open;
+    }
+
+    /** Longest response that is built whole where it could also go in pieces. */
+    final long wholeBytesMax() {
+        return Math.min(WHOLE_BYTES_MAX, memory.budget().limit() / 16);
+    }
+
+    final Status noMemory() {
+        return Status.RESOURCE_EXHAUSTED.withDescription(Refusals.reason(memory, 0));
     }
 
     final boolean ended() {
@@ -177,7 +183,7 @@ abstract class ResponseCall<Q, R> extends ServerCall.Listener<Q> implements Resp
             step.run();
         } catch (RuntimeException | OutOfMemoryError e) {
             LOG.atWarn().setCause(e).log("failed to send a response");
-            Status status = e instanceof OutOfMemoryError ? NO_MEMORY : Status.INTERNAL.withDescription(e.toString());
+            Status status = e instanceof OutOfMemoryError ? noMemory() : Status.INTERNAL.withDescription(e.toString());
             MessageWriter.reset(call, status);
             onCancel();
         }

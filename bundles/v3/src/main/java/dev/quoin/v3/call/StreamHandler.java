@@ -31,7 +31,7 @@ final class StreamHandler<Q, R extends MessageLite> implements ServerCallHandler
         private boolean headersSent;
 
         Call(ServerCall<Q, R> call, Metadata headers) {
-            super(call, headers, slot, loops.current(), ResponseBudget.SHARED);
+            super(call, headers, slot, loops.current());
         }
 
         @Override
@@ -41,6 +41,7 @@ final class StreamHandler<Q, R extends MessageLite> implements ServerCallHandler
 
         @Override
         public void done(Pieces<R> pieces) {
+            answered();
             loop.run(() -> guarded(() -> {
                 if (ended()) {
                     pieces.close();
@@ -52,6 +53,7 @@ final class StreamHandler<Q, R extends MessageLite> implements ServerCallHandler
 
         @Override
         public void failed(MemberException failure) {
+            answered();
             loop.run(() -> end(Statuses.of(failure)));
         }
 

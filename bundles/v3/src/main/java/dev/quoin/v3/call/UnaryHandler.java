@@ -2,6 +2,7 @@ package dev.quoin.v3.call;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import dev.quoin.api.memory.Charge;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Pieces;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers calls of one request and one response. */
 final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
-    /** A response up to this size is not counted: its call takes more memory than it does. */
+    /** A response up to this size is covered by the charge of its call. */
     private static final int UNCOUNTED_BYTES_MAX = 1024;
 
     private final MemberSlot slot;
@@ -41,7 +42,7 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
         private long began;
 
         Call(ServerCall<Q, R> call, Metadata headers) {
-            super(call, headers, slot, loops.current(), ResponseBudget.SHARED);
+            super(call, headers, slot, loops.current());
         }
 
         @Override
@@ -54,17 +55,19 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
 
         @Override
         public boolean reserve(long bytes) {
-            boolean goesInPieces = bytes > budget.wholeBytesMax() && MessageWriter.supported(call);
-            return !goesInPieces && account().reserve(bytes);
+            boolean goesInPieces = bytes > wholeBytesMax() && MessageWriter.supported(call);
+            return !goesInPieces && responseMemory().trySet(bytes);
         }
 
         @Override
         public void done(R response) {
             loop.run(() -> guarded(() -> send(response)));
+            answered();
         }
 
         @Override
         public void doneInPieces(int bytes, Pieces<ByteString> pieces) {
+            answered();
             if (!MessageWriter.supported(call)) {
                 Reply.super.doneInPieces(bytes, pieces);
                 return;
@@ -77,6 +80,7 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
 
         @Override
         public void failed(MemberException reason) {
+            answered();
             loop.run(() -> {
                 logged(null);
                 end(Statuses.of(reason));
@@ -90,12 +94,14 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
             }
             if (response instanceof MessageLite message && message.getSerializedSize() > UNCOUNTED_BYTES_MAX) {
                 int bytes = message.getSerializedSize();
-                if (bytes > budget.wholeBytesMax() && MessageWriter.supported(call)) {
+                if (bytes > wholeBytesMax() && MessageWriter.supported(call)) {
                     sendLarge(message);
                     return;
                 }
-                account().hold(bytes);
-                account().awaitsClient(true);
+                Charge memory = responseMemory();
+                memory.set(bytes);
+                // The endpoint charges it when the transport's queue is flushed.
+                loop.later(memory::close);
             }
             call.sendHeaders(new Metadata());
             call.sendMessage(response);
@@ -104,10 +110,10 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
 
         /** A list of leases or of a lease's keys, say, which the member has built without asking for memory. */
         private void sendLarge(MessageLite message) {
-            if (account().hasRoom()) {
+            if (responseMemory().hasRoom()) {
                 send(message.getSerializedSize(), new OnePiece(message));
             } else {
-                end(NO_MEMORY);
+                end(noMemory());
             }
         }
 

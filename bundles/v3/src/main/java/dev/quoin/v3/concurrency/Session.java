@@ -1,6 +1,8 @@
 package dev.quoin.v3.concurrency;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.api.memory.Charge;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.mvcc.DuplicateWatchIdException;
 import dev.quoin.api.mvcc.EmptyWatchRangeException;
 import dev.quoin.api.mvcc.WatchEvents;
@@ -44,10 +46,17 @@ final class Session {
     private final Member member;
     private final Caller caller;
     private final EventLoop loop;
+    private final Charge memory;
+
+    /** For the largest key-value that the call has read: it keeps the leader's. */
+    private final Charge read;
+
     private @Nullable CompletableFuture<?> waiting;
     private boolean cancelled;
 
-    Session(Member member, Caller caller, EventLoop loop) {
+    Session(Member member, Caller caller, EventLoop loop, Charge memory) {
+        this.memory = memory;
+        this.read = memory.child(Charge.Kind.LASTING);
         this.member = member;
         this.caller = caller;
         this.loop = loop;
@@ -132,8 +141,15 @@ final class Session {
 
     private <R> CompletableFuture<R> ask(Request<R> request) {
         CompletableFuture<R> outcome = new CompletableFuture<>();
+        memory.retain();
+        var unused = outcome.whenComplete((response, failure) -> memory.release());
         try {
             request.send(new Reply<>() {
+                @Override
+                public boolean reserve(long bytes) {
+                    return bytes <= MemoryBudget.SMALL_BYTES / 8 || read.trySet(Math.max(bytes, read.bytes()));
+                }
+
                 @Override
                 public void done(R response) {
                     loop.later(() -> outcome.complete(response));

@@ -1,5 +1,7 @@
 package dev.quoin.v3.concurrency;
 
+import dev.quoin.api.endpoint.CallContext;
+import dev.quoin.api.memory.Charge;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
@@ -30,6 +32,7 @@ abstract class SessionCall<Q, R> extends ServerCall.Listener<Q> {
     private final MemberSlot slot;
     private final EventLoop loop;
     private final Caller caller;
+    private final Charge memory = CallContext.memory();
     private @Nullable Q request;
     private @Nullable Session session;
     private boolean headersSent;
@@ -79,7 +82,7 @@ abstract class SessionCall<Q, R> extends ServerCall.Listener<Q> {
             end(Status.INTERNAL.withDescription("Half-closed without a request"));
         } else if (!ended) {
             try {
-                Session opened = new Session(slot.require(requiresLeader), caller, loop);
+                Session opened = new Session(slot.require(requiresLeader), caller, loop, memory);
                 session = opened;
                 serve(opened, whole);
             } catch (MemberException e) {

@@ -21,9 +21,6 @@ final class Outbox {
 
     private long bytes;
 
-    /** Bytes that were written since the transport was last seen to take more. */
-    private long inTransport;
-
     Outbox(ServerCall<?, Frame> call) {
         this.call = call;
     }
@@ -39,7 +36,6 @@ final class Outbox {
         while (call.isReady()) {
             Frame frame = frames.peek();
             if (frame == null) {
-                inTransport = 0;
                 return true;
             }
             if (frame.size() > READY_BYTES && MessageWriter.supported(call)) {
@@ -47,14 +43,13 @@ final class Outbox {
                     writer = new MessageWriter(call, frame.size());
                     writer.add(frame.bytes());
                 }
-                inTransport = 0;
+
                 if (!writer.write()) {
                     return false;
                 }
                 writer = null;
             } else {
                 call.sendMessage(frame);
-                inTransport = frame.size();
             }
             frames.remove();
             bytes -= frame.size();
@@ -62,9 +57,9 @@ final class Outbox {
         return false;
     }
 
-    /** Memory that the stream holds after {@link #write} has returned false. */
+    /** The bytes of the frames that are not written whole. */
     long heldBytes() {
-        return bytes + READY_BYTES + inTransport;
+        return bytes;
     }
 
     void clear() {

@@ -1,46 +1,59 @@
 package dev.quoin.v3.watch;
 
+import dev.quoin.api.memory.Charge;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.mvcc.WatchEvents;
+import dev.quoin.calls.Refusals;
+import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.v3.call.EventLoop;
-import dev.quoin.v3.call.MessageWriter;
-import dev.quoin.v3.call.ResponseBudget;
-import io.grpc.ServerCall;
-import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
 
-/** What one watch stream holds of the {@link ResponseBudget}. A stream that keeps up with small batches holds nothing. */
-final class StreamMemory implements ResponseBudget.Holder {
-    /** Waiting bytes that are not counted. */
-    private static final long UNCOUNTED_BYTES_MAX = 32 << 10;
+/** What one watch stream holds of the memory budget: its watchers, and the events that the endpoint does not have yet. */
+final class StreamMemory {
+    /** Waiting bytes that a stream may have while the budget has no room, so that small events keep flowing. */
+    private static final long SMALL_BYTES_MAX = 4 << 10;
 
-    private final ServerCall<?, ?> call;
+    /** A watcher in the stream and in the store's index. Its keys come on top. */
+    private static final int WATCHER_BYTES = 400;
+
     private final EventLoop loop;
     private final PendingBatches pending;
-    private final Runnable whenReset;
-    private final ResponseBudget.Account account = ResponseBudget.SHARED.stream(this);
+    private final Charge events;
+    private final Charge watchers;
     private volatile long unwritten;
-    private long held;
-    private boolean blocked;
 
-    /** @param whenReset run on the loop when the stream was reset because its client does not read */
-    StreamMemory(ServerCall<?, ?> call, EventLoop loop, PendingBatches pending, Runnable whenReset) {
-        this.call = call;
+    StreamMemory(Charge call, EventLoop loop, PendingBatches pending) {
         this.loop = loop;
         this.pending = pending;
-        this.whenReset = whenReset;
+        this.events = call.child(Charge.Kind.REQUEST);
+        this.watchers = call.child(Charge.Kind.LASTING);
+    }
+
+    static int watcherBytes(WatchCreateRequest request) {
+        return WATCHER_BYTES + request.getSerializedSize();
+    }
+
+    /** Charges a watcher. Returns why it is refused, or null. */
+    @Nullable
+    String addWatcher(int bytes) {
+        return watchers.tryAdd(bytes) ? null : Refusals.reason(watchers, 0);
+    }
+
+    void removeWatcher(int bytes) {
+        watchers.add(-bytes);
     }
 
     /** Whether the stream may take another batch. Any thread. */
     boolean admits(WatchEvents batch) {
-        return account.hasRoom() || pending.bytes() + unwritten + PendingBatches.size(batch) <= UNCOUNTED_BYTES_MAX;
+        return events.hasRoom() || pending.bytes() + unwritten + PendingBatches.size(batch) <= SMALL_BYTES_MAX;
     }
 
-    /** Counts what waits now. Any thread. */
+    /** Counts what waits now. A stream that keeps up with small batches holds nothing. Any thread. */
     synchronized void count() {
         long bytes = pending.bytes() + unwritten;
-        long counted = bytes <= UNCOUNTED_BYTES_MAX ? 0 : bytes;
-        if (counted != held) {
-            held = counted;
-            account.hold(counted);
+        long counted = bytes <= SMALL_BYTES_MAX ? 0 : bytes;
+        if (counted != events.bytes()) {
+            events.set(counted);
         }
     }
 
@@ -48,48 +61,21 @@ final class StreamMemory implements ResponseBudget.Holder {
     void flushed(long unwrittenBytes) {
         unwritten = unwrittenBytes;
         count();
-        if (blocked != (unwrittenBytes > 0)) {
-            blocked = unwrittenBytes > 0;
-            account.awaitsClient(blocked);
-        }
-    }
-
-    /** The client has read something. On the loop. */
-    void progressed() {
-        if (blocked) {
-            account.awaitsClient(true);
-        }
     }
 
     /** Runs a task on the loop when there is room for more batches. */
     void whenRoom(Runnable task) {
-        account.awaitTurn(0, () -> loop.later(task));
+        Runnable resume = () -> loop.later(() -> {
+            count();
+            task.run();
+        });
+        if (events.addOrWait(MemoryBudget.SMALL_BYTES + 1, resume)) {
+            resume.run();
+        }
     }
 
     void close() {
-        account.close();
-    }
-
-    @Override
-    public Object connection() {
-        return call.getAttributes();
-    }
-
-    @Override
-    public void after(long millis, Runnable task) {
-        loop.after(millis, task);
-    }
-
-    @Override
-    public void stalled() {
-        loop.later(() -> {
-            MessageWriter.reset(call, Status.UNAVAILABLE.withDescription("the client does not read its watch stream"));
-            whenReset.run();
-        });
-    }
-
-    @Override
-    public void starved() {
-        throw new IllegalStateException("a watch stream waits for as long as it takes");
+        events.close();
+        watchers.close();
     }
 }

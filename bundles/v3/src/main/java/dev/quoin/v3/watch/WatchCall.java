@@ -1,6 +1,7 @@
 package dev.quoin.v3.watch;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.api.endpoint.CallContext;
 import dev.quoin.api.mvcc.DuplicateWatchIdException;
 import dev.quoin.api.mvcc.EmptyWatchRangeException;
 import dev.quoin.api.mvcc.WatchEvents;
@@ -42,8 +43,8 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-    /** A watcher of this stream, and whether it allows pieces. */
-    private record Watching(boolean fragment) {}
+    /** A watcher of this stream: whether it allows pieces, and what it is charged. */
+    private record Watching(boolean fragment, int bytes) {}
 
     private final ServerCall<WatchRequest, Frame> call;
     private final WatchLoop shared;
@@ -66,7 +67,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         this.settings = settings;
         this.caller = caller;
         this.outbox = new Outbox(call);
-        this.memory = new StreamMemory(call, shared.loop, pending, this::onCancel);
+        this.memory = new StreamMemory(CallContext.memory(), shared.loop, pending);
         this.progress = new ProgressTimer(shared.loop, settings.progressMillis(), this::requestProgress);
     }
 
@@ -145,7 +146,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 
     @Override
     public void onReady() {
-        memory.progressed();
+
         flush();
     }
 
@@ -170,18 +171,27 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
             refuse(present.header(), EtcdError.COMPACTED.text());
             return;
         }
+        int bytes = StreamMemory.watcherBytes(request);
+        String noMemory = memory.addWatcher(bytes);
+        if (noMemory != null) {
+            refuse(present.header(), noMemory);
+            return;
+        }
         // No further request is read until this one is decided, so that answers keep their order.
         asked = true;
         present.watches().authorize(caller, request, new WatchPermit(shared.loop, refusal -> {
             asked = false;
             if (!ended) {
-                authorized(open, present.header(), request, refusal);
+                if (!authorized(open, present.header(), request, refusal)) {
+                    memory.removeWatcher(bytes);
+                }
                 flush();
             }
         }));
     }
 
-    private void authorized(
+    /** Returns whether the watcher was created. */
+    private boolean authorized(
             WatchStream open, ResponseHeader header, WatchCreateRequest request, @Nullable MemberException refusal) {
         if (refusal != null) {
             String reason = WatchPermit.cancelReason(refusal);
@@ -190,7 +200,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
             } else {
                 refuse(header, reason);
             }
-            return;
+            return false;
         }
         try {
             if (request.getWatchId() != 0 && watchers.containsKey(request.getWatchId())) {
@@ -198,7 +208,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
                 throw new DuplicateWatchIdException();
             }
             long id = open.create(spec(request, header.getRevision()));
-            watchers.put(id, new Watching(request.getFragment()));
+            watchers.put(id, new Watching(request.getFragment(), StreamMemory.watcherBytes(request)));
             if (pending.drop(NO_WATCHER)) {
                 // Clients apply it to all their watchers, and it does not hold for this one.
                 open.requestProgress(NO_WATCHER);
@@ -207,12 +217,14 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
                 progress.add(id);
             }
             send(WatchResponse.newBuilder().setHeader(header).setWatchId(id).setCreated(true));
+            return true;
         } catch (DuplicateWatchIdException | EmptyWatchRangeException e) {
             refuse(header, e.getMessage());
         } catch (IllegalStateException e) {
             // The member has closed the stream; that it stopped is on its way here.
             end(Statuses.of(EtcdError.STOPPED));
         }
+        return false;
     }
 
     private void refuse(ResponseHeader header, @Nullable String reason) {
@@ -229,12 +241,17 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         ByteString end = request.getRangeEnd();
         return new WatchSpec(
                 request.getWatchId(),
-                request.getKey().isEmpty() ? ZERO : request.getKey(),
-                end.isEmpty() ? null : end.equals(ZERO) ? ByteString.EMPTY : end,
+                request.getKey().isEmpty() ? ZERO : copy(request.getKey()),
+                end.isEmpty() ? null : end.equals(ZERO) ? ByteString.EMPTY : copy(end),
                 request.getStartRevision() == 0 ? revision + 1 : request.getStartRevision(),
                 request.getFiltersList().contains(FilterType.NOPUT),
                 request.getFiltersList().contains(FilterType.NODELETE),
                 request.getPrevKv());
+    }
+
+    /** A view would keep the whole request, with any fields that were dropped. */
+    private static ByteString copy(ByteString view) {
+        return ByteString.copyFrom(view.asReadOnlyByteBuffer());
     }
 
     private void cancel(WatchStream open, Member present, long watchId) {
@@ -244,6 +261,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         }
         open.cancel(watchId);
         watchers.remove(watchId);
+        memory.removeWatcher(watching.bytes());
         pending.drop(watchId);
         progress.remove(watchId);
         send(WatchResponse.newBuilder()
@@ -278,7 +296,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
             drained = outbox.write();
             shared.meters.sent(batch.eventCount(), System.nanoTime() - began);
         }
-        memory.flushed(drained ? 0 : outbox.heldBytes());
+        memory.flushed(outbox.heldBytes());
         if (drained) {
             if (pending.takeResume()) {
                 memory.whenRoom(this::resume);

@@ -109,7 +109,7 @@ class InProcessApiTest {
         services.add(keyValues, new CallScope());
         try (InProcessApi api = new InProcessApi(services, tracer)) {
             var put = KVGrpc.newFutureStub(api).put(PUT);
-            await().until(() -> gate.waitingBytes() > 0);
+            await().until(() -> gate.waiting() > 0);
             assertThat(tokens).isEmpty();
             serving.set(true);
             assertThat(put.get()).isEqualTo(PutResponse.getDefaultInstance());

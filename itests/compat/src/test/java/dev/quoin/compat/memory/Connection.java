@@ -31,11 +31,15 @@ final class Connection implements AutoCloseable {
 
     private final ManagedChannel channel;
 
-    Connection(Server server) {
-        channel = ManagedChannelBuilder.forAddress("127.0.0.1", server.clientPort())
+    Connection(int port) {
+        channel = ManagedChannelBuilder.forAddress("127.0.0.1", port)
                 .usePlaintext()
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .build();
+    }
+
+    Connection(Server server) {
+        this(server.clientPort());
         // Calls that are started before the connection is there leave in any order.
         assertThat(keyValues()
                         .range(RangeRequest.newBuilder().setKey(bytes("-")).build())

@@ -103,7 +103,11 @@ public final class Program implements AutoCloseable {
         return "http://127.0.0.1:" + port;
     }
 
-    String log() throws IOException {
+    public boolean isAlive() {
+        return process.isAlive();
+    }
+
+    public String log() throws IOException {
         return Files.readString(log);
     }
 

@@ -22,7 +22,7 @@ import java.io.InputStream;
 import java.util.List;
 
 /** The methods a script may call, by {@code Service/Method}; one that nobody knows is called with an empty message. */
-final class Methods {
+public final class Methods {
 
     private static final List<ServiceDescriptor> SERVICES = List.of(
             KVGrpc.getServiceDescriptor(),
@@ -37,7 +37,7 @@ final class Methods {
 
     private Methods() {}
 
-    static MethodDescriptor<Message, Message> named(String name) {
+    public static MethodDescriptor<Message, Message> named(String name) {
         for (ServiceDescriptor service : SERVICES) {
             for (MethodDescriptor<?, ?> method : service.getMethods()) {
                 String full = method.getFullMethodName();
@@ -75,7 +75,7 @@ final class Methods {
     }
 
     /** The request that a text stands for. */
-    static Message request(MethodDescriptor<Message, Message> method, String text) {
+    public static Message request(MethodDescriptor<Message, Message> method, String text) {
         PrototypeMarshaller<Message> marshaller = (PrototypeMarshaller<Message>) method.getRequestMarshaller();
         Message prototype = marshaller.getMessagePrototype();
         if (prototype == null) {

@@ -1,5 +1,7 @@
 package dev.quoin.proxy.grpc.call;
 
+import dev.quoin.api.endpoint.CallContext;
+import dev.quoin.api.memory.Charge;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -7,10 +9,15 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /** Forwards a call that has one request. The next response is read from the cluster only when the client can take it. */
 public final class Forwarder<Q, R> implements ServerCallHandler<Q, R> {
+    /** What the cluster may send of a stream that is not being read: the transport's window. */
+    private static final int WINDOW_BYTES = 1 << 20;
+
     private final Channel cluster;
 
     public Forwarder(Channel cluster) {
@@ -52,6 +59,8 @@ public final class Forwarder<Q, R> implements ServerCallHandler<Q, R> {
         private final ServerCall<Q, R> front;
         private final ClientCall<Q, R> back;
         private final AtomicBoolean paused = new AtomicBoolean();
+        private final Charge unread = CallContext.memory().child(Charge.Kind.REQUEST);
+        private volatile @Nullable Status refusal;
 
         Responses(ServerCall<Q, R> front, ClientCall<Q, R> back) {
             this.front = front;
@@ -66,19 +75,27 @@ public final class Forwarder<Q, R> implements ServerCallHandler<Q, R> {
         @Override
         public void onMessage(R response) {
             front.sendMessage(response);
+            boolean stream = !front.getMethodDescriptor().getType().serverSendsOneMessage();
+            if (stream && !front.isReady() && !unread.trySet(WINDOW_BYTES)) {
+                refusal = Status.RESOURCE_EXHAUSTED.withDescription(unread.refusal(0));
+                back.cancel("no memory for the responses", null);
+                return;
+            }
             paused.set(true);
             resume();
         }
 
         void resume() {
             if (front.isReady() && paused.compareAndSet(true, false)) {
+                unread.set(0);
                 back.request(1);
             }
         }
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            front.close(status, new Metadata());
+            unread.close();
+            front.close(Objects.requireNonNullElse(refusal, status), new Metadata());
         }
     }
 }

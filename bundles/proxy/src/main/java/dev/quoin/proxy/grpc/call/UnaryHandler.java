@@ -1,5 +1,7 @@
 package dev.quoin.proxy.grpc.call;
 
+import dev.quoin.api.endpoint.CallContext;
+import dev.quoin.api.memory.Charge;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -19,6 +21,7 @@ public final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
     @Override
     public ServerCall.Listener<Q> startCall(ServerCall<Q, R> call, Metadata headers) {
         Caller caller = Caller.of(headers);
+        Charge memory = CallContext.memory();
         call.request(1);
         return new ServerCall.Listener<>() {
             private @Nullable Q request;
@@ -34,7 +37,10 @@ public final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
                     call.close(Status.INTERNAL.withDescription("the call has no request"), new Metadata());
                     return;
                 }
-                Futures.onDone(function.apply(caller, request), (response, failure) -> {
+                CompletableFuture<R> result = function.apply(caller, request);
+                memory.retain();
+                Futures.onDone(result, (response, failure) -> {
+                    memory.release();
                     if (failure == null) {
                         call.sendHeaders(new Metadata());
                         call.sendMessage(response);

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
+import dev.quoin.api.memory.Charge;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeasedKeys {
     private static final int KEYS_MAX = 10_000;
-    private static final long BYTES_MAX = 64 << 20;
+    private static final int ENTRY_BYTES = 128;
     /** After a revocation the key is left alone for this long, so that the writer gets its turn. */
     private static final long BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -51,8 +52,16 @@ final class LeasedKeys {
 
     private final NavigableMap<ByteString, Entry> entries = new TreeMap<>(KeyRange.ORDER);
     private final List<List<KeyRange>> writes = new ArrayList<>();
-    private long bytes;
+    private final Charge memory;
     private long nextSweep = System.nanoTime();
+
+    LeasedKeys(Charge memory) {
+        this.memory = memory;
+    }
+
+    private boolean isFull() {
+        return memory.bytes() >= memory.budget().cacheBytesMax();
+    }
 
     synchronized @Nullable RangeResponse value(ByteString key) {
         Entry entry = entries.get(key);
@@ -75,7 +84,7 @@ final class LeasedKeys {
             entry = new Entry();
             entry.retryAt = now;
             entries.put(key, entry);
-            bytes += key.size();
+            memory.add(ENTRY_BYTES + key.size());
         }
         if (entry.revision == 0 && (entry.acquiring || now - entry.retryAt < 0)) {
             return null;
@@ -85,17 +94,17 @@ final class LeasedKeys {
     }
 
     private boolean hasRoom(long now) {
-        if ((entries.size() >= KEYS_MAX || bytes >= BYTES_MAX) && now - nextSweep >= 0) {
+        if ((entries.size() >= KEYS_MAX || isFull()) && now - nextSweep >= 0) {
             nextSweep = now + BACKOFF_NANOS;
             for (ByteString key : List.copyOf(entries.keySet())) {
                 Entry entry = requireNonNull(entries.get(key));
                 if (entry.revision == 0 && !entry.acquiring && now - entry.retryAt >= 0) {
                     entries.remove(key);
-                    bytes -= key.size();
+                    memory.add(-ENTRY_BYTES - key.size());
                 }
             }
         }
-        return entries.size() < KEYS_MAX && bytes < BYTES_MAX;
+        return entries.size() < KEYS_MAX && !isFull();
     }
 
     /**
@@ -119,10 +128,10 @@ final class LeasedKeys {
                 && entry.revision != 0
                 && entry.value == null
                 && undisturbed
-                && bytes < BYTES_MAX
+                && !isFull()
                 && value.getKvsList().stream().allMatch(stored -> stored.getLease() == 0)) {
             entry.value = value;
-            bytes += value.getSerializedSize();
+            memory.add(value.getSerializedSize());
         }
     }
 
@@ -138,7 +147,7 @@ final class LeasedKeys {
 
     private void dropValue(Entry entry) {
         entry.version++;
-        bytes -= entry.value == null ? 0 : entry.value.getSerializedSize();
+        memory.add(entry.value == null ? 0 : -entry.value.getSerializedSize());
         entry.value = null;
     }
 

@@ -1,6 +1,7 @@
 package dev.quoin.proxy.grpc.kv;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.api.memory.Charge;
 import dev.quoin.client.Client;
 import dev.quoin.client.Keys;
 import dev.quoin.client.Lease;
@@ -45,11 +46,12 @@ public final class Leasing implements Backend, AutoCloseable {
     private final Client client;
     private final ScheduledExecutorService timer;
     private final ByteString prefix;
-    private final LeasedKeys keys = new LeasedKeys();
+    private final LeasedKeys keys;
     private final Session session;
     private volatile @Nullable Lease lease;
 
-    public Leasing(Backend next, Client client, ScheduledExecutorService timer, ByteString prefix) {
+    public Leasing(Backend next, Client client, ScheduledExecutorService timer, ByteString prefix, Charge memory) {
+        this.keys = new LeasedKeys(memory);
         this.next = next;
         this.client = client;
         this.timer = timer;

@@ -1,6 +1,7 @@
 package dev.quoin.proxy.grpc.kv;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.api.memory.Charge;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.proxy.grpc.call.Identity;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
@@ -25,11 +26,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RangeCache {
     static final int ENTRIES_MAX = 2048;
-    static final long BYTES_MAX = 64 << 20;
+
+    /** The objects of an entry, or of a key-value in it. */
+    private static final int OBJECT_BYTES = 200;
     /** Bounds how long a change that did not pass this proxy, also one of permissions, can go unnoticed. */
     static final long AGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
-
-    private static final long ENTRY_BYTES_MAX = BYTES_MAX / 8;
 
     record Key(Identity identity, RangeRequest request) {}
 
@@ -51,9 +52,11 @@ public final class RangeCache {
     private final Set<Entry> ranges = new HashSet<>();
     private final LongAdder hits = new LongAdder();
     private final LongAdder misses = new LongAdder();
-    private long bytes;
+    private final Charge memory;
 
-    public RangeCache(Meters meters, LongSupplier clock) {
+    /** @param memory closed by the caller */
+    public RangeCache(Meters meters, LongSupplier clock, Charge memory) {
+        this.memory = memory;
         this.clock = clock;
         meters.gauge("etcd_grpc_proxy_cache_keys_total", "Ranges in the cache.", this::size);
         meters.gauge("etcd_grpc_proxy_cache_hits_total", "Serializable ranges answered from the cache.", hits::sum);
@@ -92,7 +95,8 @@ public final class RangeCache {
             }
             charge(
                     entry,
-                    key.request().getSerializedSize()
+                    OBJECT_BYTES
+                            + key.request().getSerializedSize()
                             + key.identity().token().length()
                             + key.identity().authorization().length());
         }
@@ -104,18 +108,19 @@ public final class RangeCache {
         if (!entry.equals(entries.get(entry.key)) || entry.response != null) {
             return;
         }
-        if (response == null || response.getSerializedSize() > ENTRY_BYTES_MAX) {
+        long bytes = response == null ? 0 : response.getSerializedSize() + (long) OBJECT_BYTES * response.getKvsCount();
+        if (response == null || bytes > memory.budget().cacheBytesMax() / 4) {
             remove(entry);
         } else {
             entry.response = response;
-            charge(entry, response.getSerializedSize());
+            charge(entry, bytes);
         }
     }
 
     private void charge(Entry entry, long more) {
         entry.bytes += more;
-        bytes += more;
-        while (entries.size() > ENTRIES_MAX || bytes > BYTES_MAX) {
+        memory.add(more);
+        while (entries.size() > ENTRIES_MAX || memory.bytes() > memory.budget().cacheBytesMax()) {
             remove(entries.values().iterator().next());
         }
     }
@@ -149,12 +154,12 @@ public final class RangeCache {
         entries.clear();
         singles.clear();
         ranges.clear();
-        bytes = 0;
+        memory.set(0);
     }
 
     private void remove(Entry entry) {
         entries.remove(entry.key);
-        bytes -= entry.bytes;
+        memory.add(-entry.bytes);
         if (!ranges.remove(entry)) {
             singles.computeIfPresent(
                     entry.key.request().getKey(), (key, same) -> same.remove(entry) && same.isEmpty() ? null : same);

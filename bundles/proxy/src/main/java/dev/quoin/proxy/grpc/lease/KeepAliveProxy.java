@@ -1,5 +1,7 @@
 package dev.quoin.proxy.grpc.lease;
 
+import dev.quoin.api.endpoint.CallContext;
+import dev.quoin.api.memory.Charge;
 import dev.quoin.proxy.grpc.call.Backend;
 import dev.quoin.proxy.grpc.call.Caller;
 import dev.quoin.proxy.grpc.call.Futures;
@@ -29,6 +31,9 @@ import java.util.concurrent.Executor;
 public final class KeepAliveProxy implements ServerCallHandler<LeaseKeepAliveRequest, LeaseKeepAliveResponse> {
     /** Unanswered requests of one stream. */
     private static final int WINDOW = 128;
+
+    /** A renewal that waits, with its call to the cluster. */
+    private static final int RENEWAL_BYTES = 2 << 10;
 
     private record Key(Identity identity, boolean requireLeader, long lease) {}
 
@@ -88,6 +93,7 @@ public final class KeepAliveProxy implements ServerCallHandler<LeaseKeepAliveReq
         private final ServerCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call;
         private final Caller caller;
         private final Deque<CompletableFuture<LeaseKeepAliveResponse>> pending = new ArrayDeque<>();
+        private final Charge memory = CallContext.memory().child(Charge.Kind.REQUEST);
         private boolean headersSent;
         private boolean halfClosed;
         private boolean closed;
@@ -98,8 +104,19 @@ public final class KeepAliveProxy implements ServerCallHandler<LeaseKeepAliveReq
         }
 
         @Override
-        public void onMessage(LeaseKeepAliveRequest request) {
+        public void onMessage(LeaseKeepAliveRequest sent) {
+            // Without unknown fields, which could be large.
+            LeaseKeepAliveRequest request =
+                    LeaseKeepAliveRequest.newBuilder().setID(sent.getID()).build();
+            memory.add(RENEWAL_BYTES);
             loop.execute(() -> {
+                if (closed) {
+                    return;
+                }
+                if (memory.isOverdrawn() && !pending.isEmpty()) {
+                    close(Status.UNAVAILABLE.withDescription(memory.refusal(0)));
+                    return;
+                }
                 CompletableFuture<LeaseKeepAliveResponse> renewal = renew(caller, request);
                 pending.add(renewal);
                 Futures.onDone(renewal, (response, failure) -> flush());
@@ -148,6 +165,7 @@ public final class KeepAliveProxy implements ServerCallHandler<LeaseKeepAliveReq
                 call.sendHeaders(new Metadata());
             }
             call.sendMessage(response);
+            memory.add(-RENEWAL_BYTES);
             call.request(1);
         }
 

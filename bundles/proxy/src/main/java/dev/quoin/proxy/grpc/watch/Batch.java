@@ -28,6 +28,10 @@ final class Batch {
         lastRevision = response.getEvents(response.getEventsCount() - 1).getKv().getModRevision();
     }
 
+    int bytes() {
+        return response.getSerializedSize();
+    }
+
     /** The responses for a watcher: none if it wants no event, and several only if it accepts fragments. */
     List<ByteString> bodies(View view, long from) {
         return encoded.computeIfAbsent(new Selection(view, Math.max(from, firstRevision)), this::encode);

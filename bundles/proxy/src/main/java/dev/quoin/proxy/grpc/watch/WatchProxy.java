@@ -29,8 +29,6 @@ public final class WatchProxy {
     final long fragmentBytes;
     /** Before etcd 3.5, a negative start revision means the oldest. */
     final boolean refusesNegativeStart;
-    /** The bytes in the queues of all streams. */
-    long queuedBytes;
 
     public WatchProxy(
             Client cluster, ScheduledExecutorService loop, Meters meters, int requestBytesMax, boolean before35) {

@@ -1,6 +1,9 @@
 package dev.quoin.proxy.grpc.watch;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
+import dev.quoin.api.endpoint.CallContext;
+import dev.quoin.api.memory.Charge;
 import dev.quoin.client.Keys;
 import dev.quoin.proxy.grpc.call.Caller;
 import dev.quoin.proxy.grpc.call.Futures;
@@ -17,6 +20,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -25,13 +29,15 @@ import org.jspecify.annotations.Nullable;
 
 /** One client's stream. It handles one request at a time, and reads the next only when its responses have left. */
 final class WatchStream extends ServerCall.Listener<WatchRequest> {
-    private static final int WATCHERS_MAX = 1_000_000;
+
     private static final long RETRY_MILLIS = 100;
+    private static final int COMPACTED_ID_BYTES = 64;
 
     final WatchProxy proxy;
     private final ServerCall<WatchRequest, Frame> call;
     private final Caller caller;
     private final Outbox outbox;
+    private final Charge memory;
     private final Map<Long, Watcher> watchers = new HashMap<>();
     private final Set<Watcher> paused = new LinkedHashSet<>();
     /** As on a member, the ID of a compacted watch stays in use until the client cancels it. */
@@ -48,7 +54,8 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         this.proxy = proxy;
         this.call = call;
         this.caller = caller;
-        outbox = new Outbox(proxy, call);
+        outbox = new Outbox(call, CallContext.memory().child(Charge.Kind.REQUEST));
+        memory = CallContext.memory().child(Charge.Kind.LASTING);
     }
 
     WatchStream start() {
@@ -92,10 +99,13 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         if (closed || !outbox.isEmpty()) {
             return;
         }
-        paused.stream()
-                .sorted(Comparator.comparingLong(watcher -> watcher.next))
-                .forEach(proxy.feeds::attach);
-        paused.clear();
+        if (!paused.isEmpty() && outbox.hasRoomOrWait(() -> proxy.execute(this::resume))) {
+            List<Watcher> resumed = paused.stream()
+                    .sorted(Comparator.comparingLong(watcher -> watcher.next))
+                    .toList();
+            paused.clear();
+            resumed.forEach(proxy.feeds::attach);
+        }
         if (wantsRequest) {
             wantsRequest = false;
             call.request(1);
@@ -136,7 +146,31 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
     private void create(WatchCreateRequest request) {
         ByteString key = request.getKey().isEmpty() ? Keys.UNBOUNDED : request.getKey();
         Feeds.Key range = new Feeds.Key(caller.identity(), key, request.getRangeEnd());
-        probe(key, range.end(), () -> add(range, request), status -> refuse(Futures.describe(status)));
+        long bytes = Watcher.bytes(range);
+        if (!memory.tryAdd(bytes)) {
+            refuse(memory.refusal(0));
+            readNext();
+            return;
+        }
+        WatchCreateRequest known = request.toBuilder()
+                .setUnknownFields(UnknownFieldSet.getDefaultInstance())
+                .clearFilters()
+                .addAllFilters(request.getFiltersList().stream()
+                        .distinct()
+                        .filter(type -> type != WatchCreateRequest.FilterType.UNRECOGNIZED)
+                        .toList())
+                .build();
+        probe(
+                key,
+                range.end(),
+                () -> {
+                    memory.add(-bytes);
+                    add(range, known);
+                },
+                status -> {
+                    memory.add(-bytes);
+                    refuse(Futures.describe(status));
+                });
     }
 
     private void add(Feeds.Key range, WatchCreateRequest request) {
@@ -147,8 +181,7 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
             refuse("etcdserver: mvcc: required revision has been compacted");
         } else if (request.getWatchId() != 0 && isTaken(request.getWatchId())) {
             refuse("mvcc: duplicate watch ID provided on the WatchStream");
-        } else if (watchers.size() + compactedIds.size() >= WATCHERS_MAX) {
-            refuse("grpc-proxy: a stream may have at most " + WATCHERS_MAX + " watches");
+
         } else {
             Watcher watcher =
                     new Watcher(this, request.getWatchId() == 0 ? freeId() : request.getWatchId(), range, request);
@@ -157,6 +190,7 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
                 header = header.toBuilder().setRevision(watcher.next - 1).build();
             }
             watchers.put(watcher.id, watcher);
+            memory.add(Watcher.bytes(range));
             progress = null;
             send(WatchResponse.newBuilder().setWatchId(watcher.id).setCreated(true));
             proxy.feeds.attach(watcher);
@@ -187,13 +221,16 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         if (watcher != null) {
             end(watcher, WatchResponse.newBuilder());
         } else if (compactedIds.remove(id)) {
+            memory.add(-COMPACTED_ID_BYTES);
             send(WatchResponse.newBuilder().setWatchId(id).setCanceled(true));
         }
         readNext();
     }
 
     private void end(Watcher watcher, WatchResponse.Builder response) {
-        watchers.remove(watcher.id);
+        if (watchers.remove(watcher.id) != null) {
+            memory.add(-Watcher.bytes(watcher.key));
+        }
         paused.remove(watcher);
         proxy.feeds.detach(watcher);
         send(response.setWatchId(watcher.id).setCanceled(true));
@@ -201,6 +238,7 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
 
     void compacted(Watcher watcher, long compactRevision) {
         compactedIds.add(watcher.id);
+        memory.add(COMPACTED_ID_BYTES);
         end(watcher, WatchResponse.newBuilder().setCompactRevision(compactRevision));
     }
 
@@ -218,11 +256,14 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         if (closed || batch.lastRevision < watcher.next) {
             return;
         }
-        if (outbox.isFull()) {
+        if (!outbox.accepts(batch.bytes())) {
             watcher.next = Math.max(watcher.next, batch.firstRevision);
             proxy.feeds.detach(watcher);
             paused.add(watcher);
             progress = null;
+            if (paused.size() == 1) {
+                proxy.execute(this::resume);
+            }
             return;
         }
         for (ByteString body : batch.bodies(watcher.view, watcher.next)) {
@@ -247,7 +288,7 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
     }
 
     void progress(Watcher watcher, WatchResponse response) {
-        if (closed || outbox.isFull()) {
+        if (closed || !outbox.accepts(0)) {
             return;
         }
         if (response.getWatchId() != Feed.ALL_WATCHES) {
@@ -301,7 +342,8 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         watchers.values().forEach(proxy.feeds::detach);
         watchers.clear();
         paused.clear();
-        outbox.clear();
+        outbox.close();
+        memory.close();
         proxy.leader.remove(this);
     }
 }

@@ -5,6 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One watch of a client. */
 final class Watcher {
+    /** A watcher with a feed of its own, and its watch at the cluster. Its keys come on top. */
+    private static final int BYTES = 1 << 10;
+
     final WatchStream stream;
     final long id;
     final Feeds.Key key;
@@ -15,6 +18,10 @@ final class Watcher {
     /** Null while the watcher is paused. */
     @Nullable
     Feed feed;
+
+    static long bytes(Feeds.Key key) {
+        return BYTES + 2L * (key.key().size() + key.end().size());
+    }
 
     Watcher(WatchStream stream, long id, Feeds.Key key, WatchCreateRequest request) {
         this.stream = stream;

@@ -3,6 +3,8 @@ package dev.quoin.proxy.grpc.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.api.memory.Charge;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.client.Keys;
 import dev.quoin.proxy.grpc.call.Identity;
@@ -19,7 +21,9 @@ import org.junit.jupiter.api.Test;
 
 final class RangeCacheTest {
     private final AtomicLong now = new AtomicLong();
-    private final RangeCache cache = new RangeCache(Meters.NONE, now::get);
+    private final MemoryBudget budget = new MemoryBudget(512 << 20);
+    private final RangeCache cache =
+            new RangeCache(Meters.NONE, now::get, budget.account().open(Charge.Kind.LASTING));
 
     private static RangeCache.Key key(String key, String end) {
         return new RangeCache.Key(
@@ -65,7 +69,10 @@ final class RangeCacheTest {
         for (int i = 0; i < 100; i++) {
             cache.fill(cache.reserve(key("large" + i, "")), large);
         }
-        assertThat(cache.size()).isEqualTo((RangeCache.BYTES_MAX >> 20) - 1);
+        assertThat(cache.size()).isEqualTo((budget.cacheBytesMax() >> 20) - 1);
+        assertThat(budget.used()).isBetween(budget.cacheBytesMax() - (1 << 20), budget.cacheBytesMax());
+        cache.clear();
+        assertThat(budget.used()).isZero();
     }
 
     /** Every pair of ranges over five letters, against the sets of letters that they hold. */

@@ -34,12 +34,12 @@ public final class MessageReader {
     /**
      * Reads the value between two indexes, which a {@link JsonScanner} must have accepted.
      *
-     * @param memory is asked for the bytes of heap that each part of the message takes, before it is built
+     * @param memory is asked for the bytes of heap that each object of the message takes beside its text, before it is built
      */
     public static Message read(byte[] json, int from, int to, Message prototype, Dialect dialect, LongPredicate memory)
             throws JsonException, TooLargeException {
         MessageReader reader = new MessageReader(new Tokens(json, from, to), dialect, memory);
-        reader.charge(MESSAGE_BYTES + (long) (to - from)); // The length of the text stands for all strings and bytes.
+        reader.charge(2 * MESSAGE_BYTES); // With its place in a queue.
         return reader.message(prototype.newBuilderForType(), 1);
     }
 

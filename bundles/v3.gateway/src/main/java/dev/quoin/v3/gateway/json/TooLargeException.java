@@ -6,10 +6,6 @@ public final class TooLargeException extends Exception {
     private static final long serialVersionUID = 1L;
 
     TooLargeException() {
-        super(
-                "the request needs too much memory when decoded; send it in smaller parts, or raise QUOIN_HEAP",
-                null,
-                false,
-                false);
+        super(null, null, false, false);
     }
 }

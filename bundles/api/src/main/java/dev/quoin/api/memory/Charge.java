@@ -1,0 +1,225 @@
+package dev.quoin.api.memory;
+
+import dev.quoin.api.server.EtcdError;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The bytes that one holder has taken from a {@link MemoryBudget}. Closing it gives them back. Any thread. */
+public final class Charge implements AutoCloseable {
+    /** What the bytes are for. */
+    public enum Kind {
+        /** A request or a response, which is soon gone. */
+        REQUEST,
+        /** What stays for as long as the client likes: a stream, a watcher, a waiter, a cache entry. */
+        LASTING,
+        /** The first bytes of a request that waits for the memory for all of it. */
+        WAITING,
+        /** The traffic of other members. It counts against clients, and is never refused because of them. */
+        PEER
+    }
+
+    private static final MemoryBudget UNLIMITED = new MemoryBudget(Long.MAX_VALUE / 8);
+
+    final Account account;
+    final Kind kind;
+    final boolean essential;
+
+    // Written under this lock, which is taken after the budget's.
+    private volatile long bytes;
+    private int retained;
+    private boolean closed;
+    private boolean ended;
+    private boolean waited;
+    private @Nullable List<Charge> children;
+
+    Charge(Account account, Kind kind, boolean essential) {
+        this.account = account;
+        this.kind = kind;
+        this.essential = essential;
+    }
+
+    /** A charge that is never refused, for a request that did not come through the endpoint. */
+    public static Charge uncounted() {
+        return UNLIMITED.account().open(Kind.REQUEST);
+    }
+
+    public MemoryBudget budget() {
+        return account.budget;
+    }
+
+    public long bytes() {
+        return bytes;
+    }
+
+    /** Opens another charge of the same connection, which its holder closes. */
+    public Charge sibling(Kind otherKind) {
+        return account.open(kind == Kind.PEER ? Kind.PEER : otherKind, essential);
+    }
+
+    /** Opens another charge of the same connection, which ends with this one at the latest. This one keeps a reference to it. */
+    public Charge child(Kind childKind) {
+        Charge child = sibling(childKind);
+        synchronized (this) {
+            if (!ended) {
+                if (children == null) {
+                    children = new ArrayList<>(2);
+                }
+                children.add(child);
+                return child;
+            }
+        }
+        child.close();
+        return child;
+    }
+
+    /** Takes bytes before they are allocated. Returns false if they do not fit, or if the charge has ended. */
+    public boolean tryAdd(long more) {
+        if (more <= MemoryBudget.SMALL_BYTES) {
+            return addIfFits(more);
+        }
+        // One at a time: several large ones could each see the same room.
+        synchronized (account.budget) {
+            return addIfFits(more);
+        }
+    }
+
+    /** As {@link #tryAdd}, for a new total. A smaller one always fits. */
+    public boolean trySet(long total) {
+        long more = total - bytes;
+        if (more > 0) {
+            return tryAdd(more);
+        }
+        set(total);
+        return true;
+    }
+
+    /** Counts bytes that exist already, with or without room. A negative number gives bytes back. */
+    public void add(long more) {
+        synchronized (this) {
+            change(Math.max(more, -bytes));
+        }
+        if (more < 0) {
+            account.budget.released();
+        }
+    }
+
+    /** As {@link #add}, for a new total. */
+    public void set(long total) {
+        long more;
+        synchronized (this) {
+            more = total - bytes;
+            change(more);
+        }
+        if (more < 0) {
+            account.budget.released();
+        }
+    }
+
+    /**
+     * Takes bytes now, or as soon as they fit. A charge waits for one amount at a time, and until it is closed: the caller sets
+     * the time limit.
+     *
+     * @param granted runs when they have been taken later, on any thread; must not block
+     * @return true if they were taken now
+     */
+    public boolean addOrWait(long more, Runnable granted) {
+        return (more <= MemoryBudget.SMALL_BYTES && addIfFits(more))
+                || account.budget.addOrEnqueue(this, more, granted);
+    }
+
+    /** Whether anything large would fit now. */
+    public boolean hasRoom() {
+        return account.budget.fits(this, MemoryBudget.SMALL_BYTES + 1);
+    }
+
+    /** Whether so many more bytes would fit if nobody else held any. */
+    public boolean couldHold(long more) {
+        return bytes + more <= account.budget.bytesMax(this);
+    }
+
+    /** Whether bytes that were counted without room have taken the budget past its limit. */
+    public boolean isOverdrawn() {
+        return account.budget.isOverdrawn(this);
+    }
+
+    /** Counts the refusal of a request for which so many more bytes did not fit, and returns what its client is told. */
+    public String refusal(long more) {
+        account.budget.countRefusal();
+        String text = EtcdError.TOO_MANY_REQUESTS.text();
+        return couldHold(more)
+                ? text
+                : text + ": the request needs more than the " + (account.budget.bytesMax(this) >> 20)
+                        + " MiB that the memory budget allows; send or ask for less, or give the server more memory";
+    }
+
+    /** Keeps the bytes counted after {@link #close}, until {@link #release}: for work that goes on when its client has left. */
+    public synchronized void retain() {
+        retained++;
+    }
+
+    /** Undoes one {@link #retain}. */
+    public void release() {
+        synchronized (this) {
+            retained--;
+        }
+        endIfFree();
+    }
+
+    @Override
+    public void close() {
+        synchronized (this) {
+            closed = true;
+        }
+        endIfFree();
+    }
+
+    private void endIfFree() {
+        List<Charge> open;
+        boolean queued;
+        boolean held;
+        synchronized (this) {
+            if (!closed || retained > 0 || ended) {
+                return;
+            }
+            held = bytes > 0;
+            change(-bytes);
+            ended = true;
+            queued = waited;
+            open = children;
+            children = null;
+        }
+        if (queued) {
+            account.budget.dequeue(this);
+        }
+        if (open != null) {
+            open.forEach(Charge::close);
+        }
+        if (held || queued) {
+            account.budget.released();
+        }
+    }
+
+    synchronized boolean addIfFits(long more) {
+        if (ended || !account.budget.fits(this, more)) {
+            return false;
+        }
+        change(more);
+        return true;
+    }
+
+    /** Returns false if the charge has ended. */
+    synchronized boolean beginWait() {
+        waited = true;
+        return !ended;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // under the lock; volatile for readers without it
+    private void change(long more) {
+        if (!ended && more != 0) {
+            bytes += more;
+            account.usage.add(this, more);
+            account.budget.count(this, more);
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package dev.quoin.api.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.api.memory.Charge.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+class MemoryBudgetTest {
+    private static final long PERCENT = 1 << 20;
+
+    private final MemoryBudget budget = new MemoryBudget(100 * PERCENT);
+    private final List<String> granted = new ArrayList<>();
+
+    @Test
+    void eachKindOfUseLeavesRoomForTheNext() {
+        assertThat(fill(Kind.LASTING, false, 1 << 10)).isEqualTo(50);
+        assertThat(fill(Kind.REQUEST, false, PERCENT)).isEqualTo(70);
+        assertThat(fill(Kind.WAITING, false, PERCENT)).isEqualTo(80);
+        assertThat(fill(Kind.REQUEST, false, 1 << 10)).isEqualTo(90);
+        assertThat(fill(Kind.REQUEST, true, 1 << 10)).isGreaterThanOrEqualTo(100);
+        assertThat(budget.account().open(Kind.PEER).tryAdd(10 * PERCENT)).isTrue();
+    }
+
+    @Test
+    void aConnectionGetsHalfAndStillItsKeepAlives() {
+        Account greedy = budget.account();
+        while (greedy.open(Kind.REQUEST).tryAdd(1 << 10)) {
+            assertThat(budget.used()).isLessThanOrEqualTo(45 * PERCENT);
+        }
+        assertThat(greedy.open(Kind.LASTING, true).tryAdd(4 << 10)).isTrue();
+        assertThat(greedy.open(Kind.REQUEST, true).tryAdd(4 << 10)).isTrue();
+        assertThat(budget.account().open(Kind.REQUEST).tryAdd(20 * PERCENT)).isTrue();
+    }
+
+    @Test
+    void theOnlyLargeChargeOfAConnectionMayExceedItsHalf() {
+        Charge only = budget.account().open(Kind.REQUEST);
+        assertThat(only.tryAdd(60 * PERCENT)).isTrue();
+        assertThat(only.tryAdd(11 * PERCENT)).isFalse();
+        assertThat(only.refusal(11 * PERCENT))
+                .startsWith("etcdserver: too many requests: ")
+                .contains("70 MiB");
+        assertThat(only.refusal(1)).isEqualTo("etcdserver: too many requests");
+        assertThat(budget.refusals()).isEqualTo(2);
+    }
+
+    @Test
+    void connectionsTakeTurnsAndAClosedChargeWaitsNoMore() {
+        Charge holder = budget.account().open(Kind.REQUEST);
+        holder.add(70 * PERCENT);
+        Account first = budget.account();
+        Charge gone = await(first, "gone");
+        await(first, "a1");
+        await(first, "a2");
+        await(budget.account(), "b1");
+        gone.close();
+        assertThat(granted).isEmpty();
+
+        holder.add(-2 * PERCENT);
+        assertThat(granted).containsExactly("a1", "b1");
+        holder.close();
+        assertThat(granted).containsExactly("a1", "b1", "a2");
+        assertThat(budget.used()).isEqualTo(3 * PERCENT);
+    }
+
+    @Test
+    void aRetainedChargeAndItsChildrenEndAtTheRelease() {
+        Charge request = budget.account().open(Kind.REQUEST);
+        request.add(10);
+        request.child(Kind.LASTING).add(5);
+        request.retain();
+        request.close();
+        assertThat(budget.used()).isEqualTo(15);
+        request.release();
+        request.child(Kind.REQUEST).add(1);
+        assertThat(request.tryAdd(1)).isFalse();
+        assertThat(budget.used()).isZero();
+    }
+
+    @Test
+    @Timeout(120)
+    void threadsThatWaitAreAllServedAndNeverExceedTheCeiling() throws Exception {
+        AtomicLong held = new AtomicLong();
+        List<Callable<Long>> clients = new ArrayList<>();
+        for (int seed = 0; seed < 8; seed++) {
+            Random random = new Random(seed);
+            Account account = budget.account();
+            clients.add(() -> {
+                long most = 0;
+                for (int i = 0; i < 3_000; i++) {
+                    long bytes = (1 + random.nextInt(60)) * PERCENT;
+                    try (Charge charge = account.open(Kind.REQUEST)) {
+                        Semaphore turn = new Semaphore(0);
+                        if (!charge.addOrWait(bytes, turn::release)) {
+                            turn.acquire();
+                        }
+                        most = Math.max(most, held.addAndGet(bytes));
+                        held.addAndGet(-bytes);
+                    }
+                }
+                return most;
+            });
+        }
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            for (Future<Long> most : threads.invokeAll(clients)) {
+                assertThat(most.get()).isLessThanOrEqualTo(70 * PERCENT);
+            }
+        } finally {
+            threads.shutdownNow();
+        }
+        assertThat(budget.used()).isZero();
+    }
+
+    /** Charges on new connections until one is refused; returns the percentage in use. */
+    private long fill(Kind kind, boolean essential, long bytes) {
+        boolean fits = true;
+        while (fits) {
+            fits = budget.account().open(kind, essential).tryAdd(bytes);
+        }
+        return budget.used() / PERCENT;
+    }
+
+    private Charge await(Account account, String name) {
+        Charge charge = account.open(Kind.REQUEST);
+        assertThat(charge.addOrWait(PERCENT, () -> granted.add(name))).isFalse();
+        return charge;
+    }
+}

@@ -1,0 +1,36 @@
+package dev.quoin.calls;
+
+import io.grpc.MethodDescriptor;
+import java.util.Set;
+
+/**
+ * How the calls of a gRPC method are charged.
+ *
+ * @param lasting whether a call may stay open for as long as its client likes
+ * @param essential whether it may use the budget's reserve
+ * @param oneRequest whether the client sends a single message
+ */
+public record CallKind(boolean lasting, boolean essential, boolean oneRequest) {
+    /** For a method that nobody serves. */
+    static final CallKind UNKNOWN = new CallKind(false, false, true);
+
+    private static final Set<String> WAITS = Set.of("v3lockpb.Lock/Lock", "v3electionpb.Election/Campaign");
+    private static final Set<String> ESSENTIAL = Set.of(
+            "grpc.health.v1.Health/Check",
+            "etcdserverpb.KV/DeleteRange",
+            "etcdserverpb.KV/Compact",
+            "etcdserverpb.Lease/LeaseKeepAlive",
+            "etcdserverpb.Lease/LeaseRevoke",
+            "etcdserverpb.Maintenance/Alarm",
+            "etcdserverpb.Maintenance/Status",
+            "v3lockpb.Lock/Unlock",
+            "v3electionpb.Election/Resign");
+
+    static CallKind of(MethodDescriptor<?, ?> method) {
+        String name = method.getFullMethodName();
+        return new CallKind(
+                method.getType() != MethodDescriptor.MethodType.UNARY || WAITS.contains(name),
+                ESSENTIAL.contains(name),
+                method.getType().clientSendsOneMessage());
+    }
+}

@@ -1,0 +1,293 @@
+package dev.quoin.endpoint.grpc;
+
+import dev.quoin.api.memory.Charge;
+import dev.quoin.api.memory.MemoryBudget;
+import dev.quoin.calls.CallKind;
+import dev.quoin.calls.CallMemory;
+import dev.quoin.calls.ReadinessGate;
+import dev.quoin.calls.Refusals;
+import dev.quoin.endpoint.connection.TransferLimits;
+import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Stream;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One gRPC stream and its memory. A message reaches grpc-java only when all of it is charged. Until then its frames wait here, and
+ * the stream's window stays closed, while the connection's other streams go on. Confined to the connection's event loop.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // a write that fails closes its stream or the connection
+final class ChargedStream {
+    private static final Logger LOG = LoggerFactory.getLogger(ChargedStream.class);
+
+    /** The objects that keep a waiting frame, or a write. */
+    private static final int FRAME_BYTES = 256;
+
+    /** A frame keeps the whole buffer that it was read into. It is copied if that is more than so many times its size. */
+    private static final int BUFFER_RATIO_MAX = 4;
+
+    private record Frame(ByteBuf data, boolean last) {}
+
+    private final ChargedStreams connection;
+    private final ChannelHandlerContext ctx;
+    private final Http2Stream stream;
+    private final CallKind kind;
+    private final CallMemory memory;
+    private final MessageBounds bounds;
+
+    /** The frames that are not read yet, and what they take. The first is the one that waits for {@link #wanted} bytes. */
+    private @Nullable Queue<Frame> unread;
+
+    private @Nullable Charge unreadMemory;
+    private long wanted;
+    private int waitTicks;
+
+    private @Nullable Charge output;
+    private int extraWindow;
+    private long progress;
+    private int idleTicks;
+    private boolean refused;
+    private boolean closed;
+
+    ChargedStream(
+            ChargedStreams connection,
+            ChannelHandlerContext ctx,
+            Http2Stream stream,
+            CallKind kind,
+            CallMemory memory) {
+        this.connection = connection;
+        this.ctx = ctx;
+        this.stream = stream;
+        this.kind = kind;
+        this.memory = memory;
+        this.bounds = new MessageBounds(connection.messageBytesMax, memory);
+    }
+
+    void data(ByteBuf data, boolean last) throws Http2Exception {
+        if (refused) {
+            return;
+        }
+        progress += data.readableBytes();
+        if (!waits() && charge(data)) {
+            pass(data, last);
+        } else if (!refused) {
+            keep(data, last);
+        }
+    }
+
+    private boolean waits() {
+        return unread != null && !unread.isEmpty();
+    }
+
+    /** Returns false if the frame has to wait, or the stream is refused. */
+    private boolean charge(ByteBuf data) {
+        wanted = bounds.advance(data);
+        if (wanted == 0) {
+            return true;
+        }
+        if (!memory.messages().couldHold(wanted)) {
+            refuse(Refusals.reason(memory.messages(), wanted));
+            return false;
+        }
+        return memory.messages().addOrWait(wanted, this::granted);
+    }
+
+    private void keep(ByteBuf data, boolean last) {
+        if (unread == null || unreadMemory == null) {
+            unread = new ArrayDeque<>();
+            unreadMemory = memory.call().child(Charge.Kind.WAITING);
+        }
+        if (unreadMemory.tryAdd(data.readableBytes() + FRAME_BYTES)) {
+            unread.add(new Frame(copy(data), last));
+        } else {
+            refuse(Refusals.reason(memory.messages(), wanted));
+        }
+    }
+
+    /** Any thread. */
+    private void granted() {
+        if (!ctx.executor().isShuttingDown()) {
+            ctx.executor().execute(this::readOn);
+        }
+    }
+
+    private void readOn() {
+        Queue<Frame> frames = unread;
+        Charge kept = unreadMemory;
+        if (frames == null || kept == null || refused || closed) {
+            return;
+        }
+        waitTicks = 0;
+        try {
+            do {
+                Frame frame = frames.remove();
+                kept.add(-frame.data.readableBytes() - FRAME_BYTES);
+                pass(frame.data, frame.last);
+            } while (!refused && !closed && !frames.isEmpty() && charge(frames.element().data));
+            connection.handler.flush(ctx);
+        } catch (Http2Exception e) {
+            connection.handler.onError(ctx, false, e);
+        }
+    }
+
+    private void pass(ByteBuf data, boolean last) throws Http2Exception {
+        boolean within = bounds.withinMessage();
+        // The rest of a message that is charged may come at once, without waiting for window updates.
+        if (within && extraWindow == 0 && bounds.missing() > connection.limits.windowBytes()) {
+            changeWindow((int) bounds.missing());
+        } else if (!within && extraWindow > 0) {
+            changeWindow(-extraWindow);
+        }
+        boolean stays = within || !kind.oneRequest() || connection.services.holdsCalls();
+        ByteBuf buffer = data.unwrap();
+        boolean wasteful = stays && buffer != null && buffer.capacity() / BUFFER_RATIO_MAX > data.readableBytes();
+        connection.grpc().onDataRead(ctx, stream.id(), wasteful ? copy(data) : data, 0, last);
+    }
+
+    private void changeWindow(int bytes) throws Http2Exception {
+        extraWindow += bytes;
+        if (stream.state().remoteSideOpen()) {
+            connection.handler.decoder().flowController().incrementWindowSize(stream, bytes);
+        }
+    }
+
+    /** On the heap, so that it needs no release. */
+    private static ByteBuf copy(ByteBuf data) {
+        return Unpooled.wrappedBuffer(ByteBufUtil.getBytes(data));
+    }
+
+    /** Charges a write until the socket has taken it. */
+    void writing(int bytes, ChannelPromise promise) {
+        if (output == null) {
+            output = memory.call().child(Charge.Kind.REQUEST);
+        }
+        Charge unsent = output;
+        unsent.add(bytes + FRAME_BYTES);
+        promise.addListener(written -> {
+            unsent.add(-bytes - FRAME_BYTES);
+            progress += bytes;
+            connection.read(bytes);
+        });
+        connection.watch();
+        if (unsent.bytes() > MemoryBudget.SMALL_BYTES && unsent.isOverdrawn()) {
+            // The service does not wait for its clients.
+            refuse(Refusals.reason(unsent, 0));
+        }
+    }
+
+    void progressed(int bytes) {
+        progress += bytes;
+    }
+
+    /**
+     * Ends the stream if its time is over. Returns whether it has to be looked at again.
+     *
+     * @param connectionRead what the client has read of the connection since the last tick
+     */
+    boolean tick(boolean isShort, long connectionRead) {
+        if (refused) {
+            return false;
+        }
+        if (waits()) {
+            if (millis(++waitTicks) >= TransferLimits.MEMORY_WAIT_MILLIS) {
+                refuse(Refusals.reason(memory.messages(), 0));
+            }
+            return true;
+        }
+        boolean writes = hasOutput();
+        boolean reads = stream.state().remoteSideOpen()
+                && (bounds.withinMessage()
+                        || kind.oneRequest()
+                        || !stream.state().localSideOpen());
+        // A stream with an open window is only waiting for its turn on the connection.
+        if (writes && connection.handler.encoder().flowController().windowSize(stream) > 0) {
+            progress += connectionRead;
+        }
+        if (!(writes || reads) || progress >= (isShort ? TransferLimits.PROGRESS_BYTES_MIN : 1)) {
+            progress = 0;
+            idleTicks = 0;
+            return writes || reads;
+        }
+        // A call that is not reading stalls its client too, and a watch may stay unread, so these end only when others
+        // need the memory.
+        long timeout = isShort
+                ? TransferLimits.SHORT_STALL_MILLIS
+                : writes && kind.oneRequest() ? connection.limits.stallMillis() : Long.MAX_VALUE;
+        if (millis(++idleTicks) >= timeout) {
+            LOG.debug(
+                    "resetting a call of {}, which makes no progress",
+                    ctx.channel().remoteAddress());
+            refuse(Refusals.reason(memory.call(), 0) + ": timed out reading the request");
+        }
+        return true;
+    }
+
+    private static long millis(int ticks) {
+        return (long) ticks * ChargedStreams.TICK_MILLIS;
+    }
+
+    private boolean hasOutput() {
+        return output != null && output.bytes() > 0;
+    }
+
+    void closed() {
+        closed = true;
+        unread = null;
+        memory.close();
+    }
+
+    /** Ends the call. Later, because the decoder may be in the middle of a frame of this stream. */
+    void refuse(String reason) {
+        if (!refused) {
+            refused = true;
+            unread = null;
+            ctx.executor().execute(() -> end(reason));
+        }
+    }
+
+    private void end(String reason) {
+        if (closed) {
+            return;
+        }
+        Http2ConnectionHandler handler = connection.handler;
+        try {
+            // To grpc-java the client has cancelled the call.
+            connection.grpc().onRstStreamRead(ctx, stream.id(), Http2Error.CANCEL.code());
+            Http2Error error = Http2Error.NO_ERROR;
+            if (hasOutput()) {
+                // Trailers would wait behind the output. Go's client opens a stream again after an internal error.
+                error = kind.oneRequest() ? Http2Error.ENHANCE_YOUR_CALM : Http2Error.INTERNAL_ERROR;
+            } else if (stream.state().localSideOpen()) {
+                handler.encoder().writeHeaders(ctx, stream.id(), trailers(reason), 0, true, ctx.newPromise());
+            }
+            handler.resetStream(ctx, stream.id(), error.code(), ctx.newPromise());
+            handler.flush(ctx);
+        } catch (Http2Exception e) {
+            handler.onError(ctx, false, e);
+        }
+    }
+
+    /** Clients try another member, or a stream again, only after UNAVAILABLE. */
+    private Http2Headers trailers(String reason) {
+        Http2Headers trailers = new DefaultHttp2Headers();
+        if (!stream.isHeadersSent()) {
+            trailers.status("200").set("content-type", "application/grpc");
+        }
+        boolean starting = connection.services.holdsCalls();
+        Status.Code code = starting || !kind.oneRequest() ? Status.Code.UNAVAILABLE : Status.Code.RESOURCE_EXHAUSTED;
+        return trailers.setInt("grpc-status", code.value()).set("grpc-message", starting ? ReadinessGate.FULL : reason);
+    }
+}

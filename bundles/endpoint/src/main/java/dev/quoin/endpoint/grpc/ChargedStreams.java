@@ -1,0 +1,215 @@
+package dev.quoin.endpoint.grpc;
+
+import dev.quoin.api.memory.Account;
+import dev.quoin.calls.CallKind;
+import dev.quoin.calls.CallMemory;
+import dev.quoin.calls.ServiceTable;
+import dev.quoin.endpoint.connection.TransferLimits;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionAdapter;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameListener;
+import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2Stream;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Charges the gRPC streams of one connection to the memory budget, whichever service they call, and ends those whose clients make
+ * no progress. It stands before grpc-java's frame listener, which limits neither the number of streams nor their bytes or time.
+ * Confined to the connection's event loop.
+ */
+final class ChargedStreams extends Http2FrameListenerDecorator {
+    static final int TICK_MILLIS = 1_000;
+
+    /** Large, because it is the streams' windows that hold a client back. */
+    private static final int CONNECTION_WINDOW_BYTES = 8 << 20;
+
+    private static final int HEADER_OVERHEAD_BYTES = 16;
+
+    final Http2ConnectionHandler handler;
+    final TransferLimits limits;
+    final ServiceTable services;
+    final int messageBytesMax;
+    private final Channel channel;
+    private final Account account;
+    private final Http2Connection.PropertyKey key;
+    private @Nullable CallMemory newCall;
+    private boolean windowRaised;
+    private boolean ticking;
+
+    /** Bytes that the client has read since the last tick, on any stream. */
+    private long read;
+
+    private ChargedStreams(
+            Http2ConnectionHandler handler,
+            Channel channel,
+            TransferLimits limits,
+            ServiceTable services,
+            int messageBytesMax) {
+        super(handler.decoder().frameListener());
+        this.handler = handler;
+        this.channel = channel;
+        this.limits = limits;
+        this.services = services;
+        this.messageBytesMax = messageBytesMax;
+        this.account = limits.account(channel);
+        this.key = handler.connection().newKey();
+    }
+
+    static ChargedStreams install(
+            Http2ConnectionHandler handler,
+            Channel channel,
+            TransferLimits limits,
+            ServiceTable services,
+            int messageBytesMax) {
+        ChargedStreams streams = new ChargedStreams(handler, channel, limits, services, messageBytesMax);
+        handler.decoder().frameListener(streams);
+        handler.connection().addListener(new Http2ConnectionAdapter() {
+            @Override
+            public void onStreamClosed(Http2Stream stream) {
+                ChargedStream charged = stream.removeProperty(streams.key);
+                if (charged != null) {
+                    charged.closed();
+                }
+            }
+        });
+        return streams;
+    }
+
+    /** The memory of the call that grpc-java is creating. */
+    @Nullable
+    CallMemory ofNewCall() {
+        return newCall;
+    }
+
+    /** grpc-java's own listener. */
+    Http2FrameListener grpc() {
+        return listener;
+    }
+
+    @Nullable
+    ChargedStream find(int id) {
+        Http2Stream stream = handler.connection().stream(id);
+        return stream == null ? null : stream.getProperty(key);
+    }
+
+    @Override
+    public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings) throws Http2Exception {
+        super.onSettingsRead(ctx, settings);
+        if (!windowRaised) {
+            windowRaised = true;
+            handler.decoder()
+                    .flowController()
+                    .incrementWindowSize(handler.connection().connectionStream(), CONNECTION_WINDOW_BYTES);
+        }
+    }
+
+    @Override
+    public void onHeadersRead(
+            ChannelHandlerContext ctx,
+            int id,
+            Http2Headers headers,
+            int dependency,
+            short weight,
+            boolean exclusive,
+            int padding,
+            boolean last)
+            throws Http2Exception {
+        ChargedStream known = find(id);
+        if (known != null) {
+            // Trailers; they are not handed on.
+            known.data(Unpooled.EMPTY_BUFFER, last);
+            return;
+        }
+        Http2Stream stream = handler.connection().stream(id);
+        CallKind kind = services.kind(String.valueOf(headers.path()));
+        CallMemory memory = new CallMemory(account, kind);
+        ChargedStream charged = new ChargedStream(this, ctx, stream, kind, memory);
+        stream.setProperty(key, charged);
+        String refusal = memory.admit(size(headers));
+        if (refusal != null) {
+            charged.refuse(refusal);
+            return;
+        }
+        watch();
+        newCall = memory;
+        try {
+            super.onHeadersRead(ctx, id, headers, dependency, weight, exclusive, padding, last);
+        } finally {
+            newCall = null;
+        }
+    }
+
+    @Override
+    public int onDataRead(ChannelHandlerContext ctx, int id, ByteBuf data, int padding, boolean last)
+            throws Http2Exception {
+        ChargedStream charged = find(id);
+        if (charged == null) {
+            return super.onDataRead(ctx, id, data, padding, last);
+        }
+        watch();
+        charged.data(data, last);
+        // grpc-java opens the window when it has taken the bytes, and Netty when the stream closes.
+        return padding;
+    }
+
+    @Override
+    public void onWindowUpdateRead(ChannelHandlerContext ctx, int id, int increment) throws Http2Exception {
+        ChargedStream charged = id == 0 ? null : find(id);
+        if (charged != null) {
+            charged.progressed(increment);
+        }
+        read(increment);
+        super.onWindowUpdateRead(ctx, id, increment);
+    }
+
+    /** The client has read bytes of some stream. */
+    void read(long bytes) {
+        read += bytes;
+    }
+
+    /** Looks at the streams each second from now on, until none waits for the client. */
+    @SuppressWarnings("FutureReturnValueIgnored") // a tick reports its own failure
+    void watch() {
+        if (!ticking && !channel.eventLoop().isShuttingDown()) {
+            ticking = true;
+            channel.eventLoop().schedule(this::tick, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Counts ticks instead of reading a clock, so that a pause of this process is not held against the client. */
+    private void tick() {
+        ticking = false;
+        long connectionRead = read;
+        read = 0;
+        boolean isShort = limits.budget().isShort();
+        try {
+            handler.connection().forEachActiveStream(stream -> {
+                ChargedStream charged = stream.getProperty(key);
+                if (charged != null && charged.tick(isShort, connectionRead)) {
+                    watch();
+                }
+                return true;
+            });
+        } catch (Http2Exception e) {
+            channel.pipeline().fireExceptionCaught(e);
+        }
+    }
+
+    private static long size(Http2Headers headers) {
+        long bytes = 0;
+        for (Map.Entry<CharSequence, CharSequence> header : headers) {
+            bytes += header.getKey().length() + header.getValue().length() + HEADER_OVERHEAD_BYTES;
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,199 @@
+package dev.quoin.endpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.api.memory.Charge;
+import dev.quoin.calls.CallScope;
+import dev.quoin.rpc.etcdserverpb.Compare;
+import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
+import dev.quoin.rpc.etcdserverpb.DeleteRangeResponse;
+import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.etcdserverpb.PutResponse;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import dev.quoin.rpc.etcdserverpb.RangeResponse;
+import dev.quoin.rpc.etcdserverpb.RangeStreamResponse;
+import dev.quoin.rpc.etcdserverpb.TxnRequest;
+import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
+import dev.quoin.rpc.mvccpb.KeyValue;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A service that knows nothing of the memory budget, behind the endpoint. */
+@Timeout(120)
+final class GrpcMemoryTest {
+    private static final int MIB = 1 << 20;
+    private static final String TOO_MANY = "RESOURCE_EXHAUSTED: etcdserver: too many requests";
+
+    private Running endpoint;
+    private Clients clients;
+    private Charge others;
+
+    @BeforeEach
+    void open() throws Exception {
+        endpoint = new Running(Map.of(), Running.BUDGET_BYTES);
+        endpoint.services.add(new Careless(), new CallScope());
+        clients = new Clients(endpoint.grpcPort());
+        others = endpoint.budget.account().open(Charge.Kind.REQUEST);
+    }
+
+    @AfterEach
+    void everyByteIsGivenBack() {
+        others.close();
+        clients.close();
+        await().atMost(Duration.ofMinutes(1)).until(() -> endpoint.budget.used() == 0);
+        endpoint.close();
+    }
+
+    @Test
+    void aLargeRequestIsNotReadUntilThereIsRoomAndSmallOnesPassIt() throws Exception {
+        others.add(Running.BUDGET_BYTES / 100 * 69);
+        Future<PutResponse> large = put(clients, "", MIB);
+        await().until(() -> endpoint.budget.used() - others.bytes() > 32 << 10);
+        put(clients, "", 100).get();
+        assertThat(large).isNotDone();
+        assertThat(endpoint.budget.used() - others.bytes()).isLessThan(100 << 10);
+
+        others.set(0);
+        large.get();
+    }
+
+    @Test
+    void manyLargeRequestsOfOneConnectionTakeTurns() throws Exception {
+        List<Future<PutResponse>> puts =
+                Stream.generate(() -> put(clients, "", MIB)).limit(30).toList();
+        for (Future<PutResponse> put : puts) {
+            put.get();
+        }
+    }
+
+    @Test
+    void aFullBudgetRefusesAllButDeletes() {
+        others.add(Running.BUDGET_BYTES);
+        assertThatThrownBy(put(clients, "", 1)::get).hasMessageEndingWith(TOO_MANY);
+        assertThat(KVGrpc.newBlockingStub(clients.channel)
+                        .deleteRange(DeleteRangeRequest.getDefaultInstance())
+                        .getDeleted())
+                .isOne();
+    }
+
+    @Test
+    void oneConnectionCannotTakeItAll() throws Exception {
+        Future<PutResponse> last = null;
+        for (int i = 0; i < 3_000; i++) {
+            last = put(clients, "unanswered", 1);
+        }
+        assertThatThrownBy(last::get).hasMessageEndingWith(TOO_MANY);
+        assertThat(endpoint.budget.used()).isLessThan(Running.BUDGET_BYTES / 2);
+        try (Clients other = new Clients(endpoint.grpcPort())) {
+            put(other, "", MIB).get();
+        }
+    }
+
+    @Test
+    void aRequestThatIsLargeOnlyOnceDecodedIsRefusedBeforeThat() {
+        TxnRequest empties = TxnRequest.newBuilder()
+                .addAllCompare(Collections.nCopies(500_000, Compare.getDefaultInstance()))
+                .build();
+        assertThatThrownBy(() -> KVGrpc.newBlockingStub(clients.channel).txn(empties))
+                .hasMessageStartingWith(TOO_MANY + ": the request needs more than the 11 MiB");
+    }
+
+    @Test
+    void aCompressedRequestIsChargedAtItsRealSize() {
+        others.add(Running.BUDGET_BYTES / 100 * 69);
+        assertThatThrownBy(() -> KVGrpc.newBlockingStub(clients.channel)
+                        .withCompression("gzip")
+                        .put(request("", MIB)))
+                .hasMessage(TOO_MANY);
+    }
+
+    @Test
+    void aStreamThatIsWrittenFasterThanItIsReadIsReset() throws Exception {
+        CompletableFuture<Status> closed = new CompletableFuture<>();
+        ClientCall<RangeRequest, RangeStreamResponse> call =
+                clients.channel.newCall(KVGrpc.getRangeStreamMethod(), CallOptions.DEFAULT);
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        closed.complete(status);
+                    }
+                },
+                new Metadata());
+        call.sendMessage(RangeRequest.getDefaultInstance());
+        call.halfClose(); await().atMost(Duration.ofMinutes(1)).until(() -> endpoint.budget.refusals() > 0); call.request(Integer.MAX_VALUE);
+        assertThat(closed.get().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+    }
+
+    @Test
+    void aHeaderBlockThatNeverEndsIsCharged() throws Exception {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), endpoint.grpcPort())) {
+            var out = socket.getOutputStream();
+            out.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            out.write(new byte[] {0, 0, 0, 4, 0, 0, 0, 0, 0});
+            for (int i = 0; i < 10; i++) {
+                // HEADERS, then CONTINUATION: 16 KiB each, none with END_HEADERS.
+                out.write(new byte[] {0, 0x40, 0, (byte) (i == 0 ? 1 : 9), 0, 0, 0, 0, 1});
+                out.write(new byte[16 << 10]);
+            }
+            await().until(() -> endpoint.budget.used() >= 160 << 10);
+        }
+    }
+
+    private static Future<PutResponse> put(Clients from, String key, int bytes) {
+        return KVGrpc.newFutureStub(from.channel).put(request(key, bytes));
+    }
+
+    private static PutRequest request(String key, int bytes) {
+        return PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setValue(ByteString.copyFrom(new byte[bytes]))
+                .build();
+    }
+
+    private final class Careless extends KVGrpc.KVImplBase {
+        @Override
+        public void put(PutRequest request, StreamObserver<PutResponse> response) {
+            if (request.getKey().isEmpty()) {
+                response.onNext(PutResponse.getDefaultInstance());
+                response.onCompleted();
+            }
+        }
+
+        @Override
+        public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> response) {
+            response.onNext(DeleteRangeResponse.newBuilder().setDeleted(1).build());
+            response.onCompleted();
+        }
+
+        @Override
+        public void rangeStream(RangeRequest request, StreamObserver<RangeStreamResponse> responses) {
+            KeyValue.Builder large = KeyValue.newBuilder().setValue(ByteString.copyFrom(new byte[MIB]));
+            for (int i = 0; i < 2 * Running.BUDGET_BYTES / MIB; i++) {
+                responses.onNext(RangeStreamResponse.newBuilder()
+                        .setRangeResponse(RangeResponse.newBuilder().addKvs(large))
+                        .build());
+            }
+        }
+    }
+}
