@@ -141,7 +141,9 @@ final class GrpcMemoryTest {
                 },
                 new Metadata());
         call.sendMessage(RangeRequest.getDefaultInstance());
-        call.halfClose(); await().atMost(Duration.ofMinutes(1)).until(() -> endpoint.budget.refusals() > 0); call.request(Integer.MAX_VALUE);
+        call.halfClose();
+        await().atMost(Duration.ofMinutes(1)).until(() -> endpoint.budget.refusals() > 0);
+        call.request(Integer.MAX_VALUE);
         assertThat(closed.get().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
     }
 

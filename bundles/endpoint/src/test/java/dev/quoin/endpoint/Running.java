@@ -26,9 +26,12 @@ final class Running implements AutoCloseable {
     private final Endpoint endpoint;
 
     /** Settings by flag name; listens for clients alone, on a free port of the loopback, unless told otherwise. */
-    Running(Map<String, Object> flags) throws EndpointException { this(flags, 16 * BUDGET_BYTES); }
+    Running(Map<String, Object> flags) throws EndpointException {
+        this(flags, 16 * BUDGET_BYTES);
+    }
 
-Running(Map<String, Object> flags, long budgetBytes) throws EndpointException { budget = new MemoryBudget(budgetBytes);
+    Running(Map<String, Object> flags, long budgetBytes) throws EndpointException {
+        budget = new MemoryBudget(budgetBytes);
         endpoint = Endpoint.open(
                 EndpointSettings.read(config(flags)),
                 new Surroundings(paths, services, metering, new Gate(), new KeptSockets(), budget));

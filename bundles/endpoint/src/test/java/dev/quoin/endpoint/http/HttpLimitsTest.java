@@ -41,7 +41,8 @@ final class HttpLimitsTest {
 
     private TransferLimits limits = TransferLimits.clients(2 * MIB, budget);
 
-    private final SharedArrays shared = new SharedArrays(budget.account().open(Charge.Kind.REQUEST)); private int handled;
+    private final SharedArrays shared = new SharedArrays(budget.account().open(Charge.Kind.REQUEST));
+    private int handled;
 
     @BeforeEach
     void routes() {
