@@ -173,7 +173,7 @@ final class GrpcMemoryTest {
                 .build();
     }
 
-    private final class Careless extends KVGrpc.KVImplBase {
+    private static final class Careless extends KVGrpc.KVImplBase {
         @Override
         public void put(PutRequest request, StreamObserver<PutResponse> response) {
             if (request.getKey().isEmpty()) {

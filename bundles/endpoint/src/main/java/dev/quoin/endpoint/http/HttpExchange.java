@@ -189,16 +189,18 @@ final class HttpExchange implements HttpResponder {
 
     private void send(HttpResponse head, byte[] body) {
         ended.set(true);
-        out.onLoop(() -> {
-            memory.answered();
-            begun.run();
-        });
+        long freed = memory.handler().bytes();
+        out.onLoop(begun);
         int status = head.status().code();
         boolean bodiless = status == 204 || status == 304;
         if (!bodiless && !head.headers().contains(HttpHeaderNames.CONTENT_LENGTH)) {
             head.headers().set("Content-Length", body.length);
         }
-        if (!out.offer(head, (bodiless || isHead()) ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(body))) {
+        boolean taken =
+                out.offer(head, (bodiless || isHead()) ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(body), freed);
+        // Only now, so that waiting requests do not take the response's place.
+        out.onLoop(memory::answered);
+        if (!taken) {
             String refusal = Refusals.reason(memory.handler(), 0)
                     + ": the response was dropped; a write may have taken effect\n";
             send(head(429, ERROR_HEADERS), refusal.getBytes(StandardCharsets.UTF_8));

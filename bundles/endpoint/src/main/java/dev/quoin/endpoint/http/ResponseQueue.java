@@ -76,10 +76,15 @@ final class ResponseQueue {
         this.timer = new StallTimer(loop, site.limits()::currentStallMillis, this::stalled);
     }
 
-    /** Queues a whole response, unless it is large and others need the memory. */
-    boolean offer(HttpResponse head, ByteBuf body) {
+    /**
+     * Queues a whole response, unless it is large and others need the memory.
+     *
+     * @param freed what its request gives back: a response up to this size is never refused
+     */
+    boolean offer(HttpResponse head, ByteBuf body, long freed) {
         int size = body.readableBytes();
-        if (size <= MemoryBudget.SMALL_BYTES || !memory.budget().isShort()) {
+        if (size <= Math.max(freed, MemoryBudget.SMALL_BYTES)
+                || !memory.budget().isShort()) {
             memory.add(size);
         } else if (!memory.tryAdd(size) && !closed) {
             return false;

@@ -166,6 +166,17 @@ final class HttpLimitsTest {
     }
 
     @Test
+    void aResponseThatIsNoLargerThanItsRequestIsNeverDropped() {
+        Client client =
+                new Client().send("PUT /poll HTTP/1.1\r\nContent-Length: " + MIB + "\r\n\r\n" + "x".repeat(MIB));
+        try (Charge others = budget.account().open(Charge.Kind.REQUEST)) {
+            others.add(7 * MIB);
+            polls.remove().respond(200, Map.of(), new byte[2 * MIB]);
+            assertThat(client.readAll()).startsWith("HTTP/1.1 200 ");
+        }
+    }
+
+    @Test
     void aTrickleIsNoProgressWhileOthersNeedTheMemory() {
         Client trickling = new Client().send(put(2 * MIB));
         for (int i = 0; i < 7; i++) {

@@ -9,6 +9,7 @@ import dev.quoin.proxy.grpc.call.Backend;
 import dev.quoin.proxy.grpc.call.CallLog;
 import dev.quoin.proxy.grpc.call.ChargedResponses;
 import dev.quoin.proxy.grpc.call.Forwarder;
+import dev.quoin.proxy.grpc.call.RepeatedRanges;
 import dev.quoin.proxy.grpc.call.UnaryHandler;
 import dev.quoin.proxy.grpc.kv.CachingBackend;
 import dev.quoin.proxy.grpc.kv.Leasing;
@@ -82,7 +83,7 @@ final class Services implements AutoCloseable {
         Client charged = cluster.intercept(new ChargedResponses(MemoryBudget.PROCESS));
         backend = namespace == null ? charged : charged.intercept(namespace);
         registration = new Registration(backend, loop, options.registration());
-        Backend direct = Backend.over(backend.channel());
+        Backend direct = new RepeatedRanges(Backend.over(backend.channel()), loop);
         Ordering ordering = options.ordering() ? new Ordering(direct, cluster, loop) : null;
         Backend ordered = ordering == null ? direct : ordering;
         leasing = options.leasingPrefix().isEmpty()

@@ -4,7 +4,9 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
+import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.etcdserverpb.TxnResponse;
+import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import dev.quoin.v3.gateway.json.MessagePrinter;
 import io.grpc.Status;
 import java.util.concurrent.Executor;
@@ -17,6 +19,11 @@ final class ResponseFlow {
 
     /** The objects of a message, such as a key-value, beside its bytes. */
     private static final int MESSAGE_BYTES = 160;
+
+    /** A piece is there as base64, in a buffer that grows by doubling, and as bytes. It ends with a value of any length. */
+    private static final int PIECE_COPIES = 4;
+
+    private static final int PIECE_BYTES_MAX = 2 << 20;
 
     private final Output output;
     private final Executor loop;
@@ -42,16 +49,28 @@ final class ResponseFlow {
         if (discarded) {
             return Status.OK;
         }
-        long bytes = (long) output.copies() * response.getSerializedSize() + MESSAGE_BYTES * listedMessages(response);
-        // The member sends the next response of a stream only when the budget has room.
-        if (stream || bytes <= MemoryBudget.SMALL_BYTES) {
-            memory.add(bytes);
-        } else if (!memory.tryAdd(bytes)) {
-            return Status.RESOURCE_EXHAUSTED.withDescription(memory.refusal(bytes));
+        int size = response.getSerializedSize();
+        long bytes = (long) output.copies() * size
+                + PIECE_COPIES * Math.min(size, PIECE_BYTES_MAX)
+                + MESSAGE_BYTES * listedMessages(response);
+        // The member charges a watch's response for us, and sends it only when there is room.
+        if (!(response instanceof WatchResponse) && !charge(bytes)) {
+            String dropped = stream || response instanceof RangeResponse
+                    ? ""
+                    : ": the response was dropped; a write may have taken effect";
+            return Status.RESOURCE_EXHAUSTED.withDescription(memory.refusal(bytes) + dropped);
         }
         busy = true;
         next(new MessagePrinter(stream ? "{\"result\":" : "", response, stream ? "}" : ""), written);
         return Status.OK;
+    }
+
+    private boolean charge(long bytes) {
+        if (bytes <= MemoryBudget.SMALL_BYTES || (stream && !memory.isOverdrawn())) {
+            memory.add(bytes);
+            return true;
+        }
+        return memory.tryAdd(bytes);
     }
 
     /** The messages in a response's lists, and in those of a transaction's responses. */

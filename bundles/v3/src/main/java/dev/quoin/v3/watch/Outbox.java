@@ -21,6 +21,9 @@ final class Outbox {
 
     private long bytes;
 
+    /** The last frame for a caller in this process, until that asks for the next. No endpoint charges it. */
+    private long handedOver;
+
     Outbox(ServerCall<?, Frame> call) {
         this.call = call;
     }
@@ -36,6 +39,7 @@ final class Outbox {
         while (call.isReady()) {
             Frame frame = frames.peek();
             if (frame == null) {
+                handedOver = 0;
                 return true;
             }
             if (frame.size() > READY_BYTES && MessageWriter.supported(call)) {
@@ -50,6 +54,7 @@ final class Outbox {
                 writer = null;
             } else {
                 call.sendMessage(frame);
+                handedOver = MessageWriter.supported(call) ? 0 : frame.size();
             }
             frames.remove();
             bytes -= frame.size();
@@ -57,9 +62,9 @@ final class Outbox {
         return false;
     }
 
-    /** The bytes of the frames that are not written whole. */
+    /** The bytes of the frames that are not written whole, or not taken. */
     long heldBytes() {
-        return bytes;
+        return bytes + handedOver;
     }
 
     void clear() {

@@ -16,13 +16,18 @@ final class StreamMemory {
     /** A watcher in the stream and in the store's index. Its keys come on top. */
     private static final int WATCHER_BYTES = 400;
 
+    /** A caller in this process gets a copy of its own, and the JSON gateway makes text of that. */
+    private static final int IN_PROCESS_COPIES = 7;
+
+    private final int copies;
     private final EventLoop loop;
     private final PendingBatches pending;
     private final Charge events;
     private final Charge watchers;
     private volatile long unwritten;
 
-    StreamMemory(Charge call, EventLoop loop, PendingBatches pending) {
+    StreamMemory(Charge call, EventLoop loop, PendingBatches pending, boolean inProcess) {
+        this.copies = inProcess ? IN_PROCESS_COPIES : 1;
         this.loop = loop;
         this.pending = pending;
         this.events = call.child(Charge.Kind.REQUEST);
@@ -51,7 +56,7 @@ final class StreamMemory {
     /** Counts what waits now. A stream that keeps up with small batches holds nothing. Any thread. */
     synchronized void count() {
         long bytes = pending.bytes() + unwritten;
-        long counted = bytes <= SMALL_BYTES_MAX ? 0 : bytes;
+        long counted = bytes <= SMALL_BYTES_MAX ? 0 : copies * bytes;
         if (counted != events.bytes()) {
             events.set(counted);
         }

@@ -20,6 +20,7 @@ import dev.quoin.rpc.etcdserverpb.WatchRequest;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import dev.quoin.v3.call.LeaderMonitor;
 import dev.quoin.v3.call.MemberSlot;
+import dev.quoin.v3.call.MessageWriter;
 import dev.quoin.v3.call.Statuses;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -67,7 +68,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         this.settings = settings;
         this.caller = caller;
         this.outbox = new Outbox(call);
-        this.memory = new StreamMemory(CallContext.memory(), shared.loop, pending);
+        this.memory = new StreamMemory(CallContext.memory(), shared.loop, pending, !MessageWriter.supported(call));
         this.progress = new ProgressTimer(shared.loop, settings.progressMillis(), this::requestProgress);
     }
 

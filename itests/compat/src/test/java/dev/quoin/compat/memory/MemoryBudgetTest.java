@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -43,6 +44,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
@@ -195,9 +197,40 @@ class MemoryBudgetTest {
         return Stream.concat(rows("v2 proxy ", Doors.V2_KEYS, v2), rows("gateway ", Doors.V2_KEYS, gateway));
     }
 
-    /** Only with authentication on do logins wait for bcrypt. */
     @Test
     @Order(5)
+    void manyGatewayWatchersGetOneLargeEvent() throws Exception {
+        HttpRequest watch = HttpRequest.newBuilder(URI.create(member.endpoint() + "/v3/watch"))
+                .POST(HttpRequest.BodyPublishers.ofString("{\"create_request\":{\"key\":\"dw==\"}}"))
+                .build();
+        List<CompletableFuture<Integer>> lengths = new ArrayList<>();
+        for (int i = 0; i < 50; i++) {
+            Stream<String> lines =
+                    HTTP.send(watch, HttpResponse.BodyHandlers.ofLines()).body();
+            lengths.add(CompletableFuture.supplyAsync(
+                    () -> {
+                        try (lines) {
+                            return lines.skip(1).findFirst().orElseThrow().length();
+                        }
+                    },
+                    task -> new Thread(task).start()));
+        }
+        try (Client client = new Client(member)) {
+            client.keyValues()
+                    .put(PutRequest.newBuilder()
+                            .setKey(bytes("w"))
+                            .setValue(ByteString.copyFrom(new byte[Door.BIG_BYTES]))
+                            .build());
+        }
+        assertThat(lengths)
+                .allSatisfy(length -> assertThat(length)
+                        .succeedsWithin(PATIENCE, InstanceOfAssertFactories.INTEGER)
+                        .isGreaterThan(Door.BIG_BYTES));
+    }
+
+    /** Only with authentication on do logins wait for bcrypt. */
+    @Test
+    @Order(6)
     void loginsWithLongPasswords() throws Exception {
         assertThat(member.etcdctl("user", "add", "root:secret").status()).isZero();
         assertThat(member.etcdctl("auth", "enable").text()).contains("Enabled");
@@ -222,7 +255,7 @@ class MemoryBudgetTest {
 
     private static void endure(Target target, Door door, Load load) throws Exception {
         String row = target.name() + " " + door + " " + load;
-        long began = System.nanoTime();
+
         // The request for the metrics is charged too.
         long idle = used(target.metrics());
         try (Flood flood = new Flood(target.port(), load.manner)) {
@@ -245,7 +278,6 @@ class MemoryBudgetTest {
                 .pollDelay(Duration.ZERO)
                 .until(() -> used(target.metrics()), bytes -> bytes <= idle);
         assertAlive(target, row);
-        System.out.printf("%s: %d ms%n", row.strip(), (System.nanoTime() - began) / 1_000_000);
     }
 
     /** Until the process has taken as much of the load as it will. */

@@ -3,6 +3,7 @@ package dev.quoin.proxy.grpc.call;
 import dev.quoin.api.endpoint.CallContext;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
+import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -38,7 +39,7 @@ public final class ChargedResponses implements ClientInterceptor {
         Context previous = context.attach();
         try {
             return new Call<>(
-                    next.newCall(method, options.withStreamTracerFactory(new Arrivals(memory, context))),
+                    next.newCall(method, options.withStreamTracerFactory(new Arrivals(memory, context, method))),
                     previous,
                     memory,
                     context,
@@ -52,8 +53,10 @@ public final class ChargedResponses implements ClientInterceptor {
     private static final class Arrivals extends ClientStreamTracer.Factory {
         private final Charge memory;
         private final Context.CancellableContext context;
+        private final MethodDescriptor<?, ?> method;
 
-        Arrivals(Charge memory, Context.CancellableContext context) {
+        Arrivals(Charge memory, Context.CancellableContext context, MethodDescriptor<?, ?> method) {
+            this.method = method;
             this.memory = memory;
             this.context = context;
         }
@@ -64,16 +67,35 @@ public final class ChargedResponses implements ClientInterceptor {
                 @Override
                 public void inboundWireSize(long bytes) {
                     long more = COPIES * bytes;
-                    // A small one is always taken, so that the outcome of a write is not lost.
-                    if (memory.bytes() + more <= MemoryBudget.SMALL_BYTES / 4) {
-                        memory.add(more);
-                    } else if (!context.isCancelled() && !memory.tryAdd(more)) {
-                        context.cancel(Status.RESOURCE_EXHAUSTED
-                                .withDescription(memory.refusal(more))
-                                .asRuntimeException());
+                    if (!context.isCancelled() && !charge(more)) {
+                        context.cancel(refusal(more).asRuntimeException());
                     }
                 }
             };
+        }
+
+        /** A range can be read again. The outcome of a write, or a stream, is given up only when the budget is overdrawn. */
+        private boolean charge(long more) {
+            boolean small = memory.bytes() + more <= MemoryBudget.SMALL_BYTES / 4;
+            if (small || (!isRange() && memory.couldHold(more) && !memory.isOverdrawn())) {
+                memory.add(more);
+                return true;
+            }
+            return memory.tryAdd(more);
+        }
+
+        private Status refusal(long more) {
+            String reason = memory.refusal(more);
+            if (!method.getType().clientSendsOneMessage() && memory.couldHold(more)) {
+                return Status.UNAVAILABLE.withDescription(reason);
+            }
+            boolean mayWrite = !isRange() && method.getType().serverSendsOneMessage();
+            return Status.RESOURCE_EXHAUSTED.withDescription(
+                    mayWrite ? reason + ": the response was dropped; a write may have taken effect" : reason);
+        }
+
+        private boolean isRange() {
+            return method.getFullMethodName().equals(KVGrpc.getRangeMethod().getFullMethodName());
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.quoin.proxy.grpc.watch;
 
+import dev.quoin.api.memory.Charge;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.client.Client;
 import dev.quoin.proxy.grpc.call.Caller;
 import dev.quoin.proxy.grpc.call.Identity;
@@ -144,6 +146,8 @@ final class Upstream {
         /** Those that wait for the next one. */
         private final Set<Slot> toAsk = new LinkedHashSet<>();
 
+        private final Fragments fragments =
+                new Fragments(MemoryBudget.PROCESS.account().open(Charge.Kind.REQUEST));
         private long progressRound;
 
         Stream() {
@@ -166,6 +170,7 @@ final class Upstream {
                             .setRangeEnd(slot.feed.key.end())
                             .setStartRevision(slot.fromNow ? 0 : slot.feed.resumeAt)
                             .setPrevKv(true)
+                            .setFragment(true)
                             .setProgressNotify(true))
                     .build());
         }
@@ -193,6 +198,8 @@ final class Upstream {
                 progressed(response);
             } else if (slot != null) {
                 receive(slot.feed, response);
+            } else {
+                fragments.clear();
             }
             call.request(1);
         }
@@ -229,10 +236,22 @@ final class Upstream {
             } else if (response.getCanceled()) {
                 feed.fail(reasonOf(response));
             } else if (response.getEventsCount() > 0) {
-                feed.deliver(response);
+                deliver(feed, fragments.add(response));
             } else {
                 feed.resumeAt = Math.max(feed.resumeAt, reached + 1);
                 feed.progress(response);
+            }
+        }
+
+        /** As on a member, a revision that is too large counts as compacted: clients list again, and watch from there. */
+        private void deliver(Feed feed, WatchResponse whole) {
+            long tooLarge = fragments.tooLarge() ? fragments.revision() : 0;
+            if (whole.getEventsCount() > 0) {
+                feed.deliver(whole);
+            }
+            if (tooLarge > 0) {
+                fragments.clear();
+                feed.compacted(tooLarge + 1);
             }
         }
 
@@ -282,6 +301,7 @@ final class Upstream {
 
         @Override
         public void onClose(Status status, Metadata trailers) {
+            fragments.clear();
             if (!isCurrent()) {
                 return;
             }
