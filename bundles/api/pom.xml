@@ -22,11 +22,6 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <groupId>dev.quoin</groupId>
-      <artifactId>lib.grpc</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
       <scope>provided</scope>

@@ -79,8 +79,7 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
         ServerCallHandler<Q, R> service = method.getServerCallHandler();
         return method.withServerCallHandler((call, headers) -> {
             ScopedCall<Q, R> scoped = new ScopedCall<>(LoginCall.wrap(call), scope);
-            Context context = Context.current()
-                    .withValues(CallMemory.KEY, scoped.memory, CallContext.MEMORY, scoped.memory.call());
+            Context context = Context.current().withValue(CallMemory.KEY, scoped.memory);
             String refusal = scoped.ownsMemory ? scoped.memory.admit(0) : null;
             if (refusal != null) {
                 scoped.close(Status.RESOURCE_EXHAUSTED.withDescription(refusal));
@@ -114,7 +113,7 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
 
     private void start(ServerCallHandler<Q, R> service, Metadata headers) {
         try {
-            listener = service.startCall(call, headers);
+            CallContext.start(memory.call(), () -> listener = service.startCall(call, headers));
         } catch (RuntimeException | Error e) {
             failed(e);
         }

@@ -1,12 +1,11 @@
 package dev.quoin.api.endpoint;
 
 import dev.quoin.api.memory.Charge;
-import io.grpc.Context;
+import org.jspecify.annotations.Nullable;
 
 /** What the endpoint tells a gRPC service while a call starts: in an interceptor, or in {@code ServerCallHandler.startCall}. */
 public final class CallContext {
-    /** The key of {@link #memory}. */
-    public static final Context.Key<Charge> MEMORY = Context.key("quoin-memory");
+    private static final ThreadLocal<@Nullable Charge> MEMORY = new ThreadLocal<>();
 
     private CallContext() {}
 
@@ -17,5 +16,16 @@ public final class CallContext {
     public static Charge memory() {
         Charge charge = MEMORY.get();
         return charge == null ? Charge.uncounted() : charge;
+    }
+
+    /** For a transport: starts a call, during which {@link #memory} is the given charge. */
+    public static void start(Charge memory, Runnable start) {
+        Charge outer = MEMORY.get();
+        MEMORY.set(memory);
+        try {
+            start.run();
+        } finally {
+            MEMORY.set(outer);
+        }
     }
 }

@@ -1,6 +1,5 @@
 package dev.quoin.api.memory;
 
-import dev.quoin.api.server.EtcdError;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -146,7 +145,7 @@ public final class Charge implements AutoCloseable {
     /** Counts the refusal of a request for which so many more bytes did not fit, and returns what its client is told. */
     public String refusal(long more) {
         account.budget.countRefusal();
-        String text = EtcdError.TOO_MANY_REQUESTS.text();
+        String text = "etcdserver: too many requests";
         return couldHold(more)
                 ? text
                 : text + ": the request needs more than the " + (account.budget.bytesMax(this) >> 20)

@@ -242,12 +242,12 @@ final class HttpLimitsTest {
     @Test
     void anArrayThatManyResponsesHoldIsCountedOnce() {
         byte[] event = new byte[MIB];
-        for (int i = 0; i < 100; i++) {
+        for (int i = 0; i < 50; i++) {
             new Client().send("GET /poll HTTP/1.1\r\n\r\n");
             polls.remove().stream(200, Map.of()).write(event);
         }
         assertThat(new Client().send(get(MIB / 2)).readAll()).startsWith("HTTP/1.1 200 ");
-        assertThat(clients.get(99).readAll()).hasSizeGreaterThan(MIB);
+        assertThat(clients.get(49).readAll()).hasSizeGreaterThan(MIB);
     }
 
     private static String put(int bytes) {

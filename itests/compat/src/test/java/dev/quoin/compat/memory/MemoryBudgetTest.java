@@ -70,7 +70,7 @@ class MemoryBudgetTest {
             "Watch/Watch UNREAD",
             "client /v3/ (POST /v3/kv/txn) EXPANDING",
             "client /v3/ (POST /v3/kv/txn) UNFINISHED",
-            "client /v2/ (PUT /v2/keys/k?noValueOnSuccess=true) UNREAD",
+            "client /v2/ (PUT /v2/keys/k?noValueOnSuccess=true) LARGEST",
             "gRPC proxy KV/Range UNREAD");
     private static final Pattern METHOD =
             Pattern.compile("grpc_server_started_total\\{grpc_method=\"(\\w+)\",grpc_service=\"[\\w.]*\\.(\\w+)\"");

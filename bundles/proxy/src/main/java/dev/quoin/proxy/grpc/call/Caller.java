@@ -1,5 +1,6 @@
 package dev.quoin.proxy.grpc.call;
 
+import dev.quoin.api.endpoint.CallContext;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -27,7 +28,7 @@ public record Caller(Identity identity, boolean requireLeader, String apiVersion
                 Identity.of(headers),
                 Identity.first(headers, REQUIRE_LEADER).equals("true"),
                 Identity.first(headers, API_VERSION),
-                Context.current());
+                Context.current().withValue(ChargedResponses.CLIENT, CallContext.memory()));
     }
 
     /** The same caller for work that others share, which must not end with this one's call. */

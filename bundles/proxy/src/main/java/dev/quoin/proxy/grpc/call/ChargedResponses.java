@@ -1,6 +1,5 @@
 package dev.quoin.proxy.grpc.call;
 
-import dev.quoin.api.endpoint.CallContext;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
@@ -21,6 +20,9 @@ import io.grpc.Status;
  * charge ends when the response has been handed on: the endpoint then charges it until the client has read it.
  */
 public final class ChargedResponses implements ClientInterceptor {
+    /** The memory of the client's call, for which a call to the cluster is made. */
+    static final Context.Key<Charge> CLIENT = Context.key("quoin-client-memory");
+
     /** A response is there as frames and as a message, then as a message and as frames for the client. */
     private static final int COPIES = 2;
 
@@ -32,7 +34,7 @@ public final class ChargedResponses implements ClientInterceptor {
 
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-        Charge client = CallContext.MEMORY.get();
+        Charge client = CLIENT.get();
         Charge memory =
                 client == null ? budget.account().open(Charge.Kind.REQUEST) : client.sibling(Charge.Kind.REQUEST);
         Context.CancellableContext context = Context.current().withCancellation();
