@@ -21,7 +21,7 @@ final class ResponseFlow {
     private static final int MESSAGE_BYTES = 160;
 
     /** A piece is there as base64, in a buffer that grows by doubling, and as bytes. It ends with a value of any length. */
-    private static final int PIECE_COPIES = 4;
+    private static final long PIECE_COPIES = 4;
 
     private static final int PIECE_BYTES_MAX = 2 << 20;
 
