@@ -21,6 +21,7 @@ final class Pending {
     }
 
     final @Nullable InternalRaftRequest request;
+    final int bytes;
 
     /** What it may add to the replicated state, and has reserved. */
     final long reservedBytes;
@@ -32,10 +33,14 @@ final class Pending {
     /** Its entry, while it waits for its turn or for a snapshot. */
     volatile byte @Nullable [] held;
 
-    Pending(@Nullable InternalRaftRequest request, long reservedBytes, long startNanos, Completion completion) {
-
+    Pending(
+            @Nullable InternalRaftRequest request,
+            int bytes,
+            long reservedBytes,
+            long startNanos,
+            Completion completion) {
         this.request = request;
-
+        this.bytes = bytes;
         this.reservedBytes = reservedBytes;
         this.startNanos = startNanos;
         this.completion = completion;

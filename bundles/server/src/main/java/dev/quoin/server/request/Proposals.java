@@ -136,7 +136,7 @@ public final class Proposals implements Proposed {
         long reserved = admission.reserve(request, completion);
         if (reserved != Admission.REFUSED) {
             byte[] data = request.toByteArray();
-            submit(id, register(id, request, reserved, completion), data);
+            submit(id, register(id, request, data.length, reserved, completion), data);
         }
     }
 
@@ -192,7 +192,7 @@ public final class Proposals implements Proposed {
             completion.complete(failure(EtcdError.NOT_CAPABLE));
             return;
         }
-        Pending unused = register(id, request, 0, completion);
+        Pending unused = register(id, request, request.getSerializedSize(), 0, completion);
         loop.proposeAsLeader(request.toByteArray(), () -> answer(id, failure(EtcdError.NOT_LEADER)));
     }
 
@@ -212,7 +212,7 @@ public final class Proposals implements Proposed {
             return;
         }
         byte[] data = encode(builder.setID(id));
-        Pending waiting = register(id, null, reserved, completion);
+        Pending waiting = register(id, null, data.length, reserved, completion);
         if (completion instanceof V2Service.Write) {
             submit(id, waiting, data);
         } else {
@@ -275,7 +275,7 @@ public final class Proposals implements Proposed {
     /** Proposes a change of membership; its outcome has no response. */
     public void propose(LongFunction<ConfChange> change, Completion completion) {
         long id = ids.next();
-        Pending unused = register(id, null, 0, completion);
+        Pending unused = register(id, null, 0, 0, completion);
         propose(id, change.apply(id));
     }
 
@@ -351,8 +351,9 @@ public final class Proposals implements Proposed {
         }
     }
 
-    private Pending register(long id, @Nullable InternalRaftRequest request, long reserved, Completion completion) {
-        Pending waiting = new Pending(request, reserved, clock.nanos(), completion);
+    private Pending register(
+            long id, @Nullable InternalRaftRequest request, int bytes, long reserved, Completion completion) {
+        Pending waiting = new Pending(request, bytes, reserved, clock.nanos(), completion);
         pending.add(id, waiting);
         if (closed) {
             answer(id, failure(EtcdError.STOPPED));
