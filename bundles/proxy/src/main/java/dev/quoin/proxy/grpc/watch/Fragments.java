@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Makes responses of whole revisions from the fragments of one stream, so that a large catch-up is never held at once. A member
- * sends the fragments of a response one after the other.
+ * Joins the fragments of one stream. A response above a sixteenth of the memory budget is handed on in parts of whole revisions,
+ * so that a large catch-up is never held at once. A member sends the fragments of a response one after the other.
  */
 final class Fragments {
     private final Charge memory;
@@ -19,7 +19,7 @@ final class Fragments {
         this.memory = memory;
     }
 
-    /** Returns the response with the events that complete their revisions, and keeps the others. */
+    /** Returns the response with the events that are handed on now, and keeps the others. */
     WatchResponse add(WatchResponse response) {
         if (response.getWatchId() != watchId && !held.isEmpty()) {
             clear();
@@ -29,7 +29,7 @@ final class Fragments {
             return response;
         }
         held.addAll(response.getEventsList());
-        int whole = held.size();
+        int whole = response.getFragment() && heldBytes() <= memory.budget().limit() / 16 ? 0 : held.size();
         while (response.getFragment()
                 && whole > 0
                 && held.get(whole - 1).getKv().getModRevision() == revision()) {
@@ -42,8 +42,12 @@ final class Fragments {
                 .addAllEvents(complete)
                 .build();
         complete.clear();
-        memory.set(2 * held.stream().mapToLong(Event::getSerializedSize).sum());
+        memory.set(2 * heldBytes());
         return joined;
+    }
+
+    private long heldBytes() {
+        return held.stream().mapToLong(Event::getSerializedSize).sum();
     }
 
     /** The revision that is not complete. */
