@@ -13,6 +13,8 @@ import org.osgi.annotation.versioning.ProviderType;
  */
 @ProviderType
 public interface HttpResponder {
+    /** How often {@link #memory} counts a request: as it came, as its handler has parsed it, and as a log entry or a forwarded request. */
+    int REQUEST_COPIES = 3;
 
     /** Answers and ends. */
     void respond(int status, Map<String, String> headers, byte[] body);
@@ -41,7 +43,7 @@ public interface HttpResponder {
 
     /**
      * The request's part of the memory budget, which is given back when the response has been given or the client is gone. It
-     * covers three times the request's head and, unless the body comes in parts, its body. A handler adds what else it builds or
+     * covers {@link #REQUEST_COPIES} times the request's head and, unless the body comes in parts, its body. A handler adds what else it builds or
      * keeps, and answers {@link HttpHandler#refuse} where that does not fit.
      */
     default Charge memory() {

@@ -1,5 +1,7 @@
 package dev.quoin.endpoint.http;
 
+import static dev.quoin.api.endpoint.HttpResponder.REQUEST_COPIES;
+
 import dev.quoin.api.memory.Charge;
 import dev.quoin.calls.Refusals;
 import org.jspecify.annotations.Nullable;
@@ -8,9 +10,6 @@ import org.jspecify.annotations.Nullable;
 final class RequestMemory {
     /** The objects of a request in the endpoint and in its handler. */
     private static final int REQUEST_BYTES = 4 << 10;
-
-    /** A request is there as it came, as its handler has parsed it, and as a log entry or a forwarded request. */
-    private static final int COPIES = 3;
 
     /** What a part of the body costs beyond its bytes: a client may send one byte at a time. */
     private static final int PART_BYTES = 32;
@@ -46,7 +45,7 @@ final class RequestMemory {
 
     /** Charges the request and its head; false if they do not fit. */
     boolean admit(long headBytes) {
-        wanted = COPIES * headBytes;
+        wanted = REQUEST_COPIES * headBytes;
         return own.tryAdd(REQUEST_BYTES) && handler.tryAdd(wanted);
     }
 
@@ -57,7 +56,7 @@ final class RequestMemory {
      * @return false if it can never fit
      */
     boolean expect(long length, Runnable granted) {
-        wanted = COPIES * length;
+        wanted = REQUEST_COPIES * length;
         if (!handler.couldHold(wanted)) {
             return false;
         }
@@ -82,7 +81,7 @@ final class RequestMemory {
             }
             return unread.trySet(held);
         }
-        long more = Math.max(COPIES * bytes, held - PART_BYTES) - bodyCharged;
+        long more = Math.max(REQUEST_COPIES * bytes, held - PART_BYTES) - bodyCharged;
         if (more <= 0) {
             return true;
         }

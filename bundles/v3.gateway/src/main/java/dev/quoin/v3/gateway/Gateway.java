@@ -93,7 +93,7 @@ final class Gateway {
             return;
         }
         // The call charges the request itself from here on.
-        responder.memory().add(-3L * request.body().length);
+        responder.memory().add(-(long) HttpResponder.REQUEST_COPIES * request.body().length);
         HttpUpload body = begin(request, responder, target);
         body.part(request.body(), () -> {});
         body.end();
