@@ -62,6 +62,15 @@ final class WebSocketTest {
     }
 
     @Test
+    void fragmentsArriveAsOneMessage() throws Exception {
+        connect();
+        accepted.get().sendTextFragment("a".getBytes(UTF_8), true, false);
+        accepted.get().sendTextFragment("b".getBytes(UTF_8), false, false);
+        accepted.get().sendTextFragment("c".getBytes(UTF_8), false, true);
+        assertThat(next()).isEqualTo("abc");
+    }
+
+    @Test
     void theServerClosesAfterWhatItSent() throws Exception {
         connect();
         accepted.get().sendText("last".getBytes(UTF_8));

@@ -157,6 +157,16 @@ final class RaftCore implements Raft {
     }
 
     @Override
+    public void compactToSize(long index, long bytesMax) {
+        node.log.compactToSize(index, bytesMax);
+    }
+
+    @Override
+    public long logBytes() {
+        return node.log.bytes();
+    }
+
+    @Override
     public Status status() {
         return new Status(
                 node.id,

@@ -20,6 +20,14 @@ public interface WebSocket {
     /** Sends a text message, given in UTF-8; false where the caller should wait for {@link #onWritable}. */
     boolean sendText(byte[] utf8);
 
+    /**
+     * As {@link #sendText}, for a fragment of a message that is too large to hold whole. No other message may be sent until the
+     * last fragment has been.
+     */
+    default boolean sendTextFragment(byte[] utf8, boolean first, boolean last) {
+        throw new UnsupportedOperationException("this endpoint sends no fragments");
+    }
+
     /** Sends a binary message; false where the caller should wait for {@link #onWritable}. */
     boolean sendBinary(byte[] bytes);
 

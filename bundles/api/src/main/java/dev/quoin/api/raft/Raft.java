@@ -138,6 +138,21 @@ public interface Raft {
      */
     void compact(long index);
 
+    /**
+     * Forgets the oldest entries, as {@link #compact} does, but only until {@link #logBytes()} is at most {@code bytesMax}. By
+     * default it forgets all up to the index.
+     *
+     * @param index the last entry that may go; at most {@link #applied()}
+     */
+    default void compactToSize(long index, long bytesMax) {
+        compact(index);
+    }
+
+    /** The length of the data of all entries in memory; 0 if that is not known. */
+    default long logBytes() {
+        return 0;
+    }
+
     /** A copy of the state, with each member's progress on a leader. */
     Status status();
 

@@ -43,6 +43,7 @@ final class WebSocketSession implements WebSocket {
     private static final Logger LOG = LoggerFactory.getLogger(WebSocketSession.class);
     private static final String ACCEPT_SUFFIX = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
     private static final int FINAL = 0x80;
+    private static final int CONTINUATION = 0;
     private static final int TEXT = 1;
     private static final int BINARY = 2;
     private static final int CLOSE = 8;
@@ -182,12 +183,17 @@ final class WebSocketSession implements WebSocket {
 
     @Override
     public boolean sendText(byte[] utf8) {
-        return send(TEXT, utf8);
+        return send(FINAL | TEXT, utf8);
+    }
+
+    @Override
+    public boolean sendTextFragment(byte[] utf8, boolean first, boolean last) {
+        return send((last ? FINAL : 0) | (first ? TEXT : CONTINUATION), utf8);
     }
 
     @Override
     public boolean sendBinary(byte[] bytes) {
-        return send(BINARY, bytes);
+        return send(FINAL | BINARY, bytes);
     }
 
     @Override
@@ -207,7 +213,7 @@ final class WebSocketSession implements WebSocket {
 
     private void close(WebSocketCloseStatus status) {
         if (closeSent.compareAndSet(false, true)) {
-            out.add(encode(CLOSE, new byte[] {(byte) (status.code() >> 8), (byte) status.code()}), true);
+            out.add(encode(FINAL | CLOSE, new byte[] {(byte) (status.code() >> 8), (byte) status.code()}), true);
         }
     }
 
@@ -217,7 +223,7 @@ final class WebSocketSession implements WebSocket {
             unansweredPing = null;
             if (!closeSent.get()) {
                 pongUnsent = true;
-                out.add(encode(PONG, payload), this::pongSent);
+                out.add(encode(FINAL | PONG, payload), this::pongSent);
             }
         }
     }
@@ -269,13 +275,13 @@ final class WebSocketSession implements WebSocket {
         });
     }
 
-    private boolean send(int opcode, byte[] payload) {
-        return !closeSent.get() && out.add(encode(opcode, payload), false);
+    private boolean send(int firstByte, byte[] payload) {
+        return !closeSent.get() && out.add(encode(firstByte, payload), false);
     }
 
     /** Section 5.2; a server's frames are not masked. */
-    private static ByteBuf encode(int opcode, byte[] payload) {
-        ByteBuf header = Unpooled.wrappedBuffer(new byte[10]).clear().writeByte(FINAL | opcode);
+    private static ByteBuf encode(int firstByte, byte[] payload) {
+        ByteBuf header = Unpooled.wrappedBuffer(new byte[10]).clear().writeByte(firstByte);
         if (payload.length < 126) {
             header.writeByte(payload.length);
         } else if (payload.length <= 0xffff) {

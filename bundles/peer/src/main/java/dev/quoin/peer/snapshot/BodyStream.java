@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class BodyStream extends InputStream {
     /** More than comes in while some megabytes of it are synced, so that the sender need not wait for the disk each time. */
-    private static final int WAITING_BYTES_MAX = 16 << 20;
+    private static final long WAITING_BYTES_MAX =
+            Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32);
 
-    private static final int WAITING_BYTES_LOW = 8 << 20;
+    private static final long WAITING_BYTES_LOW = WAITING_BYTES_MAX / 2;
 
     private final Queue<ByteBuffer> waiting = new ArrayDeque<>();
     private long waitingBytes;

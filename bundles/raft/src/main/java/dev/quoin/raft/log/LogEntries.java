@@ -14,6 +14,7 @@ final class LogEntries {
     private final List<Slab> packed = new ArrayList<>();
     private final EntryRing recent;
     private long first;
+    private long bytes;
 
     LogEntries(long firstIndex) {
         first = firstIndex;
@@ -42,8 +43,22 @@ final class LogEntries {
         return isPacked(index) ? slab(index).size(index) : recent.get(index).size();
     }
 
+    /** The length of all entries' data. */
+    long bytes() {
+        return bytes;
+    }
+
+    private long bytes(long from, long to) {
+        long sum = 0;
+        for (long index = from; index < to; index++) {
+            sum += size(index);
+        }
+        return sum;
+    }
+
     void append(Entry entry) {
         recent.append(entry);
+        bytes += entry.size();
     }
 
     /** Packs the entries up to and including an index. Only those after it may be removed by {@link #truncateFrom}. */
@@ -62,11 +77,13 @@ final class LogEntries {
     /** Removes the entries from an index on. */
     void truncateFrom(long index) {
         Invariant.check(!isPacked(index), "truncation of applied entries", index, recent.first());
+        bytes -= bytes(index, last() + 1);
         recent.truncateFrom(index);
     }
 
     /** Removes the entries up to and including an index. */
     void dropTo(long index) {
+        bytes -= bytes(first, index + 1);
         packTo(index);
         int gone = 0;
         while (gone < packed.size() && packed.get(gone).last() <= index) {
@@ -78,6 +95,7 @@ final class LogEntries {
 
     /** Removes all entries; the next one has the given index. */
     void restartAt(long index) {
+        bytes = 0;
         packed.clear();
         recent.restartAt(index);
         first = index;

@@ -185,6 +185,21 @@ public final class RaftLog {
         held.dropTo(index);
     }
 
+    /** Compacts the least that leaves at most so many bytes, and not beyond an index. */
+    public void compactToSize(long index, long bytesMax) {
+        long last = held.first() - 1;
+        long left = held.bytes();
+        while (left > bytesMax && last < index) {
+            left -= held.size(++last);
+        }
+        compact(last);
+    }
+
+    /** The length of all entries' data. */
+    public long bytes() {
+        return held.bytes();
+    }
+
     /** The entries in [from, to). */
     public List<Entry> entries(long from, long to) {
         if (from < held.first() || to > held.last() + 1 || from > to) {

@@ -9,7 +9,7 @@ final class Slab {
 
     private static final int BYTES_MIN = 4 << 10;
 
-    /** Some hundred entries. One that is longer has a slab of its own. */
+    /** Some hundred entries. One that is longer has a slab of its own, which shares its array. */
     private static final int BYTES_MAX = 256 << 10;
 
     private static final int ENDS_MIN = 16;
@@ -26,8 +26,13 @@ final class Slab {
         type = entry.type();
         term = entry.term();
         first = entry.index();
-        bytes = new byte[Math.max(BYTES_MIN, entry.size())];
-        put(entry.data());
+        if (entry.size() > BYTES_MAX) {
+            bytes = entry.data();
+            ends[count++] = bytes.length;
+        } else {
+            bytes = new byte[Math.max(BYTES_MIN, entry.size())];
+            put(entry.data());
+        }
     }
 
     long first() {
@@ -66,7 +71,8 @@ final class Slab {
 
     Entry get(long index) {
         int position = (int) (index - first);
-        return new Entry(type, term, index, Arrays.copyOfRange(bytes, end(position), ends[position]));
+        byte[] data = bytes.length > BYTES_MAX ? bytes : Arrays.copyOfRange(bytes, end(position), ends[position]);
+        return new Entry(type, term, index, data);
     }
 
     /** The length of an entry's data. */

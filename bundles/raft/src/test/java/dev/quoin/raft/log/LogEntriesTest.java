@@ -33,6 +33,8 @@ class LogEntriesTest {
                 compareOne(random.nextInt(list.size()));
             }
             if (step % 50 == 0) {
+                assertThat(entries.bytes())
+                        .isEqualTo(list.stream().mapToLong(Entry::size).sum());
                 int from = random.nextInt(list.size() + 1);
                 assertThat(entries.copy(first + from, first + list.size()))
                         .containsExactlyElementsOf(list.subList(from, list.size()));

@@ -12,6 +12,7 @@ import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.raft.SnapshotMetadata;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class RaftLogTest {
@@ -24,6 +25,28 @@ class RaftLogTest {
         assertThat(log.findConflictByTerm(5, 4)).isEqualTo(2);
         assertThat(log.findConflictByTerm(100, 5)).isEqualTo(5);
         assertThat(log.findConflictByTerm(5, 1)).isZero();
+    }
+
+    @Test
+    void compactsToASizeButNotBeyondAnIndex() {
+        RaftLog log = log();
+        log.maybeAppend(
+                0,
+                0,
+                LongStream.rangeClosed(1, 10)
+                        .mapToObj(index -> new Entry(EntryType.NORMAL, 1, index, new byte[100]))
+                        .toList());
+        written(log);
+        log.commitTo(10);
+        log.handedOut(10);
+        log.persisted(10);
+
+        log.compactToSize(8, 1_000);
+        assertThat(log.firstIndex()).isOne();
+        log.compactToSize(8, 650);
+        assertThat(log.firstIndex()).isEqualTo(5);
+        log.compactToSize(8, 0);
+        assertThat(log.bytes()).isEqualTo(200);
     }
 
     @Test

@@ -13,9 +13,14 @@ public record LevelSettings(MemberOptions options, CompatibilityLevel level) {
     private static final int TICKS_TO_HAND_OVER = 2;
     private static final long MILLIS_PER_SECOND = 1_000;
 
+    /** For each follower. Entries for one that lags are copies, which wait on the heap for its connection. */
+    private static final long INFLIGHT_BYTES_MAX =
+            Math.max(1 << 20, Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 32));
+
     public RaftConfig raft(long memberId, RandomGenerator random) {
         return RaftConfig.builder(memberId, random)
                 .ticks(options.raft().electionTicks(), 1)
+                .maxInflightBytes(INFLIGHT_BYTES_MAX)
                 .preVote(options.raft().preVote().orElse(level.atLeast(CompatibilityLevel.V3_5)))
                 .build();
     }

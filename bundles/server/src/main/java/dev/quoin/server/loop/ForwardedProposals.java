@@ -13,7 +13,7 @@ import java.util.Queue;
 /**
  * Proposals that other members handed to this one, which led when they did. Raft drops those that come while leadership is
  * handed over, silently, and their clients would wait for them until their time is over. Here they are kept for a moment and
- * proposed again, most often to the next leader. Raft's lane.
+ * proposed again, most often to the next leader. Large ones also wait while the log is too large for the heap. Raft's lane.
  */
 final class ForwardedProposals {
 
@@ -34,12 +34,17 @@ final class ForwardedProposals {
     }
 
     private final Raft raft;
+    private final LogBacklog backlog;
     private final Queue<Held> held = new ArrayDeque<>();
     private long heldBytes;
     private long ticks;
 
-    ForwardedProposals(Raft raft) {
+    /** The last tick in which one was let into a log that was too large. */
+    private long excessTick = -1;
+
+    ForwardedProposals(Raft raft, LogBacklog backlog) {
         this.raft = raft;
+        this.backlog = backlog;
     }
 
     /** Takes another member's message, whatever it is. */
@@ -77,7 +82,20 @@ final class ForwardedProposals {
         heldBytes -= held.remove().bytes();
     }
 
+    /** Only an applied entry begins the snapshot that makes room, so one passes in each tick until that has begun. */
+    private boolean hasRoom(Held one) {
+        if (one.bytes() <= LogBacklog.SMALL_ENTRY_BYTES || raft.logBytes() <= backlog.bytesMax()) {
+            return true;
+        }
+        boolean passes = !backlog.saving() && excessTick < ticks;
+        excessTick = ticks;
+        return passes;
+    }
+
     private boolean proposed(Held one) {
+        if (!hasRoom(one)) {
+            return false;
+        }
         try {
             raft.propose(one.data);
             return true;

@@ -11,6 +11,10 @@ public final class LogBacklog {
     /** Entries up to this size, such as deletes and a starting member's own, need not wait for room. */
     public static final int SMALL_ENTRY_BYTES = 1 << 10;
 
+    /** A snapshot is due after so much log, and so much stays in memory after one, for followers that lag. */
+    public static final long INTERVAL_BYTES =
+            Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
+
     private final LongSupplier logBytes;
     private final long bytesMax;
     private volatile long logBytesAtSaved;
@@ -21,6 +25,11 @@ public final class LogBacklog {
     LogBacklog(LongSupplier logBytes, long heapBytes) {
         this.logBytes = logBytes;
         this.bytesMax = heapBytes / 6;
+    }
+
+    /** What the log may take of the heap, with the entries before the last snapshot. */
+    long bytesMax() {
+        return bytesMax;
     }
 
     /** Counts the entries that the member read at its start. Before the lanes start. */

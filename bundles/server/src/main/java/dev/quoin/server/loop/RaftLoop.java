@@ -51,6 +51,9 @@ public final class RaftLoop {
     private boolean electsAlone;
     private boolean broken;
 
+    /** The index of the last snapshot that this member saved. */
+    private long savedIndex;
+
     public RaftLoop(
             Raft raft, long id, LogWriter logWriter, ApplyLoop applyLoop, Transport transport, MemberExecutors lanes) {
         this.raft = raft;
@@ -60,7 +63,7 @@ public final class RaftLoop {
         this.transport = transport;
         this.lane = lanes.lane("quoin-raft", this::work);
         this.inbox = new MessageInbox(lane);
-        this.forwarded = new ForwardedProposals(raft);
+        this.forwarded = new ForwardedProposals(raft, logWriter.backlog());
         this.stall = logWriter.stall();
         this.stepDown = new StepDown(stall.clock());
         this.departedLeader = new DepartedLeader(id);
@@ -211,6 +214,11 @@ public final class RaftLoop {
         lane.submit(() -> raft.compact(Math.min(index, raft.applied())));
     }
 
+    /** A snapshot is durable: the entries up to it may go whenever the log is too large. */
+    public void snapshotSaved(long index) {
+        lane.submit(() -> savedIndex = Math.min(index, raft.applied()));
+    }
+
     /** Runs a question on Raft's thread. */
     public void inspect(Consumer<Raft> question) {
         lane.submit(() -> question.accept(raft));
@@ -269,6 +277,9 @@ public final class RaftLoop {
 
     /** Takes Readies until one has to wait for the log's lane or nothing is left to do. */
     private void work() {
+        if (raft.logBytes() > backlog().bytesMax()) {
+            raft.compactToSize(savedIndex, backlog().bytesMax());
+        }
         while (!broken && !outstanding && raft.hasReady()) {
             handle(raft.ready());
         }

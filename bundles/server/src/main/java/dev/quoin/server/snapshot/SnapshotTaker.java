@@ -64,7 +64,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     private final BooleanSupplier keepsLog;
     private final MemberExecutors.Pool worker;
     private final MemberExecutors.Timer timer;
-    private final LogWindow window;
+
     private final CheckpointRule checkpointRule;
     private long snapshotIndex;
 
@@ -117,7 +117,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         this.failed = failed;
         this.checkpointRule = new CheckpointRule(
                 store, log::bytesWritten, CheckpointRule.bytesOfOlderSegments(parts.disk(), settings.directory()));
-        this.window = new LogWindow(settings.catchUpEntries());
+
         this.worker = parts.lanes().pool("quoin-snapshot", 1, WAITING_MAX);
         this.timer = parts.lanes().timer("quoin-checkpoint");
     }
@@ -173,7 +173,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     private boolean due(long index) {
         return (cutRequested && index > snapshotIndex)
                 || index - snapshotIndex > settings.snapshotCount()
-                || (index > snapshotIndex && backlog.sinceBegun() > LogWindow.BYTES_MAX);
+                || (index > snapshotIndex && backlog.sinceBegun() > LogBacklog.INTERVAL_BYTES);
     }
 
     private void began(long index) {
@@ -370,9 +370,11 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         latest = new Snapshot(snapshot, NO_TREE);
         backlog.saved();
         LOG.atInfo().addKeyValue("snapshot-index", snapshot.index()).log("saved snapshot");
-        long unneeded = window.advance(snapshot.index(), log.bytesWritten(), keepsLog.getAsBoolean());
-        if (unneeded > 0) {
-            loop.compact(unneeded);
+        loop.snapshotSaved(snapshot.index());
+        if (!keepsLog.getAsBoolean()) {
+            loop.compact(snapshot.index() - settings.catchUpEntries());
+            loop.inspect(
+                    raft -> raft.compactToSize(Math.min(snapshot.index(), raft.applied()), LogBacklog.INTERVAL_BYTES));
         }
         if (pinned != null) {
             saveCheckpoint(snapshot.index(), pinned);

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 class ForwardedProposalsTest {
 
     private final ScriptedRaft raft = new ScriptedRaft();
-    private final ForwardedProposals forwarded = new ForwardedProposals(raft);
+    private final LogBacklog backlog = new LogBacklog(() -> 0, 6_000);
+    private final ForwardedProposals forwarded = new ForwardedProposals(raft, backlog);
 
     @Test
     void whatComesDuringAHandOverIsProposedAfterItInOrder() {
@@ -51,6 +52,22 @@ class ForwardedProposalsTest {
         raft.dropping = false;
         forwarded.again();
         assertThat(proposed()).isEmpty();
+    }
+
+    @Test
+    void largeOnesWaitWhileTheLogIsTooLargeButForOneThatBeginsTheSnapshot() {
+        String large = "l".repeat(LogBacklog.SMALL_ENTRY_BYTES + 1);
+        raft.logBytes = backlog.bytesMax() + 1;
+        forwarded.step(proposal(large));
+        forwarded.step(proposal(large));
+        forwarded.step(proposal("small"));
+        assertThat(proposed()).containsExactly(large, "small");
+        backlog.saving(true);
+        forwarded.tick();
+        assertThat(proposed()).hasSize(2);
+        raft.logBytes = 0;
+        forwarded.tick();
+        assertThat(proposed()).containsExactly(large, "small", large);
     }
 
     @Test

@@ -10,11 +10,6 @@ interface Output {
      */
     boolean write(byte[] piece, boolean last);
 
-    /** How many times its encoded size a response takes while it is written. */
-    default int copies() {
-        return 1;
-    }
-
     /** Runs a task once when the client takes more, or is gone. */
     void onWritable(Runnable task);
 

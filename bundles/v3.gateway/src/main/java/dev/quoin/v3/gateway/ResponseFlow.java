@@ -50,9 +50,7 @@ final class ResponseFlow {
             return Status.OK;
         }
         int size = response.getSerializedSize();
-        long bytes = (long) output.copies() * size
-                + PIECE_COPIES * Math.min(size, PIECE_BYTES_MAX)
-                + MESSAGE_BYTES * listedMessages(response);
+        long bytes = size + PIECE_COPIES * Math.min(size, PIECE_BYTES_MAX) + MESSAGE_BYTES * listedMessages(response);
         // The member charges a watch's response for us, and sends it only when there is room.
         if (!(response instanceof WatchResponse) && !charge(bytes)) {
             String dropped = stream || response instanceof RangeResponse

@@ -1,7 +1,6 @@
 package dev.quoin.v3.gateway;
 
 import dev.quoin.api.endpoint.WebSocket;
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class WebSocketOutput implements Output {
 
     private @Nullable WebSocket socket;
-    private @Nullable ByteArrayOutputStream pieces;
+    private boolean withinMessage;
 
     /** Must be called before anything is written. */
     void attach(WebSocket upgraded) {
@@ -19,19 +18,9 @@ final class WebSocketOutput implements Output {
 
     @Override
     public boolean write(byte[] piece, boolean last) {
-        if (last && pieces == null) {
-            return socket().sendText(piece);
-        }
-        ByteArrayOutputStream message = pieces == null ? new ByteArrayOutputStream() : pieces;
-        message.writeBytes(piece);
-        pieces = last ? null : message;
-        return !last || socket().sendText(message.toByteArray());
-    }
-
-    /** A message is sent whole, so its text is gathered in a buffer that grows by doubling. */
-    @Override
-    public int copies() {
-        return 4;
+        boolean first = !withinMessage;
+        withinMessage = !last;
+        return first && last ? socket().sendText(piece) : socket().sendTextFragment(piece, first, last);
     }
 
     @Override
@@ -46,7 +35,9 @@ final class WebSocketOutput implements Output {
 
     @Override
     public void fail(int httpStatus, String json) {
-        socket().sendText(json.getBytes(StandardCharsets.UTF_8));
+        if (!withinMessage) {
+            socket().sendText(json.getBytes(StandardCharsets.UTF_8));
+        }
         socket().close();
     }
 

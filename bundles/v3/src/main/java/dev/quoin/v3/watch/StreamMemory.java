@@ -16,10 +16,10 @@ final class StreamMemory {
     /** A watcher in the stream and in the store's index. Its keys come on top. */
     private static final int WATCHER_BYTES = 400;
 
-    /** A caller in this process gets a copy of its own, and the JSON gateway makes text of that. */
-    private static final int IN_PROCESS_COPIES = 7;
+    /** The JSON gateway makes text of this much of a response at a time, which takes four times as much. */
+    private static final long PRINTED_BYTES_MAX = 2 << 20;
 
-    private final int copies;
+    private final boolean inProcess;
     private final EventLoop loop;
     private final PendingBatches pending;
     private final Charge events;
@@ -27,7 +27,7 @@ final class StreamMemory {
     private volatile long unwritten;
 
     StreamMemory(Charge call, EventLoop loop, PendingBatches pending, boolean inProcess) {
-        this.copies = inProcess ? IN_PROCESS_COPIES : 1;
+        this.inProcess = inProcess;
         this.loop = loop;
         this.pending = pending;
         this.events = call.child(Charge.Kind.REQUEST);
@@ -56,7 +56,9 @@ final class StreamMemory {
     /** Counts what waits now. A stream that keeps up with small batches holds nothing. Any thread. */
     synchronized void count() {
         long bytes = pending.bytes() + unwritten;
-        long counted = bytes <= SMALL_BYTES_MAX ? 0 : copies * bytes;
+        // A caller in this process gets a copy of its own.
+        long held = inProcess ? 2 * bytes + 4 * Math.min(bytes, PRINTED_BYTES_MAX) : bytes;
+        long counted = bytes <= SMALL_BYTES_MAX ? 0 : held;
         if (counted != events.bytes()) {
             events.set(counted);
         }

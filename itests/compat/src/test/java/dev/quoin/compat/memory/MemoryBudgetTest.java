@@ -20,6 +20,7 @@ import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.LeaseGrpc;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -58,7 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Every door of a member and of each proxy under each {@link Load}, in a container of 512 MiB. Without {@code -Dfull}, a sample. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MemoryBudgetTest {
-    private static final Map<String, String> SIZES = Map.of("QUOIN_HEAP", "229m", "QUOIN_DIRECT", "85m");
+    static final Map<String, String> SIZES = Map.of("QUOIN_HEAP", "229m", "QUOIN_DIRECT", "85m");
     private static final String PROXY_SIZES = "-Xmx229m -XX:MaxDirectMemorySize=85m -Dquoin.direct-mib=85";
     private static final Duration PATIENCE = Duration.ofMinutes(Seeds.full() ? 5 : 2);
     private static final int BIG_KEYS = 8;
@@ -226,6 +227,40 @@ class MemoryBudgetTest {
                 .allSatisfy(length -> assertThat(length)
                         .succeedsWithin(PATIENCE, InstanceOfAssertFactories.INTEGER)
                         .isGreaterThan(Door.BIG_BYTES));
+    }
+
+    @Test
+    @Order(5)
+    void oneGatewayWatcherOfALargeRevisionLeavesRoomForOthers() throws Exception {
+        ByteString value = ByteString.copyFrom(new byte[Door.BIG_BYTES]);
+        String create = "{\"create_request\":{\"key\":\"ZC8=\",\"range_end\":\"ZDA=\",\"prev_kv\":true}}";
+        HttpRequest watch = HttpRequest.newBuilder(URI.create(member.endpoint() + "/v3/watch"))
+                .POST(HttpRequest.BodyPublishers.ofString(create))
+                .build();
+        try (Client client = new Client(member)) {
+            for (int i = 0; i < 10; i++) {
+                client.keyValues()
+                        .put(PutRequest.newBuilder()
+                                .setKey(bytes("d/" + i))
+                                .setValue(value)
+                                .build());
+            }
+            try (InputStream events =
+                    HTTP.send(watch, HttpResponse.BodyHandlers.ofInputStream()).body()) {
+                client.keyValues()
+                        .deleteRange(DeleteRangeRequest.newBuilder()
+                                .setKey(bytes("d/"))
+                                .setRangeEnd(bytes("d0"))
+                                .build());
+                assertThat(events.readNBytes(10_000)).hasSize(10_000);
+                assertThat(client.keyValues()
+                                .put(PutRequest.newBuilder()
+                                        .setKey(bytes("other"))
+                                        .build())
+                                .hasHeader())
+                        .isTrue();
+            }
+        }
     }
 
     /** Only with authentication on do logins wait for bcrypt. */
