@@ -18,6 +18,9 @@ public final class Charge implements AutoCloseable {
         PEER
     }
 
+    /** Follows a {@link #refusal} where it is the response that did not fit. */
+    public static final String RESPONSE_DROPPED = ": the response was dropped; a write may have taken effect";
+
     private static final MemoryBudget UNLIMITED = new MemoryBudget(Long.MAX_VALUE / 8);
 
     final Account account;

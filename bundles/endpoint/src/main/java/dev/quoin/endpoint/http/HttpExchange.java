@@ -201,8 +201,7 @@ final class HttpExchange implements HttpResponder {
         // Only now, so that waiting requests do not take the response's place.
         out.onLoop(memory::answered);
         if (!taken) {
-            String refusal = Refusals.reason(memory.handler(), 0)
-                    + ": the response was dropped; a write may have taken effect\n";
+            String refusal = Refusals.reason(memory.handler(), 0) + Charge.RESPONSE_DROPPED + "\n";
             send(head(429, ERROR_HEADERS), refusal.getBytes(StandardCharsets.UTF_8));
         }
     }

@@ -12,6 +12,8 @@ final class Json {
     private static final int ELEMENTS_MAX = 1000;
     /** Lists within lists go no deeper; one that holds itself would never end. */
     private static final int DEPTH_MAX = 4;
+    /** A longer value is cut: a client can choose a name or a key of a megabyte. */
+    private static final int CHARS_MAX = 16 << 10;
 
     private Json() {}
 
@@ -36,7 +38,8 @@ final class Json {
     /** The text of a value that is not a list; durations in Go's form. */
     static String plain(Object value) {
         try {
-            return value instanceof Duration duration ? GoDurations.text(duration) : String.valueOf(value);
+            String text = value instanceof Duration duration ? GoDurations.text(duration) : String.valueOf(value);
+ return text.length() > CHARS_MAX ? text.substring(0, CHARS_MAX) + "... (" + text.length() + " characters)" : text;
         } catch (RuntimeException e) {
             // Whoever logs is not to fail because a value cannot say what it is.
             return value.getClass().getName();

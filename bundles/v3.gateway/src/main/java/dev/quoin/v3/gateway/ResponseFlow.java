@@ -53,9 +53,7 @@ final class ResponseFlow {
         long bytes = size + PIECE_COPIES * Math.min(size, PIECE_BYTES_MAX) + MESSAGE_BYTES * listedMessages(response);
         // The member charges a watch's response for us, and sends it only when there is room.
         if (!(response instanceof WatchResponse) && !charge(bytes)) {
-            String dropped = stream || response instanceof RangeResponse
-                    ? ""
-                    : ": the response was dropped; a write may have taken effect";
+            String dropped = stream || response instanceof RangeResponse ? "" : Charge.RESPONSE_DROPPED;
             return Status.RESOURCE_EXHAUSTED.withDescription(memory.refusal(bytes) + dropped);
         }
         busy = true;

@@ -169,12 +169,12 @@ abstract class ResponseCall<Q, R> extends ServerCall.Listener<Q> {
         return call.isReady();
     }
 
-    /** Sends the response in pieces, and ends the call after the last. */
-    final <T> void flow(Pieces<T> pieces, PieceFlow.Sink<T> sink) {
+    /** Returns the flow that sends the response in pieces, and ends the call after the last. The caller begins it. */
+    final <T> PieceFlow<T> flow(Pieces<T> pieces, PieceFlow.Sink<T> sink) {
         PieceFlow<T> begun = new PieceFlow<>(pieces, sink, this);
         flow = begun;
         call.setOnReadyThreshold(PieceFlow.READY_BYTES);
-        begun.next();
+        return begun;
     }
 
     /** Runs a step of this call. Where it throws, this call ends and no other. */

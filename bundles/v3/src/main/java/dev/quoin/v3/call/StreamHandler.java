@@ -46,7 +46,7 @@ final class StreamHandler<Q, R extends MessageLite> implements ServerCallHandler
                 if (ended()) {
                     pieces.close();
                 } else {
-                    flow(pieces, this);
+                    flow(pieces, this).next();
                 }
             }));
         }

@@ -7,11 +7,13 @@ import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.Reply;
+import dev.quoin.rpc.etcdserverpb.DeleteRangeResponse;
+import dev.quoin.rpc.etcdserverpb.PutResponse;
+import dev.quoin.rpc.etcdserverpb.TxnResponse;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Answers calls of one request and one response. */
@@ -94,11 +96,11 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
             }
             if (response instanceof MessageLite message && message.getSerializedSize() > UNCOUNTED_BYTES_MAX) {
                 int bytes = message.getSerializedSize();
-                if (bytes > wholeBytesMax() && MessageWriter.supported(call)) {
-                    sendLarge(message);
+                Charge memory = responseMemory();
+                if (MessageWriter.supported(call) && (bytes > wholeBytesMax() || !memory.trySet(bytes))) {
+                    sendInParts(message);
                     return;
                 }
-                Charge memory = responseMemory();
                 memory.set(bytes);
                 // The endpoint charges it when the transport's queue is flushed.
                 loop.later(memory::close);
@@ -108,12 +110,22 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
             end(Status.OK);
         }
 
-        /** A list of leases or of a lease's keys, say, which the member has built without asking for memory. */
-        private void sendLarge(MessageLite message) {
-            if (responseMemory().hasRoom()) {
-                send(message.getSerializedSize(), new OnePiece(message));
+        /**
+         * For what the member has built without asking for memory: a list of leases, a role, a previous value. The outcome of a
+         * write cannot be asked for again, so it is given up only when the budget is overdrawn.
+         */
+        private void sendInParts(MessageLite message) {
+            Charge memory = responseMemory();
+            boolean mayWrite = message instanceof PutResponse
+                    || message instanceof DeleteRangeResponse
+                    || message instanceof TxnResponse;
+            if (memory.hasRoom() || (mayWrite && !memory.isOverdrawn())) {
+                int bytes = message.getSerializedSize();
+                memory.set(bytes);
+                flow(new NoMorePieces(), sink(bytes)).done(message.toByteString());
             } else {
-                end(noMemory());
+                Status refusal = noMemory();
+                end(mayWrite ? refusal.withDescription(refusal.getDescription() + Charge.RESPONSE_DROPPED) : refusal);
             }
         }
 
@@ -122,7 +134,11 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
                 pieces.close();
                 return;
             }
-            flow(pieces, new PieceFlow.Sink<>() {
+            flow(pieces, sink(bytes)).next();
+        }
+
+        private PieceFlow.Sink<ByteString> sink(int bytes) {
+            return new PieceFlow.Sink<>() {
                 /** Null before the first piece: a call that gets no turn is refused before its message has begun. */
                 private @Nullable MessageWriter writer;
 
@@ -140,7 +156,7 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
                 public boolean write() {
                     return writer == null || writer.write();
                 }
-            });
+            };
         }
 
         private void logged(@Nullable R response) {
@@ -150,23 +166,15 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
         }
     }
 
-    private static final class OnePiece implements Pieces<ByteString> {
-        private @Nullable MessageLite message;
-
-        OnePiece(MessageLite message) {
-            this.message = message;
-        }
-
+    private static final class NoMorePieces implements Pieces<ByteString> {
         @Override
         public void next(Reply<ByteString> piece) {
-            ByteString bytes = Objects.requireNonNull(message).toByteString();
-            message = null;
-            piece.done(bytes);
+            throw new IllegalStateException("the response is complete");
         }
 
         @Override
         public boolean finished() {
-            return message == null;
+            return true;
         }
 
         @Override

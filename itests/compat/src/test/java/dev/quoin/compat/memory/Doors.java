@@ -5,7 +5,7 @@ import dev.quoin.compat.memory.Door.Http;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The table. The member has the v3 keys {@code /big/0} and on, and the v2 key {@code /big}, of a megabyte each. No lease has the ID 7. */
+/** The table. The member has the v3 keys {@code /big/0} and on, the v2 key {@code /big} and the role {@code big}, of a megabyte each. No lease has the ID 7. */
 final class Doors {
     private static final String BIG_KEYS = "key: '/big/' range_end: '/big0'";
     private static final String BIG_KEYS_JSON = "\"key\":\"L2JpZy8=\",\"range_end\":\"L2JpZzA=\"";
@@ -52,7 +52,7 @@ final class Doors {
                     new Grpc("Auth/UserGrantRole", "user: 'u' role: 'BIG'"),
                     new Grpc("Auth/UserRevokeRole", "name: 'u' role: 'BIG'"),
                     new Grpc("Auth/RoleAdd", "name: 'BIG'"),
-                    new Grpc("Auth/RoleGet", "role: 'BIG'"),
+                    new Grpc("Auth/RoleGet", "role: 'big'"),
                     new Grpc("Auth/RoleList", ""),
                     new Grpc("Auth/RoleDelete", "role: 'BIG'"),
                     new Grpc("Auth/RoleGrantPermission", "name: 'r' perm { key: 'BIG' }"),

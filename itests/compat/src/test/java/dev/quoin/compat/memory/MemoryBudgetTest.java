@@ -69,6 +69,7 @@ class MemoryBudgetTest {
             "KV/Put UNFINISHED",
             "KV/Range UNREAD",
             "Watch/Watch UNREAD",
+            "Auth/RoleGet UNREAD",
             "client /v3/ (POST /v3/kv/txn) EXPANDING",
             "client /v3/ (POST /v3/kv/txn) UNFINISHED",
             "client /v2/ (PUT /v2/keys/k?noValueOnSuccess=true) LARGEST",
@@ -121,6 +122,13 @@ class MemoryBudgetTest {
         assertThat(http("PUT", member.endpoint() + "/v2/keys/big", "value=" + "x".repeat(1_000_000))
                         .statusCode())
                 .isEqualTo(201);
+        assertThat(http("POST", member.endpoint() + "/v3/auth/role/add", "{\"name\":\"big\"}")
+                        .statusCode())
+                .isEqualTo(200);
+        String grant = "{\"name\":\"big\",\"perm\":{\"key\":\"" + "a2tr".repeat(350_000) + "\"}}";
+        assertThat(http("POST", member.endpoint() + "/v3/auth/role/grant", grant)
+                        .statusCode())
+                .isEqualTo(200);
     }
 
     @AfterAll

@@ -92,8 +92,7 @@ public final class ChargedResponses implements ClientInterceptor {
                 return Status.UNAVAILABLE.withDescription(reason);
             }
             boolean mayWrite = !isRange() && method.getType().serverSendsOneMessage();
-            return Status.RESOURCE_EXHAUSTED.withDescription(
-                    mayWrite ? reason + ": the response was dropped; a write may have taken effect" : reason);
+            return Status.RESOURCE_EXHAUSTED.withDescription(mayWrite ? reason + Charge.RESPONSE_DROPPED : reason);
         }
 
         private boolean isRange() {
