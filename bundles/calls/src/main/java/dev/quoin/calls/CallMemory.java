@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What one gRPC call holds of the memory budget. The transport charges each message when its length is known; the call corrects
- * that to the size of its decoded form. Confined to the call's event loop.
+ * that to the size of its decoded form. Confined to the call's event loop, but for {@link #sending}.
  */
 public final class CallMemory implements AutoCloseable {
     /** On a connection of the endpoint: gives the memory of the call that is being created. */
@@ -34,6 +34,9 @@ public final class CallMemory implements AutoCloseable {
 
     /** What was charged for each message that has arrived and is not decoded yet. */
     private final Queue<Long> undecoded = new ArrayDeque<>(2);
+
+    /** For responses on their way to the event loop. Most calls need none. */
+    private volatile @Nullable Charge queued;
 
     public CallMemory(Account account, CallKind kind) {
         this.kind = kind;
@@ -96,6 +99,24 @@ public final class CallMemory implements AutoCloseable {
     void taken(long bytes) {
         if (!kind.oneRequest()) {
             messages.add(-bytes);
+        }
+    }
+
+    /** A response is about to be copied into the transport's buffers. The service's thread. */
+    void sending(int bytes) {
+        Charge open = queued;
+        if (open == null) {
+            open = call.child(Charge.Kind.REQUEST);
+            queued = open;
+        }
+        open.add(bytes);
+    }
+
+    /** The transport has begun to count what the service has sent. */
+    public void sent() {
+        Charge open = queued;
+        if (open != null) {
+            open.set(0);
         }
     }
 

@@ -59,13 +59,15 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
     private boolean halfClosed;
 
     private ScopedCall(ServerCall<Q, R> call, CallScope scope) {
-        this.call = call;
+
         this.scope = scope;
         Supplier<@Nullable CallMemory> transport = call.getAttributes().get(CallMemory.OF_NEW_CALL);
         // The context has it when this call is within one that waited for its service.
         CallMemory given = CallMemory.KEY.get();
-        if (given == null && transport != null) {
-            given = transport.get();
+        CallMemory own = given == null && transport != null ? transport.get() : null;
+        this.call = own == null ? call : new ChargedCall<>(call, own);
+        if (own != null) {
+            given = own;
         }
         ownsMemory = given == null;
         memory = given == null

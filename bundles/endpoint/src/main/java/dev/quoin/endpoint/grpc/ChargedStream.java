@@ -175,6 +175,7 @@ final class ChargedStream {
             output = memory.call().child(Charge.Kind.REQUEST);
         }
         Charge unsent = output;
+        memory.sent();
         unsent.add(bytes + FRAME_BYTES);
         promise.addListener(written -> {
             unsent.add(-bytes - FRAME_BYTES);

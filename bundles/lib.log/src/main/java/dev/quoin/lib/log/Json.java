@@ -39,7 +39,9 @@ final class Json {
     static String plain(Object value) {
         try {
             String text = value instanceof Duration duration ? GoDurations.text(duration) : String.valueOf(value);
- return text.length() > CHARS_MAX ? text.substring(0, CHARS_MAX) + "... (" + text.length() + " characters)" : text;
+            return text.length() > CHARS_MAX
+                    ? text.substring(0, CHARS_MAX) + "... (" + text.length() + " characters)"
+                    : text;
         } catch (RuntimeException e) {
             // Whoever logs is not to fail because a value cannot say what it is.
             return value.getClass().getName();

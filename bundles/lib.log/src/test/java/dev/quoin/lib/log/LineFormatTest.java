@@ -37,7 +37,8 @@ class LineFormatTest {
 
     @Test
     void cutsALongValue() {
-        LogLine line = new LogLine(LogLevel.WARN, 0, 0, "a/B", "text", List.of(new LogLine.Field("name", "x".repeat(1_000_000))), null);
+        LogLine line = new LogLine(
+                LogLevel.WARN, 0, 0, "a/B", "text", List.of(new LogLine.Field("name", "x".repeat(1_000_000))), null);
         assertThat(formatted(LineForm.JSON, line)).hasSizeLessThan(17_000).endsWith("x... (1000000 characters)\"}\n");
     }
 

@@ -74,10 +74,12 @@ final class Services implements AutoCloseable {
     private final Options options;
     private final Charge caches = MemoryBudget.PROCESS.account().open(Charge.Kind.LASTING);
     private final Registration registration;
+    private final ScheduledExecutorService loop;
     private final @Nullable Leasing leasing;
     private final Map<String, ServerMethodDefinition<?, ?>> handlers = new HashMap<>();
 
     Services(Client cluster, ScheduledExecutorService loop, Meters meters, Options options) {
+        this.loop = loop;
         this.options = options;
         Namespace namespace = options.namespace().isEmpty() ? null : new Namespace(Keys.of(options.namespace()));
         Client charged = cluster.intercept(new ChargedResponses(MemoryBudget.PROCESS));
@@ -116,12 +118,14 @@ final class Services implements AutoCloseable {
                 LeaseGrpc.getLeaseKeepAliveMethod(),
                 new KeepAliveProxy(Backend.over(backend.channel(), RENEWAL_TIMEOUT), loop));
         if (!options.registration().address().isEmpty()) {
-            handle(ClusterGrpc.getMemberListMethod(), new UnaryHandler<>((caller, request) -> registration.members()));
+            handle(
+                    ClusterGrpc.getMemberListMethod(),
+                    new UnaryHandler<>(loop, (caller, request) -> registration.members()));
         }
     }
 
     private <Q, R> void unary(MethodDescriptor<Q, R> method, Backend next) {
-        handle(method, new UnaryHandler<>((caller, request) -> next.call(caller, method, request)));
+        handle(method, new UnaryHandler<>(loop, (caller, request) -> next.call(caller, method, request)));
     }
 
     private <Q, R> void handle(MethodDescriptor<Q, R> method, ServerCallHandler<Q, R> handler) {

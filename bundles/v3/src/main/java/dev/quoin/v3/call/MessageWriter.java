@@ -11,6 +11,7 @@ import io.grpc.internal.WritableBuffer;
 import io.grpc.internal.WritableBufferAllocator;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
+import java.util.function.Supplier;
 
 /**
  * Writes one gRPC message in parts, as the connection takes them. On the call's event loop.
@@ -41,14 +42,14 @@ public final class MessageWriter {
     /** Begins a message of a length, on a call that is {@link #supported} and whose headers are sent. */
     public MessageWriter(ServerCall<?, ?> call, int length) {
         this.call = call;
-        this.stream = (AbstractServerStream) get(STREAM, call);
+        this.stream = (AbstractServerStream) get(STREAM, transportCall(call));
         this.allocator = (WritableBufferAllocator) get(ALLOCATOR, get(FRAMER, stream));
         this.length = length;
         this.left = (long) PREFIX_BYTES + length;
         this.pending = ByteString.copyFrom(
                 ByteBuffer.allocate(PREFIX_BYTES).put((byte) 0).putInt(length).flip());
         try {
-            MESSAGE_SENT.setBoolean(call, true);
+            MESSAGE_SENT.setBoolean(transportCall(call), true);
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(e);
         }
@@ -56,13 +57,20 @@ public final class MessageWriter {
 
     /** Whether a call has a connection to write to; an in-process call has none. */
     public static boolean supported(ServerCall<?, ?> call) {
-        return CALL.isInstance(call) && get(STREAM, call) instanceof AbstractServerStream;
+        Object own = transportCall(call);
+        return CALL.isInstance(own) && get(STREAM, own) instanceof AbstractServerStream;
+    }
+
+    /** The endpoint's wrapper, whose class is private to its bundle, supplies it. */
+    private static Object transportCall(ServerCall<?, ?> call) {
+        return call instanceof Supplier<?> wrapper ? wrapper.get() : call;
     }
 
     /** Ends a call and drops what it has not written. {@link ServerCall#close} would wait until the client has read that. */
     public static void reset(ServerCall<?, ?> call, Status status) {
-        if (CALL.isInstance(call)) {
-            ((ServerStream) get(STREAM, call)).cancel(status);
+        Object own = transportCall(call);
+        if (CALL.isInstance(own)) {
+            ((ServerStream) get(STREAM, own)).cancel(status);
         }
     }
 

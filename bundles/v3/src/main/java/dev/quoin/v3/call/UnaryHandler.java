@@ -101,9 +101,8 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
                     sendInParts(message);
                     return;
                 }
-                memory.set(bytes);
-                // The endpoint charges it when the transport's queue is flushed.
-                loop.later(memory::close);
+                // The endpoint charges it from here on.
+                memory.close();
             }
             call.sendHeaders(new Metadata());
             call.sendMessage(response);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.base.Suppliers;
+import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.compat.Client;
@@ -17,6 +18,9 @@ import dev.quoin.env.fixture.Ports;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import dev.quoin.rpc.etcdserverpb.RangeResponse;
+import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.LeaseGrpc;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -37,6 +41,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -86,6 +91,7 @@ class MemoryBudgetTest {
     private static final Map<String, Integer> ports = new HashMap<>();
     private static Path directory;
     private static Server member;
+    private static Supplier<Target> grpcProxy;
 
     /** A process under load; {@code metrics} is the URL of its own metrics, or empty. */
     private record Target(String name, int port, String metrics, BooleanSupplier alive, Callable<String> log) {}
@@ -110,6 +116,14 @@ class MemoryBudgetTest {
                 "--initial-advertise-peer-urls=" + peer,
                 "--initial-cluster=m=" + peer);
         ports.put("client", member.clientPort());
+        grpcProxy = proxy(
+                "gRPC proxy",
+                "/proxy/metrics",
+                "grpc-proxy",
+                "start",
+                "--listen-addr=127.0.0.1:PORT",
+                "--advertise-client-url=",
+                "--endpoints=" + member.endpoint());
         try (Client client = new Client(member)) {
             for (int i = 0; i < BIG_KEYS; i++) {
                 client.keyValues()
@@ -169,14 +183,7 @@ class MemoryBudgetTest {
     @TestFactory
     @Order(3)
     Stream<DynamicTest> grpcProxy() {
-        Supplier<Target> proxy = proxy(
-                "gRPC proxy",
-                "/proxy/metrics",
-                "grpc-proxy",
-                "start",
-                "--listen-addr=127.0.0.1:PORT",
-                "--advertise-client-url=",
-                "--endpoints=" + member.endpoint());
+
         // The methods with a handler of their own, and one forwarded method of each type.
         Predicate<Door> distinct = door -> door.name()
                 .matches(
@@ -184,7 +191,27 @@ class MemoryBudgetTest {
         Stream<Door> pages = Stream.of("/health", "/metrics", "/proxy/health", "/proxy/metrics")
                 .map(path -> Door.Http.page("client", path));
         return Stream.concat(Doors.GRPC.stream().filter(distinct), pages)
-                .flatMap(door -> rows("gRPC proxy ", door, proxy));
+                .flatMap(door -> rows("gRPC proxy ", door, grpcProxy));
+    }
+
+    @Test
+    @Order(4)
+    void theProxyAnswersManyGetsOfALargeCachedValue() throws Exception {
+        RangeRequest get = RangeRequest.newBuilder()
+                .setKey(bytes("/big/0"))
+                .setSerializable(true)
+                .build();
+        try (Client client = new Client(grpcProxy.get().port())) {
+            RangeResponse cached = client.keyValues().range(get);
+            KVGrpc.KVFutureStub proxy = KVGrpc.newFutureStub(client.keyValues().getChannel());
+            List<Future<Boolean>> gets = Stream.<Future<Boolean>>generate(
+                            () -> Futures.transform(proxy.range(get), cached::equals, Runnable::run))
+                    .limit(200)
+                    .toList();
+            assertThat(gets)
+                    .allSatisfy(
+                            same -> assertThat(same).succeedsWithin(PATIENCE).isEqualTo(true));
+        }
     }
 
     @TestFactory

@@ -1,0 +1,68 @@
+package dev.quoin.calls;
+
+import com.google.protobuf.MessageLite;
+import dev.quoin.api.memory.Charge;
+import dev.quoin.api.memory.MemoryBudget;
+import io.grpc.ForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import java.util.function.Supplier;
+
+/**
+ * Charges a service's responses from the moment at which grpc-java copies them into direct memory, on any thread, until the
+ * connection's event loop counts them as unread. While the budget is overdrawn, a large response ends its call instead.
+ *
+ * <p>It supplies the transport's call to a service that writes a response in parts.
+ */
+final class ChargedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerCall<Q, R>
+        implements Supplier<ServerCall<Q, R>> {
+    /** A response up to this size is covered by the charge of its call. */
+    private static final int UNCOUNTED_BYTES_MAX = 1024;
+
+    private final CallMemory memory;
+    private volatile boolean refused;
+
+    ChargedCall(ServerCall<Q, R> call, CallMemory memory) {
+        super(call);
+        this.memory = memory;
+    }
+
+    @Override
+    public ServerCall<Q, R> get() {
+        return delegate();
+    }
+
+    @Override
+    public void sendMessage(R response) {
+        if (refused) {
+            return;
+        }
+        int bytes = response instanceof MessageLite message ? message.getSerializedSize() : 0;
+        if (bytes > MemoryBudget.SMALL_BYTES && memory.call().isOverdrawn()) {
+            refuse();
+            return;
+        }
+        if (bytes > UNCOUNTED_BYTES_MAX) {
+            memory.sending(bytes);
+        }
+        super.sendMessage(response);
+    }
+
+    /** Clients open a stream again only after UNAVAILABLE. */
+    private void refuse() {
+        refused = true;
+        String reason = Refusals.reason(memory.call(), 0);
+        Status status = getMethodDescriptor().getType().serverSendsOneMessage()
+                ? Status.RESOURCE_EXHAUSTED.withDescription(reason + Charge.RESPONSE_DROPPED)
+                : Status.UNAVAILABLE.withDescription(reason);
+        super.close(status, new Metadata());
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+        if (!refused) {
+            super.close(status, trailers);
+        }
+    }
+}
