@@ -97,9 +97,17 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
             if (response instanceof MessageLite message && message.getSerializedSize() > UNCOUNTED_BYTES_MAX) {
                 int bytes = message.getSerializedSize();
                 Charge memory = responseMemory();
-                if (MessageWriter.supported(call) && (bytes > wholeBytesMax() || !memory.trySet(bytes))) {
-                    sendInParts(message);
-                    return;
+                if (MessageWriter.supported(call)) {
+                    if (bytes > wholeBytesMax() || !memory.trySet(bytes)) {
+                        sendOrRefuse(message);
+                        return;
+                    }
+                    // A whole response is copied into direct memory, which the caches of values share.
+                    if (bytes > PieceFlow.READY_BYTES
+                            && memory.budget().used() > memory.budget().limit() / 4) {
+                        sendInParts(message);
+                        return;
+                    }
                 }
                 // The endpoint charges it from here on.
                 memory.close();
@@ -113,19 +121,23 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
          * For what the member has built without asking for memory: a list of leases, a role, a previous value. The outcome of a
          * write cannot be asked for again, so it is given up only when the budget is overdrawn.
          */
-        private void sendInParts(MessageLite message) {
+        private void sendOrRefuse(MessageLite message) {
             Charge memory = responseMemory();
             boolean mayWrite = message instanceof PutResponse
                     || message instanceof DeleteRangeResponse
                     || message instanceof TxnResponse;
             if (memory.hasRoom() || (mayWrite && !memory.isOverdrawn())) {
-                int bytes = message.getSerializedSize();
-                memory.set(bytes);
-                flow(new NoMorePieces(), sink(bytes)).done(message.toByteString());
+                sendInParts(message);
             } else {
                 Status refusal = noMemory();
                 end(mayWrite ? refusal.withDescription(refusal.getDescription() + Charge.RESPONSE_DROPPED) : refusal);
             }
+        }
+
+        private void sendInParts(MessageLite message) {
+            int bytes = message.getSerializedSize();
+            responseMemory().set(bytes);
+            flow(new NoMorePieces(), sink(bytes)).done(message.toByteString());
         }
 
         private void send(int bytes, Pieces<ByteString> pieces) {
