@@ -20,7 +20,7 @@ final class WebSocketOutput implements Output {
     public boolean write(byte[] piece, boolean last) {
         boolean first = !withinMessage;
         withinMessage = !last;
-        return first && last ? socket().sendText(piece) : socket().sendTextFragment(piece, first, last);
+        return (first && last) ? socket().sendText(piece) : socket().sendTextFragment(piece, first, last);
     }
 
     @Override
