@@ -29,14 +29,14 @@ final class FidelityPageTest {
     @BeforeAll
     static void readThePage() throws IOException {
         rows = Files.readAllLines(PAGE).stream()
-                .filter(line -> line.startsWith("| ") && !line.startsWith("| Trap"))
+                .filter(line -> line.startsWith("| ") && !line.startsWith("| Risk"))
                 .filter(line -> !line.startsWith("| **"))
                 .toList();
         assertThat(rows).hasSizeGreaterThan(ROWS_MIN);
     }
 
     @Test
-    void everyTrapHasATest() {
+    void everyRiskHasATest() {
         for (String row : rows) {
             String[] cells = row.split(" \\| ");
             assertThat(cells).as(row).hasSize(CELLS);
