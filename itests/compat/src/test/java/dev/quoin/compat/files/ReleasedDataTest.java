@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
 /**
- * What the release wrote and built works with this version. The directories are of data format 1, each with a snapshot, a
- * compaction and a lease, and were ended by SIGKILL.
+ * What the releases wrote and built works with this version. Each directory has a snapshot and a compaction, and its member
+ * was killed.
  */
 class ReleasedDataTest {
     private static final Path RELEASED = Path.of("src/test/resources/released").toAbsolutePath();
@@ -32,7 +32,7 @@ class ReleasedDataTest {
 
     @ParameterizedTest
     @CsvFileSource(resources = "/released/expected.txt", delimiter = ' ')
-    void opensADirectoryOfTheRelease(String engine, long hash, int keys, String lease) throws Exception {
+    void opensADirectoryOfFormat1(String engine, long hash, int keys, String lease) throws Exception {
         run("tar", "-xzf", RELEASED.resolve("data-" + engine + ".tar.gz").toString());
         try (EtcdProcess member = start(Distribution.program("etcd"), Map.of())) {
             assertThat(etcdctl(member, "endpoint", "hashkv")).contains(", " + hash);
@@ -40,6 +40,20 @@ class ReleasedDataTest {
                     .contains("\"count\":" + keys + "}");
             assertThat(etcdctl(member, "lease", "timetolive", lease, "--keys")).contains("attached keys([/leased])");
             assertThat(etcdctl(member, "put", "new", "value")).isEqualTo("OK\n");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvFileSource(resources = "/released/format2-expected.txt", delimiter = ' ')
+    void opensADirectoryOfFormat2(String engine, long hash) throws Exception {
+        String root = "--user=root:plum";
+        run("tar", "-xzf", RELEASED.resolve("format2-" + engine + ".tar.gz").toString());
+        try (EtcdProcess member = start(Distribution.program("etcd"), Map.of("ETCD_ENABLE_V2", "true"))) {
+            assertThat(etcdctl(member, root, "endpoint", "hashkv")).contains(", " + hash);
+            assertThat(etcdctl(member, root, "get", "/large", "--print-value-only").length()).isGreaterThan(8_000_000);
+            assertThat(etcdctl(member, "--user=reader:fig", "get", "/k", "--prefix", "--keys-only")).startsWith("/k");
+            member.awaitAnswer("/v2/keys/dir/pear", "\"key\":\"/dir/pear\"");
+            assertThat(etcdctl(member, root, "put", "new", "value")).isEqualTo("OK\n");
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.quoin.itests.walls;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -18,22 +19,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the release offered is still offered. The files in {@code testdata/released} are never rewritten. */
+/** What each release offered is still offered. The files in {@code testdata/released} are never rewritten. */
 final class ReleaseTest {
-    private static final Path RELEASED = Path.of("testdata/released");
+    private static final Path RELEASED = Path.of("testdata/released"); private static final Set<String> TEST_KITS = Set.of("junit", "exam");
 
     @ParameterizedTest
-    @ValueSource(strings = {"api", "rpc", "junit"})
-    void exportedTypesOnlyGrow(String folder) throws IOException {
+    @CsvSource({"4673fa6e, api", "4673fa6e, rpc", "4673fa6e, junit", "a66e5eef, api", "a66e5eef, rpc", "a66e5eef, client", "a66e5eef, junit", "a66e5eef, exam"})
+ void exportedTypesOnlyGrow(String release, String folder) throws IOException {
         NavigableSet<String> released;
-        try (InputStream in = new GZIPInputStream(Files.newInputStream(RELEASED.resolve(folder + ".txt.gz")))) {
+        try (InputStream in = new GZIPInputStream(Files.newInputStream(RELEASED.resolve(release).resolve(folder + ".txt.gz")))) {
             released = new TreeSet<>(new String(in.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .toList());
         }
         BuiltBundle bundle = bundle(folder);
-        Set<String> exported = folder.equals("junit")
-                ? Set.of("dev.quoin.junit")
+        Set<String> exported = TEST_KITS.contains(folder) ? Set.of("dev.quoin." + folder)
                 : bundle.header("Export-Package").keySet();
         assertThat(released).isNotEmpty();
         assertThat(Signatures.breaks(released, Signatures.of(bundle.classes(), exported::contains)))
@@ -41,26 +41,24 @@ final class ReleaseTest {
     }
 
     /** A provider imports a package with the range {@code [1.0,1.1)}. */
-    @Test
-    void exportedPackagesKeepTheirMinorVersion() throws IOException {
+    @ParameterizedTest @ValueSource(strings = {"4673fa6e", "a66e5eef"}) void exportedPackagesKeepTheirMinorVersion(String release) throws IOException {
         List<String> now = new ArrayList<>();
-        for (String folder : List.of("api", "rpc")) {
+        for (String folder : List.of("api", "rpc", "client")) {
             bundle(folder)
                     .header("Export-Package")
                     .forEach((name, attributes) ->
                             now.add(name + " " + attributes.getVersion().replaceAll("\\.\\d+$", "")));
         }
-        assertThat(now).containsAll(Files.readAllLines(RELEASED.resolve("packages.txt")));
+        assertThat(now).containsAll(Files.readAllLines(RELEASED.resolve(release).resolve("packages.txt")));
     }
 
-    @Test
-    void flagsAndFeaturesKeepTheirNames() throws IOException {
+    @ParameterizedTest @ValueSource(strings = {"4673fa6e", "a66e5eef"}) void flagsAndFeaturesKeepTheirNames(String release) throws IOException {
         assertThat(names(
                         "bundles/settings/src/main/resources/dev/quoin/settings/flags/flags.txt",
                         "(?m)^([\\w.-]+) \\|"))
-                .containsAll(Files.readAllLines(RELEASED.resolve("flags.txt")));
+                .containsAll(Files.readAllLines(RELEASED.resolve(release).resolve("flags.txt")));
         assertThat(names("features/src/main/feature/feature.xml", "<feature name=\"([^\"]+)\""))
-                .containsAll(Files.readAllLines(RELEASED.resolve("features.txt")));
+                .containsAll(Files.readAllLines(RELEASED.resolve(release).resolve("features.txt")));
     }
 
     @Test

@@ -1,0 +1,103 @@
+package dev.quoin.compat.manual;
+
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import java.util.Map;
+import static org.assertj.core.api.Assertions.assertThat;
+import dev.quoin.compat.Distribution;
+import dev.quoin.env.fixture.Ports;
+
+/** Runs the commands of three pages with the distribution's own tools, on loopback and free ports. */
+class ManualTest {
+    /** Sets the ports of a member that is started without flags. */
+    private static final String FREE_PORTS = "ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:2379 ETCD_ADVERTISE_CLIENT_URLS=http://127.0.0.1:2379"
+            + " ETCD_LISTEN_PEER_URLS=http://127.0.0.1:2380 ETCD_INITIAL_ADVERTISE_PEER_URLS=http://127.0.0.1:2380 ";
+
+    private static final String AWAIT_HEALTH = "until curl -sf http://127.0.0.1:2379/health; do kill -0 $!; sleep 0.2; done";
+    private static final String STOP = "kill $!; wait $! || :";
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void gettingStarted() throws Exception {
+        Page page = new Page("getting-started.md");
+        String output = run(FREE_PORTS + page.take("bin/etcd") + " &", AWAIT_HEALTH, page.take("etcdctl put"), page.take("bin/quoin status"));
+        assertThat(output).contains("greeting\nhello\n", "mvstore");
+        assertThat(page.unused()).as("the build and LocalClusterTest run these").containsExactly("mvn package", "bin/etcd-local-cluster");
+    }
+
+    @Test
+    void clustering() throws Exception {
+        Page page = new Page("clustering.md");
+        String output = run(
+                page.take("for n in"),
+                "until " + page.take("etcdctl member add") + " >added; do sleep 1; done",
+                "id=$(awk '$1 == \"Member\" {print $2}' added); eval \"$(grep ^ETCD_INITIAL_CLUSTER= added)\"",
+                "bin/etcd --name m4 --initial-cluster $ETCD_INITIAL_CLUSTER --initial-cluster-state existing"
+                        + " --listen-peer-urls http://127.0.0.4:2380 --initial-advertise-peer-urls http://127.0.0.4:2380"
+                        + " --listen-client-urls http://127.0.0.4:2379 --advertise-client-urls http://127.0.0.4:2379 &",
+                "until curl -sf http://127.0.0.4:2379/health; do kill -0 $!; sleep 0.2; done",
+                "until " + page.take("etcdctl member promote").replace("<id>", "$id") + "; do sleep 1; done",
+                page.take("etcdctl member list").replace("<id>", "$id"),
+                "wait $!");
+        assertThat(output).contains("promoted in cluster", "removed from cluster");
+        assertThat(page.unused()).isEmpty();
+    }
+
+    @Test
+    void backupAndRestore() throws Exception {
+        Page page = new Page("backup-and-restore.md");
+        String restore = page.take("etcdutl snapshot restore backup.db");
+        String[] v2 = page.take("etcdutl backup").split("\n", -1);
+        String output = run(
+                FREE_PORTS + "etcd --data-dir=/var/lib/etcd --enable-v2 &",
+                AWAIT_HEALTH,
+                "etcdctl put fruit plum; curl -sf -XPUT http://127.0.0.1:2379/v2/keys/fruit -d value=pear >/dev/null",
+                page.take("etcdctl --endpoints"),
+                STOP,
+                restore + " " + page.take("--bump-revision"),
+                "rm -r /var/lib/etcd-restored",
+                page.take("etcdutl snapshot restore /var/lib/etcd"),
+                page.take("etcdutl hashkv"),
+                v2[0],
+                FREE_PORTS + v2[1] + " &",
+                AWAIT_HEALTH,
+                "etcdctl get fruit; curl -sf http://127.0.0.1:2379/v2/keys/fruit");
+        assertThat(output).contains("fruit\nplum\n", "\"value\":\"pear\"");
+        assertThat(page.unused()).isEmpty();
+    }
+
+    /** Runs the lines in one shell, which ends at the first failure. Returns what it printed. */
+    private String run(String... lines) throws Exception {
+        Path bin = Distribution.program("etcd").getParent().toAbsolutePath();
+        Files.createSymbolicLink(directory.resolve("bin"), bin);
+        String script = ("trap 'kill -9 $(jobs -p) 2>/dev/null || :; wait' EXIT\n"
+                        + "export ETCDCTL_ENDPOINTS=127.0.0.1:2379 ETCDCTL_COMMAND_TIMEOUT=60s ETCDCTL_DIAL_TIMEOUT=60s\n"
+                        + String.join("\n", lines))
+                .replace("etcdctl --endpoints", "env -u ETCDCTL_ENDPOINTS etcdctl --endpoints")
+                .replace("10.0.0.", "127.0.0.")
+                .replace("localhost", "127.0.0.1")
+                .replace(":2379", ":" + Ports.free())
+                .replace(":2380", ":" + Ports.free())
+                .replace("/var/lib/", "./")
+                .replace("=/backup/", "=./backup-");
+        Path log = directory.resolve("output");
+        ProcessBuilder builder = new ProcessBuilder("bash", "-eu", "-c", script).directory(directory.toFile()).redirectErrorStream(true).redirectOutput(log.toFile());
+        builder.environment().merge("PATH", bin.toString(), (path, first) -> first + ":" + path);
+        builder.environment().putAll(Map.of("ETCD_LOG_LEVEL", "error", "QUOIN_SHARE_CLASSES", "use", "no_proxy", "*"));
+        Process shell = builder.start();
+        try {
+            boolean succeeded = shell.waitFor(5, TimeUnit.MINUTES) && shell.exitValue() == 0;
+            String output = Files.readString(log);
+            assertThat(succeeded).as(output).isTrue();
+            return output;
+        } finally {
+            shell.descendants().forEach(ProcessHandle::destroyForcibly);
+            shell.destroyForcibly();
+        }
+    }
+}
