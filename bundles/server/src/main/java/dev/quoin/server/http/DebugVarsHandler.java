@@ -5,10 +5,14 @@ import com.google.gson.JsonObject;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** {@code /debug/vars}: of Go's page, the command line and Raft's status. */
 public final class DebugVarsHandler {
-    private static final String SECRET_FLAG = "--?[\\w-]*(password|user|discovery|discovery-(token|proxy)|auth-token)";
+    private static final Pattern SHOWN = Pattern.compile("(?<= )(--?(?:name|data-dir|wal-dir|config-file|snapshot-count"
+            + "|(?:listen-(?:client|client-http|peer|metrics)|advertise-client|initial-advertise-peer)-urls"
+            + "|initial-cluster|initial-cluster-state|heartbeat-interval|election-timeout|quota-backend-bytes"
+            + "|compatibility-level|storage-backend))(?:=| (?!-))(\\S*)");
 
     /** What the page tells of Raft. */
     public record RaftStatus(long id, long term, long leader, long commit, long applied) {}
@@ -26,19 +30,13 @@ public final class DebugVarsHandler {
         responder.respond(200, "application/json; charset=utf-8", body + "\n");
     }
 
-    /** Anybody may read the page, so the values of flags that can hold a secret are left out. */
+    /** Anybody may read the page, and any bundle's flag may hold a secret, so only flags that are known to hold none are shown. */
     static JsonArray commandLine(String command) {
         JsonArray words = new JsonArray();
-        boolean secret = false;
-        for (String word : command.split(" ", -1)) {
-            String name = word.split("=", 2)[0];
-            // The JVM joins the arguments with spaces, so a value ends only at the next flag.
-            if (secret && !word.matches("--[a-z][a-z0-9-]+(=.*)?")) {
-                continue;
-            }
-            secret = name.matches(SECRET_FLAG);
-            words.add(secret ? name + "=***" : word);
-        }
+        words.add(command.split(" ", 2)[0]);
+        SHOWN.matcher(command)
+                .results()
+                .forEach(flag -> words.add(flag.group(1) + "=" + flag.group(2).replaceAll("//[^/]*@", "//")));
         return words;
     }
 
