@@ -14,6 +14,12 @@
   <dependencies>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>gocompat</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>api</artifactId>
       <scope>provided</scope>
     </dependency>
@@ -117,6 +123,11 @@
       <groupId>dev.quoin</groupId>
       <artifactId>backend.memory</artifactId>
       <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

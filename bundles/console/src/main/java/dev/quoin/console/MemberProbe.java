@@ -3,10 +3,13 @@ package dev.quoin.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quoin.api.endpoint.ClientTls;
+import dev.quoin.gocompat.net.Address;
 import dev.quoin.rpc.etcdserverpb.MemberListResponse;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -76,11 +79,12 @@ final class MemberProbe {
         HttpRequest request;
         HttpClient client;
         try {
-            request = HttpRequest.newBuilder(URI.create(url + "/metrics")).build();
+            request = HttpRequest.newBuilder(metricsUrl(url, InetAddress::getByName))
+                    .build();
             client = http(url.startsWith("https:") ? tls.get() : null);
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | URISyntaxException e) {
             return CompletableFuture.failedFuture(new IllegalArgumentException("it has no HTTP client URL"));
         }
         ByteArrayOutputStream body = new ByteArrayOutputStream();
@@ -89,6 +93,22 @@ final class MemberProbe {
                 HttpResponse.BodyHandlers.ofByteArrayConsumer(part ->
                         part.filter(bytes -> body.size() < METRICS_BYTES_MAX).ifPresent(body::writeBytes)));
         return exchange.thenApply(response -> body.toString(UTF_8));
+    }
+
+    /** Looks up a host. */
+    interface Resolver {
+        InetAddress address(String host) throws IOException;
+    }
+
+    /** The JDK's client cannot be given a name such as {@code shop_etcd_1}, so it gets the address. */
+    static URI metricsUrl(String clientUrl, Resolver resolver) throws IOException, URISyntaxException {
+        Address member = Address.parse(clientUrl, "");
+        URI url = new URI(member + "/metrics");
+        return url.getHost() != null
+                ? url
+                : new URI(new Address(
+                                member.scheme(), resolver.address(member.host()).getHostAddress(), member.port())
+                        + "/metrics");
     }
 
     private static Map<String, Object> figures(String id, String metrics) {

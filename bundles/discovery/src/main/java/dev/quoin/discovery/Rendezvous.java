@@ -2,7 +2,7 @@ package dev.quoin.discovery;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.quoin.api.discovery.DiscoveryException;
-import dev.quoin.api.endpoint.MemberUrl;
+import dev.quoin.gocompat.net.Address;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.time.Duration;
@@ -107,7 +107,7 @@ final class Rendezvous {
         for (String member : cluster.split(",", -1)) {
             int equals = member.indexOf('=');
             try {
-                MemberUrl.parse(equals <= 0 ? "" : member.substring(equals + 1));
+                Address.parse(equals <= 0 ? "" : member.substring(equals + 1), "");
             } catch (URISyntaxException e) {
                 throw new DiscoveryException("discovery: invalid URL in the registration \"" + member + "\"", e);
             }

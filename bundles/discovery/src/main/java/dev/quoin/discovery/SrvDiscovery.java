@@ -2,7 +2,7 @@ package dev.quoin.discovery;
 
 import dev.quoin.api.discovery.DiscoveryException;
 import dev.quoin.api.discovery.SrvRecord;
-import dev.quoin.api.endpoint.MemberUrl;
+import dev.quoin.gocompat.net.Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URISyntaxException;
@@ -54,12 +54,12 @@ final class SrvDiscovery {
     /** The members as {@code --initial-cluster} lists them. All but the local one get a number as their name. */
     String members(String domain, String serviceName, String name, List<String> peerUrls) throws DiscoveryException {
         List<String> errors = new ArrayList<>();
-        Map<InetSocketAddress, MemberUrl> own = resolve(peerUrls);
+        Map<InetSocketAddress, Address> own = resolve(peerUrls);
         List<String> members = new ArrayList<>();
         boolean foundSelf = peerUrls.isEmpty();
         for (SrvRecord record : lookUp("etcd-server", serviceName, domain, errors)) {
             InetSocketAddress address = new InetSocketAddress(record.host(), record.port());
-            MemberUrl self = own.get(address);
+            Address self = own.get(address);
             if (address.isUnresolved()) {
                 errors.add("lookup " + record.host() + ": no such host");
                 LOG.atWarn()
@@ -86,11 +86,11 @@ final class SrvDiscovery {
         return String.join(",", members);
     }
 
-    private static Map<InetSocketAddress, MemberUrl> resolve(List<String> peerUrls) throws DiscoveryException {
-        Map<InetSocketAddress, MemberUrl> resolved = new HashMap<>();
+    private static Map<InetSocketAddress, Address> resolve(List<String> peerUrls) throws DiscoveryException {
+        Map<InetSocketAddress, Address> resolved = new HashMap<>();
         for (String text : peerUrls) {
             try {
-                MemberUrl url = MemberUrl.parse(text);
+                Address url = Address.parse(text, "");
                 for (InetAddress address : InetAddress.getAllByName(url.host())) {
                     resolved.put(new InetSocketAddress(address, url.port()), url);
                 }

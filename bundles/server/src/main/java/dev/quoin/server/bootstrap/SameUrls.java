@@ -1,6 +1,6 @@
 package dev.quoin.server.bootstrap;
 
-import dev.quoin.api.endpoint.MemberUrl;
+import dev.quoin.gocompat.net.Address;
 import java.net.InetAddress;
 import java.net.URISyntaxException;
 import java.net.UnknownHostException;
@@ -41,9 +41,9 @@ final class SameUrls {
 
     private static Optional<String> resolved(String text) {
         try {
-            MemberUrl url = MemberUrl.parse(text);
+            Address url = Address.parse(text, "");
             return Optional.of(
-                    url.isFile()
+                    url.isSocketFile()
                             ? text
                             : url.scheme() + "://"
                                     + InetAddress.getByName(url.host()).getHostAddress() + ":" + url.port());
