@@ -288,6 +288,7 @@ final class EtcdServer implements AutoCloseable {
                 state.applied(),
                 state.hashes(),
                 booted.snapshot().confState(),
+                booted.earlierReleaseUntil(),
                 new EntryApplier.PeerSide(
                         booted.memberId(), transport, options.cluster().maxLearners()),
                 snapshot -> {

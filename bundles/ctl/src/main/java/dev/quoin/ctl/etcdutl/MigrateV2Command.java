@@ -63,11 +63,7 @@ final class MigrateV2Command extends OfflineCommand {
                     ? member.v2Stores().recover(snapshot.get().data())
                     : member.v2Stores().create();
             List<Entry> entries = stopped.takeLog().entries();
-            member.replay(
-                    tree,
-                    entries,
-                    stopped.database(),
-                    Schema.number(new EditedDatabase(stopped.database()), Schema.CONSISTENT_INDEX));
+            member.replay(tree, entries);
             List<V2Node> nodes = nodes(tree);
             if (nodes.stream().allMatch(node -> node.key().equals(KEYS))) {
                 out().println("no v2 keys to migrate");

@@ -16,6 +16,7 @@ import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.OfflineMember;
+import dev.quoin.server.bootstrap.EarlierRelease;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -181,6 +182,7 @@ final class WriteBack {
 
     private void removeLeftovers() throws IOException {
         disk.delete(snap.resolve(BACKEND));
+        new EarlierRelease(disk, snap).forget();
         for (String name : disk.list(snap)) {
             if (name.matches("[0-9a-f]{16}\\.checkpoint(\\..*)?") || name.equals(UNFINISHED)) {
                 disk.delete(snap.resolve(name));

@@ -2,8 +2,6 @@ package dev.quoin.ctl.offline;
 
 import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.backend.BackendFactory;
-import dev.quoin.api.backend.BackendSnapshot;
-import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
@@ -17,8 +15,8 @@ import dev.quoin.backend.OfflineBackend;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.env.SystemClock;
 import dev.quoin.rpc.etcdserverpb.Metadata;
-import dev.quoin.server.apply.DirectoryUpdates;
 import dev.quoin.server.apply.V2Operations;
+import dev.quoin.server.bootstrap.EarlierRelease;
 import dev.quoin.snapshot.BboltImages;
 import dev.quoin.snapshot.DurableSnapshotFiles;
 import dev.quoin.v2store.ReplicatedTrees;
@@ -103,15 +101,9 @@ public final class OfflineMember {
         return new ReplicatedTrees(clock);
     }
 
-    /** Applies the v2 requests for keys, users and roles among the entries, as the member with this database did. */
-    public void replay(V2Store tree, List<Entry> entries, @Nullable BackendSnapshot database, long consistentIndex)
-            throws IOException {
-        V2Operations.replay(
-                tree,
-                entries,
-                database == null
-                        ? 0
-                        : DirectoryUpdates.appliedUntil(key -> database.get(Bucket.LOCAL, key), consistentIndex));
+    /** Applies the v2 requests for keys, users and roles among the entries, as the member did. */
+    public void replay(V2Store tree, List<Entry> entries) throws IOException {
+        V2Operations.replay(tree, entries, new EarlierRelease(disk, snapDirectory()).lastEntry());
     }
 
     /** The backend, on whichever installed engine the directory's marker names. */

@@ -85,7 +85,11 @@ public final class EntryApplier implements Applier {
         void restore(Snapshot snapshot) throws IOException;
     }
 
-    /** What the applier works on. */
+    /**
+     * What the applier works on.
+     *
+     * @param earlierReleaseUntil see {@link DirectoryUpdates}
+     */
     public record State(
             Supplier<StateStore> store,
             Supplier<V2Store> tree,
@@ -94,6 +98,7 @@ public final class EntryApplier implements Applier {
             AppliedIndex appliedIndex,
             AppliedHashes hashes,
             ConfState confState,
+            long earlierReleaseUntil,
             PeerSide peers,
             Restorer restorer) {}
 
@@ -123,7 +128,7 @@ public final class EntryApplier implements Applier {
         this.hashes = state.hashes();
         this.membership = state.membership();
         this.requests = requests;
-        this.v2 = new V2Applier(state.tree(), state.membership());
+        this.v2 = new V2Applier(state.tree(), state.membership(), state.earlierReleaseUntil());
         v2.load(store.get());
         this.confChanges = new ConfChangeApplier(
                 state.membership(),
@@ -147,6 +152,7 @@ public final class EntryApplier implements Applier {
             from = to;
         }
         Entry last = entries.get(entries.size() - 1);
+        v2.applied(last.index());
         events.applied(last.index(), last.term(), confChanges.confState());
     }
 

@@ -1,9 +1,9 @@
 package dev.quoin.server.apply;
 
-import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.api.v2store.V2Event;
 import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.rpc.etcdserverpb.Request;
@@ -18,11 +18,13 @@ final class V2Applier {
 
     private final Supplier<V2Store> tree;
     private final Membership membership;
+    private final long earlierReleaseUntil;
     private long lastClientWrite;
-    private long earlierReleaseUntil;
+    private boolean appliedAsEarlierRelease;
     private long savedTreeIndex = -1;
 
-    V2Applier(Supplier<V2Store> tree, Membership membership) {
+    V2Applier(Supplier<V2Store> tree, Membership membership, long earlierReleaseUntil) {
+        this.earlierReleaseUntil = earlierReleaseUntil;
         this.tree = tree;
         this.membership = membership;
     }
@@ -30,11 +32,19 @@ final class V2Applier {
     /** Applies a request. A refusal is part of the outcome, and the same on every member. */
     V2Outcome apply(StoreTxn txn, Request request, long entryIndex) throws IOException, UnknownEntryException {
         long before = tree.get().index();
-        boolean as35 = entryIndex > earlierReleaseUntil && membership.appliesFrom(CompatibilityLevel.V3_5);
+        boolean at35 = membership.appliesFrom(CompatibilityLevel.V3_5);
+        boolean earlier = entryIndex <= earlierReleaseUntil;
         try {
-            return appliesMembership(txn, request)
-                    ? V2Outcome.NOTHING
-                    : new V2Outcome(V2Operations.apply(tree.get(), request, as35), null);
+            if (appliesMembership(txn, request)) {
+                return V2Outcome.NOTHING;
+            }
+            V2Event event = V2Operations.apply(tree.get(), request, at35 && !earlier);
+            appliedAsEarlierRelease |= at35
+                    && earlier
+                    && request.getPrevExist()
+                    && event != null
+                    && event.node().directory();
+            return new V2Outcome(event, null);
         } catch (V2Exception e) {
             return new V2Outcome(null, e);
         } finally {
@@ -44,12 +54,17 @@ final class V2Applier {
         }
     }
 
+    /** Another member would refuse what only the earlier release applied, so it must get a snapshot in place of those entries. */
+    void applied(long index) {
+        if (appliedAsEarlierRelease && index >= earlierReleaseUntil) {
+            appliedAsEarlierRelease = false;
+            membership.versions().requestSnapshot();
+        }
+    }
+
     /** Saves the tree's position if it has changed. The tree must be at the index that the transaction makes consistent. */
     void savePosition(StoreTxn txn) {
         long treeIndex = tree.get().index();
-        if (savedTreeIndex < 0) {
-            DirectoryUpdates.save(txn, earlierReleaseUntil);
-        }
         if (treeIndex != savedTreeIndex) {
             new V2Position(treeIndex, lastClientWrite).write(txn);
             savedTreeIndex = treeIndex;
@@ -60,8 +75,6 @@ final class V2Applier {
     void load(StateStore store) throws IOException {
         lastClientWrite =
                 V2Position.read(store).map(V2Position::lastClientWrite).orElse(0L);
-        earlierReleaseUntil =
-                DirectoryUpdates.appliedUntil(key -> store.get(Bucket.LOCAL, key), ConsistentIndex.read(store));
         savedTreeIndex = -1;
     }
 

@@ -56,7 +56,7 @@ public final class V2Operations {
     /**
      * Applies the entries' requests for keys, users and roles to a tree that no member runs on.
      *
-     * @param earlierUntil from {@link DirectoryUpdates#appliedUntil}
+     * @param earlierUntil the last entry that an earlier release of Quoin applied; see {@link DirectoryUpdates}
      */
     public static void replay(V2Store tree, List<Entry> entries, long earlierUntil) throws IOException {
         V2Node stored = tree.peek(Membership.versionPath());

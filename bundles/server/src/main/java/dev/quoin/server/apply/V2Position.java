@@ -17,7 +17,7 @@ import java.util.Optional;
  */
 public record V2Position(long treeIndex, long lastClientWrite) {
 
-    static final byte[] KEY = "v2-position".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] KEY = "v2-position".getBytes(StandardCharsets.UTF_8);
     private static final int BYTES = 2 * Long.BYTES;
 
     /** Empty until this version has applied an entry to the store. */

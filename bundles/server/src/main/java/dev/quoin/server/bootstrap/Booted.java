@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param snapshot where the replay begins
  * @param tree the v2 tree at that point
  * @param acknowledged what this member acknowledged and has lost since reaches up to here
+ * @param earlierReleaseUntil see {@link EarlierRelease}
  * @param remote the cluster that is being joined, else null
  */
 public record Booted(
@@ -31,6 +32,7 @@ public record Booted(
         StateStore store,
         V2Store tree,
         LogPosition acknowledged,
+        long earlierReleaseUntil,
         @Nullable RemoteCluster remote) {
 
     /** Whether the cluster is founded now. */

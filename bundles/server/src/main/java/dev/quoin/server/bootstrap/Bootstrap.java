@@ -59,6 +59,7 @@ public final class Bootstrap {
     private final FetchedDatabase fetched;
     private final EtcdDatabase etcdDatabase;
     private final LostEntriesMarker owed;
+    private final EarlierRelease earlier;
 
     /** @param closing whether to stop waiting for discovery */
     public Bootstrap(MemberOptions options, MemberParts parts, Checkpoints checkpoints, BooleanSupplier closing) {
@@ -71,6 +72,7 @@ public final class Bootstrap {
         this.fetched = new FetchedDatabase(directory, parts);
         this.etcdDatabase = new EtcdDatabase(directory, parts);
         this.owed = new LostEntriesMarker(directory, parts.disk());
+        this.earlier = new EarlierRelease(parts.disk(), directory.snap());
     }
 
     /** Opens the directory. Takes as long as opening the store and reading the log takes. */
@@ -80,10 +82,11 @@ public final class Bootstrap {
             return found();
         }
         source.warnIfIgnored();
-        if (parts.backend().exists(directory.snap())) {
+        if (earlier.hasBackend()) {
             etcdDatabase.deleteIfEmpty();
         }
         createDirectories();
+        earlier.endAt(Long.MAX_VALUE);
         return restartRepaired(false);
     }
 
@@ -154,6 +157,7 @@ public final class Bootstrap {
             throws IOException {
         WriteAheadLog log = parts.logs().create(directory.wal(), InitialCluster.metadata(memberId, clusterId));
         try {
+            earlier.endAt(0);
             StateStore store = parts.backend().open(directory.snap());
             LOG.atInfo()
                     .addKeyValue("local-member-id", MemberIds.hex(memberId))
@@ -170,6 +174,7 @@ public final class Bootstrap {
                     store,
                     parts.v2stores().create(),
                     LogPosition.START,
+                    0,
                     joined);
         } catch (IOException | RuntimeException | LinkageError e) {
             log.close();
@@ -389,6 +394,7 @@ public final class Bootstrap {
                 store,
                 tree,
                 owed.end(),
+                earlier.endAt(hardState.commit()),
                 null);
     }
 

@@ -1,12 +1,9 @@
 package dev.quoin.server.bootstrap;
 
-import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.v2store.V2Stores;
-import dev.quoin.server.apply.ConsistentIndex;
-import dev.quoin.server.apply.DirectoryUpdates;
 import dev.quoin.server.apply.V2Operations;
 import dev.quoin.server.membership.Version;
 import java.io.IOException;
@@ -58,8 +55,7 @@ public final class V2Deprecation {
                         .filter(entry -> entry.index() > booted.snapshot().index()
                                 && entry.index() <= booted.hardState().commit())
                         .toList(),
-                DirectoryUpdates.appliedUntil(
-                        key -> booted.store().get(Bucket.LOCAL, key), ConsistentIndex.read(booted.store())));
+                booted.earlierReleaseUntil());
         return copy;
     }
 

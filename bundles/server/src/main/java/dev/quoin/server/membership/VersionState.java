@@ -133,6 +133,11 @@ public final class VersionState {
         checkCurrent(clusterVersion);
     }
 
+    /** Asks for the log to be cut at a snapshot. */
+    public void requestSnapshot() {
+        snapshotDue = true;
+    }
+
     /** Notes that a v2 entry was applied. */
     public void appliedV2Entry() {
         v2EntryInLog = true;

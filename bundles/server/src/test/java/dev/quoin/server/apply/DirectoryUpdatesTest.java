@@ -8,10 +8,7 @@ import dev.quoin.api.v2store.V2Store;
 import dev.quoin.env.fixture.ManualClock;
 import dev.quoin.rpc.etcdserverpb.Request;
 import dev.quoin.v2store.ReplicatedTrees;
-import java.io.IOException;
-import java.util.Arrays;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -36,15 +33,6 @@ class DirectoryUpdatesTest {
                                         .setExpiration(EXPIRATION))),
                 appliedUntil);
         assertThat(tree.hasExpiring()).isEqualTo(counts);
-    }
-
-    @Test
-    void onlyABackendWithAPositionAndNoLimitIsFromAnEarlierRelease() throws IOException {
-        assertThat(DirectoryUpdates.appliedUntil(key -> null, 9)).isZero();
-        assertThat(DirectoryUpdates.appliedUntil(key -> Arrays.equals(key, V2Position.KEY) ? new byte[16] : null, 9))
-                .isEqualTo(9);
-        assertThat(DirectoryUpdates.appliedUntil(key -> new byte[] {0, 0, 0, 0, 0, 0, 0, 4}, 9))
-                .isEqualTo(4);
     }
 
     private static Entry put(long index, Request.Builder request) {
