@@ -1,5 +1,6 @@
 package dev.quoin.client;
 
+import dev.quoin.gocompat.pem.Certificates;
 import dev.quoin.gocompat.pem.Pem;
 import dev.quoin.gocompat.pem.SystemAuthorities;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
@@ -70,6 +71,9 @@ public final class ClientTls {
         if ((certFile == null) != (keyFile == null)) {
             throw new IOException("KeyFile and CertFile must both be present[key: " + Objects.toString(keyFile, "")
                     + ", cert: " + Objects.toString(certFile, "") + "]");
+        }
+        if (Boolean.getBoolean(Certificates.ACCEPT_PROPERTY)) {
+            Certificates.acceptInHandshakes();
         }
         try {
             SSLContext context = SSLContext.getInstance("TLS");

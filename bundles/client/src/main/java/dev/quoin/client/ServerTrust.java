@@ -1,20 +1,24 @@
 package dev.quoin.client;
 
+import dev.quoin.gocompat.pem.Certificates;
+import dev.quoin.gocompat.x509.CertificateNames;
+import dev.quoin.gocompat.x509.ChainVerifier;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.Collection;
+import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** The JDK's verification of a server, but also for the names that only Go matches: with an underscore or a final dot. */
+/**
+ * The JDK's verification of a server, but also for what only Go accepts: a name with an underscore or a final dot, and a
+ * certificate without a subject.
+ */
 final class ServerTrust extends X509ExtendedTrustManager {
-    private static final int DNS_NAME = 2;
-
     private final X509ExtendedTrustManager jdk;
 
     ServerTrust(X509ExtendedTrustManager jdk) {
@@ -43,20 +47,19 @@ final class ServerTrust extends X509ExtendedTrustManager {
 
     private void checkAsGo(X509Certificate[] chain, String type, @Nullable String peer, CertificateException refusal)
             throws CertificateException {
-        // gRPC leaves the port on a name that it cannot parse.
-        String host = peer == null ? "" : peer.toLowerCase(Locale.ROOT).replaceFirst("\\.?(:\\d+)?$", "");
-        Collection<List<?>> names = chain[0].getSubjectAlternativeNames();
-        if (names == null || !host.matches("[\\w.-]+") || host.matches("[\\d.]+")) {
-            throw refusal;
+        // gRPC leaves the port on a name that it cannot parse, and the brackets on an IPv6 address.
+        String host =
+                peer == null ? "" : peer.replaceFirst("^([^:]*):\\d+$", "$1").replaceAll("[\\[\\]]", "");
+        boolean nameless = Stream.of(chain).anyMatch(Certificates::isNameless);
+        if (!CertificateNames.covers(chain[0], host)) {
+            throw nameless ? new CertificateException(CertificateNames.mismatch(chain[0], host)) : refusal;
         }
-        String wildcard = host.contains(".") ? "*" + host.substring(host.indexOf('.')) : host;
-        if (names.stream()
-                .filter(name -> name.get(0).equals(DNS_NAME))
-                .map(name -> name.get(1).toString().toLowerCase(Locale.ROOT))
-                .noneMatch(name -> name.equals(host) || name.equals(wildcard))) {
-            throw refusal;
+        if (nameless) {
+            ChainVerifier.verify(
+                    List.of(chain), List.of(jdk.getAcceptedIssuers()), ChainVerifier.SERVER_AUTH, Instant.now());
+        } else {
+            jdk.checkServerTrusted(chain, type);
         }
-        jdk.checkServerTrusted(chain, type);
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.env.fixture.ConnectProxy;
 import dev.quoin.env.fixture.EtcdProcess;
 import dev.quoin.env.fixture.Ports;
+import dev.quoin.gocompat.pem.Pem;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.URI;
@@ -13,12 +14,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.Security;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.DERBitString;
+import org.bouncycastle.asn1.DERSequence;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.Extension;
@@ -29,6 +35,7 @@ import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.util.io.pem.PemObject;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -133,6 +140,48 @@ final class ClientTlsTest {
                 .isPositive();
         assertThatThrownBy(() -> put(endpoint, tls("sec1", "sec1", false), 1))
                 .hasStackTraceContaining("No subject alternative names matching IP address 127.0.0.1");
+    }
+
+    @Test
+    void verifiesAServerWithoutASubjectOnRequest() throws Exception {
+        issue("nameless", "EC", true);
+        removeSubject("nameless.crt");
+        int own = Ports.free();
+        System.setProperty("quoin.tls.acceptEmptySubject", "true");
+        EtcdProcess server = EtcdProcess.launch(
+                EtcdProcess.SERVER,
+                files.resolve("nameless"),
+                Ports.free(),
+                Map.of(),
+                List.of(
+                        "--listen-client-urls=https://127.0.0.1:" + own,
+                        "--cert-file=" + files.resolve("nameless.crt"),
+                        "--key-file=" + files.resolve("nameless.key")));
+        try {
+            assertThat(put("localhost:" + own, tls("sec1", "sec1", false), 60)).isPositive();
+            assertThatThrownBy(() -> put("127.0.0.1:" + own, tls("sec1", "sec1", false), 0))
+                    .hasStackTraceContaining("doesn't contain any IP SANs");
+            assertThatThrownBy(() -> put("localhost:" + own, ClientTls.system(), 0))
+                    .hasStackTraceContaining("signed by unknown authority");
+        } finally {
+            server.close();
+            System.clearProperty("quoin.tls.acceptEmptySubject");
+            Security.removeProvider("QuoinCertificates");
+        }
+    }
+
+    /** The builder would mark the alternative names as critical, which the JDK accepts. */
+    private static void removeSubject(String file) throws Exception {
+        ASN1Encodable[] parts = ASN1Sequence.getInstance(
+                        Pem.certificates(files.resolve(file)).get(0).getEncoded())
+                .toArray();
+        ASN1Encodable[] fields = ASN1Sequence.getInstance(parts[0]).toArray();
+        fields[5] = new DERSequence();
+        parts[0] = new DERSequence(fields);
+        var signer = new JcaContentSignerBuilder("SHA256withECDSA").build(authority.getPrivate());
+        signer.getOutputStream().write(parts[0].toASN1Primitive().getEncoded());
+        parts[2] = new DERBitString(signer.getSignature());
+        write(file, new PemObject("CERTIFICATE", new DERSequence(parts).getEncoded()));
     }
 
     @Test

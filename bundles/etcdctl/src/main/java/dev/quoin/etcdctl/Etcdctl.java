@@ -5,6 +5,7 @@ import dev.quoin.etcdctl.cli.Terminal;
 import dev.quoin.etcdctl.cli.Utf8;
 import dev.quoin.etcdctl.v2.V2Commands;
 import dev.quoin.etcdctl.v3.V3Commands;
+import dev.quoin.gocompat.pem.Certificates;
 import java.util.List;
 import java.util.Objects;
 import java.util.logging.LogManager;
@@ -16,6 +17,7 @@ public final class Etcdctl {
     public static void main(String[] arguments) {
         // The libraries log with stack traces. What matters of it comes with the failed call.
         LogManager.getLogManager().reset();
+        System.getProperties().putIfAbsent(Certificates.ACCEPT_PROPERTY, "true");
         Terminal terminal = Terminal.ofProcess();
         int code = run(Utf8.arguments(arguments), terminal);
         // Not exit: after a signal, the shutdown has begun and its hook waits for this thread.

@@ -11,6 +11,7 @@ import dev.quoin.client.Keys;
 import dev.quoin.ctl.Clients;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.Commands;
+import dev.quoin.gocompat.pem.Certificates;
 import dev.quoin.kubernetes.Decoder;
 import dev.quoin.kubernetes.DecodingException;
 import dev.quoin.kubernetes.StoredObject;
@@ -89,6 +90,7 @@ public final class Etcdhelper implements Callable<Integer> {
     }
 
     public static void main(String[] arguments) {
+        System.getProperties().putIfAbsent(Certificates.ACCEPT_PROPERTY, "true");
         Commands.silenceLibraries();
         PrintStream out =
                 new PrintStream(new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)), false, UTF_8);

@@ -3,6 +3,7 @@ package dev.quoin.ctl.etcdutl;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.Commands;
 import dev.quoin.ctl.rebuild.RebuildCommand;
+import dev.quoin.gocompat.pem.Certificates;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
@@ -56,6 +57,7 @@ public final class Etcdutl implements Runnable {
     }
 
     public static void main(String[] arguments) {
+        System.getProperties().putIfAbsent(Certificates.ACCEPT_PROPERTY, "true");
         System.exit(execute(commandLine(System.getenv()), arguments));
     }
 

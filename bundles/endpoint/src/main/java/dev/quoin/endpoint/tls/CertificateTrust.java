@@ -1,5 +1,7 @@
 package dev.quoin.endpoint.tls;
 
+import dev.quoin.gocompat.x509.CertificateNames;
+import dev.quoin.gocompat.x509.ChainVerifier;
 import io.netty.handler.ssl.ResumableX509ExtendedTrustManager;
 import java.net.Socket;
 import java.security.cert.CertificateException;

@@ -3,6 +3,7 @@ package dev.quoin.endpoint.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.gocompat.x509.CertificateNames;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;

@@ -20,7 +20,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses certificates, also those without a subject or an issuer, which Go takes and the JDK refuses. */
 public final class Certificates {
+    /** The system property with which a client calls {@link #acceptInHandshakes} when it first needs TLS. */
+    public static final String ACCEPT_PROPERTY = "quoin.tls.acceptEmptySubject";
+
+    private static final String PROVIDER = "QuoinCertificates";
+
     private Certificates() {}
+
+    /** Whether the subject or the issuer is empty. */
+    public static boolean isNameless(X509Certificate certificate) {
+        return certificate.getSubjectX500Principal().getName().isEmpty()
+                || certificate.getIssuerX500Principal().getName().isEmpty();
+    }
 
     public static X509Certificate parse(byte[] der) throws CertificateException {
         try {
@@ -48,7 +59,7 @@ public final class Certificates {
 
     /** Lets TLS handshakes in this JVM receive such certificates too. Only for a process that is ours alone. */
     public static void acceptInHandshakes() {
-        if (Security.getProvider("SUN") != null) {
+        if (Security.getProvider("SUN") != null && Security.getProvider(PROVIDER) == null) {
             Security.insertProviderAt(new LenientProvider(), 1);
         }
     }
@@ -57,7 +68,7 @@ public final class Certificates {
         private static final long serialVersionUID = 1;
 
         LenientProvider() {
-            super("QuoinCertificates", "1", "X.509 certificates as Go reads them");
+            super(PROVIDER, "1", "X.509 certificates as Go reads them");
             putService(new Service(this, "CertificateFactory", "X.509", Factory.class.getName(), null, null) {
                 @Override
                 public Object newInstance(@Nullable Object parameter) {

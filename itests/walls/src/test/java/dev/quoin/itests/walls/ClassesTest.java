@@ -28,7 +28,8 @@ final class ClassesTest {
             "dev.quoin.gocompat.flags",
             "dev.quoin.gocompat.net",
             "dev.quoin.gocompat.pem",
-            "dev.quoin.gocompat.tunnel");
+            "dev.quoin.gocompat.tunnel",
+            "dev.quoin.gocompat.x509");
 
     private static final Map<String, JavaClasses> READ = new HashMap<>();
 

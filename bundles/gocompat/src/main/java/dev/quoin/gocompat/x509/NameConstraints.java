@@ -1,4 +1,4 @@
-package dev.quoin.endpoint.tls;
+package dev.quoin.gocompat.x509;
 
 import java.net.URI;
 import java.security.cert.CertificateException;

@@ -1,4 +1,4 @@
-package dev.quoin.endpoint.tls;
+package dev.quoin.gocompat.x509;
 
 import io.netty.util.NetUtil;
 import java.security.cert.X509Certificate;
@@ -8,31 +8,31 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** The names in a certificate, read and matched as Go does. The JDK drops all of them if it dislikes one. */
-final class CertificateNames {
-    static final String SUBJECT_ALTERNATIVE_NAME = "2.5.29.17";
-    static final int EMAIL = 0x81;
-    static final int DNS = 0x82;
-    static final int URI = 0x86;
-    static final int IP = 0x87;
+public final class CertificateNames {
+    public static final String SUBJECT_ALTERNATIVE_NAME = "2.5.29.17";
+    public static final int EMAIL = 0x81;
+    public static final int DNS = 0x82;
+    public static final int URI = 0x86;
+    public static final int IP = 0x87;
 
-    private static final byte[] COMMON_NAME =
-            DerValue.of(Der.identifier("2.5.4.3")).content();
+    /** The identifier 2.5.4.3. */
+    private static final byte[] COMMON_NAME = {0x55, 4, 3};
 
     private CertificateNames() {}
 
     /** Whether a name of this kind is one that Go reads. */
-    static boolean isKnown(int kind) {
+    public static boolean isKnown(int kind) {
         return kind == EMAIL || kind == DNS || kind == URI || kind == IP;
     }
 
     /** The bytes of an IP address, or null for a host name. */
-    static byte @Nullable [] address(String host) {
+    public static byte @Nullable [] address(String host) {
         byte[] bytes = NetUtil.createByteArrayFromIpAddressString(host);
         return bytes == null ? null : shortest(bytes);
     }
 
     /** The subject's last common name, or the empty string. */
-    static String commonName(X509Certificate certificate) {
+    public static String commonName(X509Certificate certificate) {
         String name = "";
         for (DerValue set :
                 DerValue.of(certificate.getSubjectX500Principal().getEncoded()).elements()) {
@@ -47,18 +47,18 @@ final class CertificateNames {
     }
 
     /** The subject alternative names of all kinds. */
-    static List<DerValue> alternatives(X509Certificate certificate) {
+    public static List<DerValue> alternatives(X509Certificate certificate) {
         return DerValue.extension(certificate, SUBJECT_ALTERNATIVE_NAME);
     }
 
-    static List<String> dnsNames(X509Certificate certificate) {
+    public static List<String> dnsNames(X509Certificate certificate) {
         return alternatives(certificate).stream()
                 .filter(name -> name.tag() == DNS)
                 .map(DerValue::text)
                 .toList();
     }
 
-    static List<String> addresses(X509Certificate certificate) {
+    public static List<String> addresses(X509Certificate certificate) {
         return alternatives(certificate).stream()
                 .filter(name -> name.tag() == IP)
                 .map(name -> NetUtil.bytesToIpAddress(shortest(name.content())))
@@ -66,7 +66,7 @@ final class CertificateNames {
     }
 
     /** Whether the certificate is valid for a host: an exact name or address, or {@code *} for the first label. */
-    static boolean covers(X509Certificate certificate, String host) {
+    public static boolean covers(X509Certificate certificate, String host) {
         byte[] address = address(host);
         if (address != null) {
             return addresses(certificate).contains(NetUtil.bytesToIpAddress(address));
@@ -82,7 +82,7 @@ final class CertificateNames {
     }
 
     /** Go's message for a host that a certificate does not cover. */
-    static String mismatch(X509Certificate certificate, String host) {
+    public static String mismatch(X509Certificate certificate, String host) {
         boolean isAddress = address(host) != null;
         List<String> valid = isAddress ? addresses(certificate) : dnsNames(certificate);
         if (!valid.isEmpty()) {

@@ -1,4 +1,4 @@
-package dev.quoin.endpoint.tls;
+package dev.quoin.gocompat.x509;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -8,22 +8,23 @@ import java.util.List;
 
 /** A value that was read in the distinguished encoding of ASN.1. Malformed bytes give {@link IllegalArgumentException}. */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record DerValue(int tag, byte[] content) {
+public record DerValue(int tag, byte[] content) {
+    private static final int UTF8_STRING = 0x0c;
     private static final int BMP_STRING = 0x1e;
 
     /** The first value in these bytes. */
-    static DerValue of(byte[] encoded) {
+    public static DerValue of(byte[] encoded) {
         return next(ByteBuffer.wrap(encoded));
     }
 
     /** The elements of an extension that is a sequence; none if the certificate does not have it. */
-    static List<DerValue> extension(X509Certificate certificate, String identifier) {
+    public static List<DerValue> extension(X509Certificate certificate, String identifier) {
         byte[] wrapped = certificate.getExtensionValue(identifier);
         return wrapped == null ? List.of() : of(of(wrapped).content).elements();
     }
 
     /** The values within this one. */
-    List<DerValue> elements() {
+    public List<DerValue> elements() {
         List<DerValue> elements = new ArrayList<>();
         for (ByteBuffer in = ByteBuffer.wrap(content); in.hasRemaining(); ) {
             elements.add(next(in));
@@ -32,11 +33,11 @@ record DerValue(int tag, byte[] content) {
     }
 
     /** The content as one of the string types. */
-    String text() {
+    public String text() {
         return new String(
                 content,
                 switch (tag) {
-                    case Der.UTF8_STRING -> StandardCharsets.UTF_8;
+                    case UTF8_STRING -> StandardCharsets.UTF_8;
                     case BMP_STRING -> StandardCharsets.UTF_16BE;
                     default -> StandardCharsets.ISO_8859_1;
                 });

@@ -1,4 +1,4 @@
-package dev.quoin.endpoint.tls;
+package dev.quoin.gocompat.x509;
 
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
@@ -17,9 +17,9 @@ import java.util.Set;
  * is refused. The JDK's PKIX validator differs in both directions: it looks at a leaf's key usage and Netscape certificate
  * type, and does not look at a trusted CA's dates, constraints or extended key usage. The JDK checks the signatures.
  */
-final class ChainVerifier {
-    static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
-    static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
+public final class ChainVerifier {
+    public static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
+    public static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
 
     private static final String ANY_USAGE = "2.5.29.37.0";
     private static final String BASIC_CONSTRAINTS = "2.5.29.19";
@@ -56,7 +56,7 @@ final class ChainVerifier {
      * @param usage the extended key usage that is needed
      * @throws CertificateException with Go's message, if there is none
      */
-    static void verify(List<X509Certificate> presented, List<X509Certificate> roots, String usage, Instant now)
+    public static void verify(List<X509Certificate> presented, List<X509Certificate> roots, String usage, Instant now)
             throws CertificateException {
         X509Certificate leaf = presented.get(0);
         ChainVerifier verifier = new ChainVerifier(roots, presented.subList(1, presented.size()), usage, now);
