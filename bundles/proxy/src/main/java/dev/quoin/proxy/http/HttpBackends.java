@@ -64,10 +64,16 @@ public final class HttpBackends {
     private final EventLoop loop;
     private final ClientTls tls;
     private final Timeouts timeouts;
-    private final ProxyRules proxies = new ProxyRules(System.getenv());
+    private final ProxyRules proxies;
     private final Map<MemberUrl, Deque<Channel>> idle = new HashMap<>();
 
     public HttpBackends(Network network, ClientTls tls, Timeouts timeouts) {
+        this(network, tls, timeouts, System.getenv());
+    }
+
+    /** @param environment has the proxy variables */
+    public HttpBackends(Network network, ClientTls tls, Timeouts timeouts, Map<String, String> environment) {
+        this.proxies = new ProxyRules(environment);
         this.network = network;
         this.tls = tls;
         this.timeouts = timeouts;

@@ -39,6 +39,7 @@ final class ReverseProxyTest {
     private final AtomicLong now = new AtomicLong();
     private final Director director = new Director(5_000, now::get);
     private final Answer answer = new Answer();
+    private Map<String, String> environment = Map.of();
     private ServerSocket first;
     private ServerSocket second;
 
@@ -64,7 +65,7 @@ final class ReverseProxyTest {
     }
 
     private void send(String method, HttpBackends.Timeouts timeouts, byte[] body) {
-        HttpBackends members = new HttpBackends(network, ClientTls.system(), timeouts);
+        HttpBackends members = new HttpBackends(network, ClientTls.system(), timeouts, environment);
         Map<String, List<String>> headers =
                 Map.of("x-forwarded-for", List.of("earlier"), "connection", List.of("close"));
         new ReverseProxy(members, director, false, Meters.NONE)
@@ -90,6 +91,35 @@ final class ReverseProxyTest {
         assertThat(director.available()).hasSize(1);
         now.set(TimeUnit.SECONDS.toNanos(5));
         assertThat(director.available()).hasSize(2);
+    }
+
+    @Test
+    void aPlainRequestGoesToHttpProxyWithTheWholeUrl() throws IOException {
+        sendThrough("HTTP_PROXY", "http://shop_etcd_1:2379");
+        try (Socket proxy = first.accept()) {
+            assertThat(head(proxy))
+                    .contains("GET http://shop_etcd_1:2379/k HTTP/1.1", "proxy-authorization: Basic dTpw");
+            proxy.getOutputStream().write("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok".getBytes(UTF_8));
+            assertThat(answer.result.join()).isEqualTo("200 ok");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"200 OK, 22", "403 Forbidden, -1"})
+    void tlsBeginsOnlyInATunnelOfHttpsProxy(String status, int nextByte) throws IOException {
+        sendThrough("HTTPS_PROXY", "https://shop_etcd_1:2379");
+        try (Socket proxy = first.accept()) {
+            assertThat(head(proxy)).contains("CONNECT shop_etcd_1:2379 HTTP/1.1", "Proxy-Authorization: Basic dTpw");
+            proxy.getOutputStream().write(("HTTP/1.1 " + status + "\r\n\r\n").getBytes(UTF_8));
+            assertThat(proxy.getInputStream().read()).isEqualTo(nextByte);
+        }
+        assertThat(answer.result.join()).startsWith("502 ");
+    }
+
+    private void sendThrough(String variable, String member) {
+        environment = Map.of(variable, "http://u:p@127.0.0.1:" + first.getLocalPort());
+        director.replace(List.of(member));
+        send("GET", 0);
     }
 
     @ParameterizedTest
