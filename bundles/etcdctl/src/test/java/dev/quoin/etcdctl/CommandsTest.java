@@ -221,6 +221,25 @@ class CommandsTest {
     }
 
     @Test
+    void theV2CommandsDialAUnixSocket(@TempDir Path directory) throws IOException {
+        assumeFalse(EtcdLevel.from3(6), "no v2 API");
+        int port = Ports.free();
+        String socket = "unix://v2-test:" + port;
+        List<String> flags = List.of(
+                "--enable-v2",
+                "--advertise-client-urls=" + socket,
+                "--listen-client-urls=" + socket + ",http://127.0.0.1:" + port);
+        try (EtcdProcess etcd =
+                EtcdProcess.launch(EtcdProcess.SERVER, directory, port, Ports.free(), Map.of(), flags)) {
+            etcd.awaitAnswer("/v2/members", socket);
+            assertThat(v2("--endpoints=" + socket, "set", "k", "pear")).isEqualTo("pear\n");
+            assertThat(v2("--endpoints=unix://absent:1," + socket, "get", "k")).isEqualTo("pear\n");
+        } finally {
+            Files.deleteIfExists(Path.of("v2-test:" + port));
+        }
+    }
+
+    @Test
     void hintsAtCommonMistakesOnATerminalOnly() {
         Run wrongApi = run("ls /");
         assertThat(wrongApi.code()).isOne();

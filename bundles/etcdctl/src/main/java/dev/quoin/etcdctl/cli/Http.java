@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,16 +31,27 @@ public record Http(@Nullable ClientTls tls, Duration timeout, String credentials
         static final ClientTls TLS = ClientTls.system();
     }
 
+    SSLContext sslContext() {
+        return (tls == null ? SystemTls.TLS : tls).sslContext();
+    }
+
+    String authorization() {
+        return "Basic "
+                + Base64.getEncoder().encodeToString(Utf8.bytes(credentials).toByteArray());
+    }
+
     public Response get(String url) throws IOException {
         return send("GET", url, "", "");
     }
 
     /** Sends one request; the content type is empty for one without a body. */
     public Response send(String method, String url, String contentType, String body) throws IOException {
+        if (url.regionMatches(true, 0, "unix", 0, "unix".length())) {
+            return SocketFileRequest.send(this, method, url, contentType, body);
+        }
         HttpURLConnection connection = HttpConnections.open(url, new ProxyRules(System.getenv()));
         if (connection instanceof HttpsURLConnection secure) {
-            secure.setSSLSocketFactory(
-                    (tls == null ? SystemTls.TLS : tls).sslContext().getSocketFactory());
+            secure.setSSLSocketFactory(sslContext().getSocketFactory());
         }
         int millis = (int) Math.min(Integer.MAX_VALUE, timeout.toMillis());
         connection.setConnectTimeout(millis);
@@ -47,11 +59,7 @@ public record Http(@Nullable ClientTls tls, Duration timeout, String credentials
         connection.setInstanceFollowRedirects(false);
         connection.setRequestMethod(method);
         if (!credentials.isEmpty()) {
-            connection.setRequestProperty(
-                    "Authorization",
-                    "Basic "
-                            + Base64.getEncoder()
-                                    .encodeToString(Utf8.bytes(credentials).toByteArray()));
+            connection.setRequestProperty("Authorization", authorization());
         }
         if (!contentType.isEmpty()) {
             connection.setRequestProperty("Content-Type", contentType);

@@ -180,7 +180,10 @@ final class V2Client {
                 errors.add("client: etcd member " + endpoint + " has no leader or failed with status "
                         + response.status());
             } catch (ConnectException e) {
-                errors.add("dial tcp " + endpoint.replaceFirst(".*://", "") + ": connect: connection refused");
+                errors.add(
+                        endpoint.startsWith("unix")
+                                ? "dial unix " + endpoint.replaceFirst(".*://", "") + ": " + e.getMessage()
+                                : "dial tcp " + endpoint.replaceFirst(".*://", "") + ": connect: connection refused");
                 continue;
             } catch (UnknownHostException e) {
                 errors.add("dial tcp: lookup " + e.getMessage() + ": no such host");
