@@ -85,7 +85,7 @@ class PermutedOptionsTest {
     }
 
     @Property(shrinking = ShrinkingMode.OFF)
-    void v3(@ForAll(supplier = Fuzz.Seeds.class) long seed) throws Exception {
+    void v3(@ForAll(supplier = Fuzz.FixedSeeds.class) long seed) throws Exception {
         Random random = new Random(seed);
         for (int i = Math.floorMod(seed, SHARES); i < V3.size(); i += SHARES) {
             String[] sample = V3.get(i).split(":", 2);
@@ -114,7 +114,7 @@ class PermutedOptionsTest {
     }
 
     @Property(shrinking = ShrinkingMode.OFF)
-    void v2(@ForAll(supplier = Fuzz.Seeds.class) long seed) throws Exception {
+    void v2(@ForAll(supplier = Fuzz.FixedSeeds.class) long seed) throws Exception {
         Random random = new Random(seed);
         for (int i = Math.floorMod(seed, SHARES); i < V2.size(); i += SHARES) {
             String[] sample = V2.get(i).split(":", 2);

@@ -52,7 +52,9 @@ class PermutedOptionsTest {
     }
 
     static Stream<Long> seeds() {
-        return new Fuzz.Seeds().get().allValues().orElseThrow().limit(200);
+        // Of the full run's thousand, 100 fixed ones and 100 of the commit's.
+        List<Long> all = new Fuzz.FixedSeeds().get().allValues().orElseThrow().toList();
+        return all.size() <= 200 ? all.stream() : all.subList(all.size() / 2 - 100, all.size() / 2 + 100).stream();
     }
 
     @ParameterizedTest
