@@ -161,18 +161,4 @@ class AccountsTest {
         }
         return used;
     }
-
-    private static final class NoStore implements StoreTxn {
-        @Override
-        public void put(Bucket bucket, byte[] key, byte[] value) {}
-
-        @Override
-        public void append(Bucket bucket, byte[] key, byte[] value) {}
-
-        @Override
-        public void delete(Bucket bucket, byte[] key) {}
-
-        @Override
-        public void end() {}
-    }
 }

@@ -20,20 +20,7 @@ import org.junit.jupiter.api.Timeout;
 
 class FormTest {
     private static Form form(byte[] body) throws HttpError {
-        Map<String, List<String>> headers = Map.of("content-type", List.of("application/x-www-form-urlencoded"));
-        HttpRequest request = new HttpRequest("PUT", "/v2/keys/k", Map.of(), headers, body, "client", "", "");
-        HttpResponder responder = new HttpResponder() {
-            @Override
-            public void respond(int status, Map<String, String> sent, byte[] answer) {
-                throw new AssertionError("parsing answers nothing");
-            }
-
-            @Override
-            public HttpResponder.HttpBody stream(int status, Map<String, String> sent) {
-                throw new AssertionError("parsing answers nothing");
-            }
-        };
-        return new Form(new Exchange(request, responder));
+        return new Form(Exchanges.ofForm("PUT", "/v2/keys/k", body));
     }
 
     @Property
