@@ -618,7 +618,7 @@ Import-Package: !org.jspecify.annotations,*
         <maven.test.skip>false</maven.test.skip>
       </properties>
       <modules>
-        <module>itests/walls</module>
+        <module>itests/architecture</module>
         <module>itests/benchmark</module>
         <module>itests/history</module>
         <module>itests/simulation</module>

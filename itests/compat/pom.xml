@@ -19,7 +19,7 @@
     <!-- -Dfull runs the larger counts. -->
     <full>no</full>
     <!-- Scenarios that start many members each: with -Dfull, or by -Dtest=Name. -->
-    <long.tests>%regex[.*/(Rebuild|CorruptMember|RaisedVersion|PeerListeners|HandOver|Learner|LostQuorum|Migration|RefilledLog|RemovedMember|StalledDisk|StoreTransfer|LeaseForwarding|ConnectionLimits|RequestWarnings|SocketReuse|ClientTls|RequestSize|SwapKill|Defragment|LostLog|RepairedLog|Image|ClusterMemory)Test.*]</long.tests>
+    <long.tests>%regex[.*/(Rebuild|CorruptMember|RaisedVersion|PeerListeners|LeadershipTransfer|Learner|LostQuorum|Migration|RefilledLog|RemovedMember|StalledDisk|StoreTransfer|LeaseForwarding|ConnectionLimits|RequestWarnings|SocketReuse|ClientTls|RequestSize|SwapKill|Defragment|LostLog|RepairedLog|Image|ClusterMemory)Test.*]</long.tests>
     <jetcd.version>0.8.7</jetcd.version>
     <!-- The collector's pauses in the client count for a server's: with so much room for new objects there is one in some ten
          seconds instead of one in each, and none to make the heap larger. -->

@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>itests.osgi</artifactId>
-  <description>The bundles of the features in a running framework: started in any order, stopped, started anew</description>
+  <description>The bundles of the features in a running framework: started in any order, stopped, started again</description>
 
   <properties>
     <whole.containers>%regex[.*(CustomDistributionTest|LeakTest|KarafTest|GuideTest|ContainerTest).*]</whole.containers>

@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends audit records to a file, one JSON object a line, on a thread of its own. The file is opened anew for each batch, so
+ * Appends audit records to a file, one JSON object a line, on a thread of its own. The file is reopened for each batch, so
  * it can be rotated by renaming. Requests never wait for it: records that do not fit the queue, or cannot be written, are
  * counted in a later line.
  */

@@ -1,17 +1,18 @@
 package dev.quoin.auth;
 
-import java.util.Map;
-import org.junit.jupiter.params.provider.ValueSource;
-import dev.quoin.api.server.EtcdError;
-import org.junit.jupiter.api.Test;
-import dev.quoin.api.server.CompatibilityLevel;
-import java.security.SecureRandom;
-import org.junit.jupiter.params.ParameterizedTest;
-import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
-import dev.quoin.api.server.MemberException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import com.google.protobuf.TextFormat;
+import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import java.security.SecureRandom;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which entries are refused, and which raise the auth revision: all members of a mixed cluster must agree on both. */
 class AccountChangeTest {
@@ -43,7 +44,12 @@ class AccountChangeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"auth_user_delete { name: 'root' }", "auth_role_delete { role: 'root' }", "auth_user_revoke_role { name: 'root' role: 'root' }"})
+    @ValueSource(
+            strings = {
+                "auth_user_delete { name: 'root' }",
+                "auth_role_delete { role: 'root' }",
+                "auth_user_revoke_role { name: 'root' role: 'root' }"
+            })
     void rootStaysWhileAuthenticationIsEnabled(String entry) throws Exception {
         apply(ADD_ROOT, "auth_role_add { name: 'root' }", GRANT_ROOT, ENABLE);
         assertRefused(entry, EtcdError.INVALID_AUTH_MANAGEMENT);
@@ -53,14 +59,21 @@ class AccountChangeTest {
 
     @Test
     void deletingARoleTakesItFromItsUsers() throws Exception {
-        apply(ADD_ROOT, "auth_role_add { name: 'r' }", "auth_user_grant_role { user: 'root' role: 'r' }", GRANT_ROOT, "auth_role_delete { role: 'r' }");
+        apply(
+                ADD_ROOT,
+                "auth_role_add { name: 'r' }",
+                "auth_user_grant_role { user: 'root' role: 'r' }",
+                GRANT_ROOT,
+                "auth_role_delete { role: 'r' }");
         assertThat(accounts.userRecords().get("root").getRolesList()).containsExactly("root");
     }
 
     @Test
     void aGrantReplacesOnlyTheFirstPermissionOfItsKey() throws Exception {
         apply("auth_role_add { name: 'r' }", grant("a", "b"), grant("a", "b"), grant("a", "c"), grant("a", "c"));
-        assertThat(accounts.roleRecords().get("r").getKeyPermissionList()).extracting(one -> one.getRangeEnd().toStringUtf8()).containsExactly("b", "c", "c");
+        assertThat(accounts.roleRecords().get("r").getKeyPermissionList())
+                .extracting(one -> one.getRangeEnd().toStringUtf8())
+                .containsExactly("b", "c", "c");
     }
 
     @Test
@@ -78,11 +91,14 @@ class AccountChangeTest {
 
     private void apply(String... entries) throws Exception {
         for (String entry : entries) {
-            accounts = new AccountChange(accounts, new NoStore(), passwords, rules).apply(TextFormat.parse(entry, InternalRaftRequest.class));
+            accounts = new AccountChange(accounts, new NoStore(), passwords, rules)
+                    .apply(TextFormat.parse(entry, InternalRaftRequest.class));
         }
     }
 
     private void assertRefused(String entry, EtcdError error) {
-        assertThatThrownBy(() -> apply(entry)).isInstanceOf(MemberException.class).hasMessage(error.text());
+        assertThatThrownBy(() -> apply(entry))
+                .isInstanceOf(MemberException.class)
+                .hasMessage(error.text());
     }
 }

@@ -3,8 +3,6 @@ package dev.quoin.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.api.backend.Bucket;
-import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.authpb.Permission;

@@ -4,16 +4,16 @@ import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StoreTxn;
 
 /** Discards what is written. */
-    final class NoStore implements StoreTxn {
-        @Override
-        public void put(Bucket bucket, byte[] key, byte[] value) {}
+final class NoStore implements StoreTxn {
+    @Override
+    public void put(Bucket bucket, byte[] key, byte[] value) {}
 
-        @Override
-        public void append(Bucket bucket, byte[] key, byte[] value) {}
+    @Override
+    public void append(Bucket bucket, byte[] key, byte[] value) {}
 
-        @Override
-        public void delete(Bucket bucket, byte[] key) {}
+    @Override
+    public void delete(Bucket bucket, byte[] key) {}
 
-        @Override
-        public void end() {}
-    }
+    @Override
+    public void end() {}
+}

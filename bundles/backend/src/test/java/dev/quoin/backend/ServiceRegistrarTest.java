@@ -65,7 +65,7 @@ class ServiceRegistrarTest extends ThreeEngines {
     }
 
     @Test
-    void whoWasRefusedBeginsAnewWhenTheEngineComes() throws Exception {
+    void whoWasRefusedBeginsAgainWhenTheEngineComes() throws Exception {
         registrar.add(xodus);
         assertThat(registered).as("nothing else will come").isEqualTo(1);
         assertThatThrownBy(() -> active.open(root)).isInstanceOf(EngineMissingException.class);

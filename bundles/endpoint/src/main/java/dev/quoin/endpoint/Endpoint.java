@@ -41,22 +41,22 @@ final class Endpoint implements AutoCloseable {
     private record Kind(HttpPipeline http, ConnectionLimit connections, TransferLimits limits) {}
 
     private final EndpointSettings settings;
-    private final Surroundings around;
+    private final ListenerContext around;
     private final Gate connections = new Gate();
     private final EventLoops loops;
     private final List<Server> servers = new ArrayList<>();
     private final List<Channel> channels = new ArrayList<>();
     private final List<Path> sockets = new ArrayList<>();
 
-    private Endpoint(EndpointSettings settings, Surroundings around) {
+    private Endpoint(EndpointSettings settings, ListenerContext around) {
         this.settings = settings;
         this.around = around;
         this.loops = EventLoops.start();
     }
 
     /** Opens every listener, or none and throws. */
-    static Endpoint open(EndpointSettings settings, Surroundings around) throws EndpointException {
-        TlsSites tls = TlsSites.open(settings);
+    static Endpoint open(EndpointSettings settings, ListenerContext around) throws EndpointException {
+        TlsListeners tls = TlsListeners.open(settings);
         Endpoint endpoint = new Endpoint(settings, around);
         try {
             endpoint.openAll(tls);
@@ -67,7 +67,7 @@ final class Endpoint implements AutoCloseable {
         }
     }
 
-    private void openAll(TlsSites tls) throws EndpointException {
+    private void openAll(TlsListeners tls) throws EndpointException {
         long heap = Runtime.getRuntime().maxMemory();
         int bodyBytesMax = 2 * settings.limits().messageBytesMax();
         int clientsMax = settings.clientConnectionsMax() > 0

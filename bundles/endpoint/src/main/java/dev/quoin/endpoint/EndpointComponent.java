@@ -35,13 +35,19 @@ public final class EndpointComponent implements BooleanSupplier {
             @Reference Isolation isolation,
             @Reference CallMetering calls,
             @Reference ClientGate clients,
-            @Reference HandOver handOver,
+            @Reference LeadershipTransfer leadershipTransfer,
             @Reference KeptSockets sockets,
             @Reference Readiness readiness,
             @Reference FailureReport failure) {
         scopes = new CallScopes(context);
         endpoint = new LiveEndpoint(
-                isolation.gate(), calls.metering(), handOver::begin, clients.gate, sockets, readiness, failure);
+                isolation.gate(),
+                calls.metering(),
+                leadershipTransfer::begin,
+                clients.gate,
+                sockets,
+                readiness,
+                failure);
     }
 
     @Activate

@@ -32,11 +32,11 @@ final class LiveEndpoint implements AutoCloseable {
 
     private final PathTable paths;
     private final Metering metering;
-    private final Runnable handOver;
+    private final Runnable leadershipTransfer;
     private final Readiness readiness;
     private final FailureReport failure;
     private final ServiceTable services;
-    private final Surroundings around;
+    private final ListenerContext around;
     private @Nullable ExecutorService worker;
     private @Nullable EndpointSettings settings;
     private @Nullable Meters meters;
@@ -48,7 +48,7 @@ final class LiveEndpoint implements AutoCloseable {
     /**
      * @param peers what the connections of other members pass
      * @param metering what counts calls
-     * @param handOver run before ports that are open close: the followers of a member that they cannot reach would elect
+     * @param leadershipTransfer run before ports that are open close: the followers of a member that they cannot reach would elect
      *     another, and what they had handed to this one would be lost
      * @param clients what the requests of clients pass
      * @param sockets what may keep listening when this is closed
@@ -58,18 +58,18 @@ final class LiveEndpoint implements AutoCloseable {
     LiveEndpoint(
             Gate peers,
             Metering metering,
-            Runnable handOver,
+            Runnable leadershipTransfer,
             ReadinessGate clients,
             KeptSockets sockets,
             Readiness readiness,
             FailureReport failure) {
         this.readiness = readiness;
         this.failure = failure;
-        this.handOver = handOver;
+        this.leadershipTransfer = leadershipTransfer;
         this.metering = metering;
         this.services = new ServiceTable(clients, metering::register);
         this.paths = new PathTable(clients);
-        this.around = new Surroundings(paths, services, metering, peers, sockets, MemoryBudget.PROCESS);
+        this.around = new ListenerContext(paths, services, metering, peers, sockets, MemoryBudget.PROCESS);
     }
 
     /** Whether a member may start: the ports are open, or cannot be opened in a container, which goes on without them. */
@@ -137,7 +137,7 @@ final class LiveEndpoint implements AutoCloseable {
         if (closing == null) {
             return;
         }
-        handOver.run();
+        leadershipTransfer.run();
         closing.execute(this::closeEndpoint);
         closing.shutdown();
         try {
@@ -153,7 +153,7 @@ final class LiveEndpoint implements AutoCloseable {
 
     private void reopen(EndpointSettings next) {
         if (endpoint != null) {
-            handOver.run();
+            leadershipTransfer.run();
         }
         closeEndpoint();
         try {

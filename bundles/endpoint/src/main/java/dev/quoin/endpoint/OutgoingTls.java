@@ -67,7 +67,7 @@ final class OutgoingTls implements PeerTls, ClientTls {
         }
         try {
             boolean own = now.peerAutoTls() && now.peerTls().absent();
-            TlsFiles files = TlsSites.peerFiles(now);
+            TlsFiles files = TlsListeners.peerFiles(now);
             known = new MemberTls(now.dialTls().absent() ? files : files.with(now.dialTls()), own);
             tls = known;
             return known;

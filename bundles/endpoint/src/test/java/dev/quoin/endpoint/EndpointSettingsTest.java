@@ -54,7 +54,7 @@ final class EndpointSettingsTest {
         EndpointSettings settings = read(Map.of("listen-metrics-urls", "http://127.0.0.1"));
         assertThatThrownBy(() -> Endpoint.open(
                         settings,
-                        new Surroundings(
+                        new ListenerContext(
                                 paths,
                                 new ServiceTable(new ReadinessGate(() -> null, () -> null), metering::register),
                                 metering,

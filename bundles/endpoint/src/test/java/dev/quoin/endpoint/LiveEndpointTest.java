@@ -35,7 +35,7 @@ final class LiveEndpointTest {
     private static final int DEADLINE_SECONDS = 10;
 
     /** What happens before ports are closed. */
-    private final AtomicReference<Runnable> handOver = new AtomicReference<>(() -> {});
+    private final AtomicReference<Runnable> leadershipTransfer = new AtomicReference<>(() -> {});
 
     private final ConcurrentMap<SocketAddress, ServerSocketChannel> kept = new ConcurrentHashMap<>();
 
@@ -52,7 +52,7 @@ final class LiveEndpointTest {
         return new LiveEndpoint(
                 new Gate(),
                 new Metering(),
-                () -> handOver.get().run(),
+                () -> leadershipTransfer.get().run(),
                 new ReadinessGate(() -> null, () -> null),
                 sockets,
                 new Readiness(),
@@ -110,7 +110,7 @@ final class LiveEndpointTest {
     void leadershipIsHandedOverWhileThePortIsOpen() throws Exception {
         int first = Ports.free();
         BlockingQueue<Integer> meanwhile = new LinkedBlockingQueue<>();
-        handOver.set(() -> meanwhile.add(statusNow(first)));
+        leadershipTransfer.set(() -> meanwhile.add(statusNow(first)));
         endpoint.configure(Running.config(Map.of("listen-client-urls", url(first))));
         assertThat(status(first, "/")).isEqualTo(404);
         assertThat(meanwhile).isEmpty();
@@ -118,7 +118,7 @@ final class LiveEndpointTest {
         endpoint.configure(Running.config(Map.of("listen-client-urls", url(second))));
         assertThat(meanwhile.poll(DEADLINE_SECONDS, TimeUnit.SECONDS)).isEqualTo(404);
         assertThat(status(second, "/")).isEqualTo(404);
-        handOver.set(() -> meanwhile.add(statusNow(second)));
+        leadershipTransfer.set(() -> meanwhile.add(statusNow(second)));
         endpoint.close();
         assertThat(meanwhile).containsExactly(404);
     }

@@ -34,7 +34,7 @@ final class Running implements AutoCloseable {
         budget = new MemoryBudget(budgetBytes);
         endpoint = Endpoint.open(
                 EndpointSettings.read(config(flags)),
-                new Surroundings(paths, services, metering, new Gate(), new KeptSockets(), budget));
+                new ListenerContext(paths, services, metering, new Gate(), new KeptSockets(), budget));
     }
 
     int grpcPort() {

@@ -8,8 +8,8 @@ import dev.quoin.api.backend.StateStore;
 import dev.quoin.mvcc.index.KeyIndex;
 import dev.quoin.mvcc.index.KeyRevision;
 import dev.quoin.mvcc.values.ValueRing;
+import dev.quoin.mvcc.watch.EventBatch;
 import dev.quoin.mvcc.watch.History;
-import dev.quoin.mvcc.watch.Portion;
 import dev.quoin.rpc.mvccpb.Event;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import java.util.ArrayList;
@@ -51,21 +51,21 @@ final class StoredHistory implements History {
     }
 
     @Override
-    public long read(long fromRevision, long toRevision, Portion portion) throws BackendException {
+    public long read(long fromRevision, long toRevision, EventBatch eventBatch) throws BackendException {
         long main = fromRevision;
-        while (main <= toRevision && !portion.full()) {
-            main = fromMemory(main, portion) ? main + 1 : fromStore(main, toRevision, portion);
+        while (main <= toRevision && !eventBatch.full()) {
+            main = fromMemory(main, eventBatch) ? main + 1 : fromStore(main, toRevision, eventBatch);
         }
         return main - 1;
     }
 
     /** Adds a whole revision where it is in memory, else nothing. */
-    private boolean fromMemory(long main, Portion portion) throws BackendException {
+    private boolean fromMemory(long main, EventBatch eventBatch) throws BackendException {
         List<KeyValue> changes = values.unstored(main);
         if (changes != null) {
-            for (int sub = 0; sub < changes.size() && !portion.cut(); sub++) {
+            for (int sub = 0; sub < changes.size() && !eventBatch.cut(); sub++) {
                 KeyValue change = changes.get(sub);
-                portion.add(event(change.getVersion() == 0, change));
+                eventBatch.add(event(change.getVersion() == 0, change));
             }
             return true;
         }
@@ -80,7 +80,7 @@ final class StoredHistory implements History {
             events.add(stored(main, copy.tombstone(), copy.bytes()));
             bytes += (long) copy.bytes().length + EVENT_BYTES;
             if (copy.last()) {
-                events.forEach(portion::add);
+                events.forEach(eventBatch::add);
                 return true;
             }
         }
@@ -91,7 +91,7 @@ final class StoredHistory implements History {
      * Adds revisions in the order of the store, and says with which one to go on. A revision that is missing there while a
      * later one is present does not exist: main revisions may have gaps after a restore.
      */
-    private long fromStore(long from, long toRevision, Portion portion) throws BackendException {
+    private long fromStore(long from, long toRevision, EventBatch eventBatch) throws BackendException {
         byte[] first = RevisionKey.encode(from, 0, false);
         byte[] end = RevisionKey.encode(toRevision + 1, 0, false);
         long last = from - 1;
@@ -99,14 +99,14 @@ final class StoredHistory implements History {
                 BackendSnapshot.Cursor cursor = snapshot.scan(Bucket.KEY, first, end)) {
             while (cursor.next()) {
                 RevisionKey revision = RevisionKey.decode(cursor.key());
-                if (portion.cut()) {
+                if (eventBatch.cut()) {
                     return last + 1;
                 }
-                if (revision.main() != last && portion.full()) {
+                if (revision.main() != last && eventBatch.full()) {
                     return revision.main();
                 }
                 last = revision.main();
-                portion.add(stored(last, revision.tombstone(), cursor.value()));
+                eventBatch.add(stored(last, revision.tombstone(), cursor.value()));
             }
         }
         return last < from ? toRevision + 1 : last + 1;

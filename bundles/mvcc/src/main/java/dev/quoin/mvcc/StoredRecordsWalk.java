@@ -6,9 +6,9 @@ import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.CorruptRecordException;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.mvcc.StoredWalk;
+import dev.quoin.mvcc.checksum.Mix128;
+import dev.quoin.mvcc.checksum.Sum128;
 import dev.quoin.mvcc.index.KeyIndex;
-import dev.quoin.mvcc.sum.Mix128;
-import dev.quoin.mvcc.sum.Sum128;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

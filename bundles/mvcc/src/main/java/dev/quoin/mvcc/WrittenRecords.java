@@ -1,7 +1,7 @@
 package dev.quoin.mvcc;
 
-import dev.quoin.mvcc.sum.Mix128;
-import dev.quoin.mvcc.sum.Sum128;
+import dev.quoin.mvcc.checksum.Mix128;
+import dev.quoin.mvcc.checksum.Sum128;
 
 /**
  * A sum over the records that were written since the store was opened: whole records, so values and leases too. Nothing is

@@ -7,8 +7,8 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.mvcc.MvccTxn;
 import dev.quoin.api.mvcc.RunningHash;
-import dev.quoin.mvcc.sum.Mix128;
-import dev.quoin.mvcc.sum.Sum128;
+import dev.quoin.mvcc.checksum.Mix128;
+import dev.quoin.mvcc.checksum.Sum128;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The sums that are kept up, against ones that are made anew from the stored records. */
+/** The sums that are kept up, against ones that are recreated from the stored records. */
 class RunningHashTest {
 
     private static final long LEASE = 7;

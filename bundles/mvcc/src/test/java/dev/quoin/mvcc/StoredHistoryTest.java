@@ -11,7 +11,7 @@ import dev.quoin.api.mvcc.WatchEvents;
 import dev.quoin.api.mvcc.WatchListener;
 import dev.quoin.api.mvcc.WatchSpec;
 import dev.quoin.api.mvcc.WatchStream;
-import dev.quoin.mvcc.watch.Portion;
+import dev.quoin.mvcc.watch.EventBatch;
 import dev.quoin.rpc.mvccpb.Event;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import java.util.ArrayList;
@@ -89,9 +89,9 @@ class StoredHistoryTest {
             expected.addAll(all.get(main - 2));
             bytes = expected.stream().mapToLong(Event::getSerializedSize).sum();
         }
-        Portion portion = new Portion(most, bytesMost);
-        assertThat(mvcc.history.read(from, mvcc.revision(), portion)).isEqualTo(main - 1L);
-        assertThat(portion.events()).isEqualTo(expected);
+        EventBatch eventBatch = new EventBatch(most, bytesMost);
+        assertThat(mvcc.history.read(from, mvcc.revision(), eventBatch)).isEqualTo(main - 1L);
+        assertThat(eventBatch.events()).isEqualTo(expected);
     }
 
     @Test
@@ -109,9 +109,9 @@ class StoredHistoryTest {
         txn.end();
         try (KeyValueStore mvcc = TestStores.open(store, false)) {
             TestStores.put(store, mvcc, "b", "1");
-            Portion portion = new Portion(100, Long.MAX_VALUE);
-            assertThat(mvcc.history.read(2, mvcc.revision(), portion)).isEqualTo(mvcc.revision());
-            assertThat(portion.events())
+            EventBatch eventBatch = new EventBatch(100, Long.MAX_VALUE);
+            assertThat(mvcc.history.read(2, mvcc.revision(), eventBatch)).isEqualTo(mvcc.revision());
+            assertThat(eventBatch.events())
                     .extracting(event -> event.getKv().getModRevision())
                     .containsExactly(2L, 1_000_000_002L, 1_000_000_003L);
         }

@@ -17,7 +17,7 @@ import java.util.List;
  * answer, up to an empty line
  * </pre>
  *
- * With {@code -Drewrite} the answers are written anew, to be looked through before they are committed.
+ * With {@code -Drewrite} the answers are rewritten, to be looked through before they are committed.
  */
 final class Transcript {
 

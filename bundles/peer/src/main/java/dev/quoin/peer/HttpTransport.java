@@ -8,7 +8,7 @@ import dev.quoin.api.peer.PeerTransport;
 import dev.quoin.api.peer.SnapshotCargo;
 import dev.quoin.api.raft.Message;
 import dev.quoin.peer.http.PeerAddresses;
-import dev.quoin.peer.snapshot.SnapshotIntake;
+import dev.quoin.peer.snapshot.SnapshotReceiver;
 import dev.quoin.peer.wire.Outgoing;
 import java.net.URISyntaxException;
 import java.util.List;
@@ -24,23 +24,24 @@ final class HttpTransport implements PeerTransport {
 
     private final LocalPeer local;
     private final PeerReceiver receiver;
-    private final Surroundings around;
-    private final RaftPages pages;
+    private final TransportContext around;
+    private final RaftHandler pages;
     private final PeerTable table = new PeerTable();
-    private final SnapshotIntake.Means intakes;
-    private final RaftIntake intake;
+    private final SnapshotReceiver.Means intakes;
+    private final MessageReceiver intake;
     private boolean closed;
 
-    HttpTransport(LocalPeer local, PeerReceiver receiver, Surroundings around, RaftPages pages) {
+    HttpTransport(LocalPeer local, PeerReceiver receiver, TransportContext around, RaftHandler pages) {
         this.local = local;
         this.receiver = receiver;
         this.around = around;
         this.pages = pages;
-        this.intakes = new SnapshotIntake.Means(around.loops().transfers(), around.clock(), around.meters(), sender -> {
-            RemotePeer peer = table.find(sender);
-            return peer == null ? null : peer.meters();
-        });
-        this.intake = new RaftIntake(local, receiver, table, intakes);
+        this.intakes =
+                new SnapshotReceiver.Means(around.loops().transfers(), around.clock(), around.meters(), sender -> {
+                    RemotePeer peer = table.find(sender);
+                    return peer == null ? null : peer.meters();
+                });
+        this.intake = new MessageReceiver(local, receiver, table, intakes);
         pages.serve(intake);
     }
 
@@ -58,9 +59,9 @@ final class HttpTransport implements PeerTransport {
                 peer.send(before);
                 continue;
             }
-            Stranger stranger = table.stranger(message.to());
-            if (stranger != null) {
-                stranger.send(message);
+            Remote remote = table.remote(message.to());
+            if (remote != null) {
+                remote.send(message);
             } else {
                 LOG.debug("ignored message send request; unknown remote peer target {}", message.to());
             }
@@ -105,9 +106,9 @@ final class HttpTransport implements PeerTransport {
             log("updated remote peer", id, peerUrls);
             return;
         }
-        Stranger stranger = table.strangers().remove(id);
-        if (stranger != null) {
-            stranger.close();
+        Remote remote = table.remotes().remove(id);
+        if (remote != null) {
+            remote.close();
         }
         table.peers().put(id, new RemotePeer(around, local, id, urls, receiver));
         log("added remote peer", id, peerUrls);
@@ -120,11 +121,11 @@ final class HttpTransport implements PeerTransport {
                 || id == local.memberId()
                 || urls.isEmpty()
                 || table.find(id) != null
-                || table.stranger(id) != null;
-        if (needless || table.strangers().size() >= PeerTable.STRANGERS_MAX) {
+                || table.remote(id) != null;
+        if (needless || table.remotes().size() >= PeerTable.REMOTES_MAX) {
             return;
         }
-        table.strangers().put(id, new Stranger(around, local, id, urls, receiver));
+        table.remotes().put(id, new Remote(around, local, id, urls, receiver));
         log("added new remote peer", id, peerUrls);
     }
 
@@ -135,9 +136,9 @@ final class HttpTransport implements PeerTransport {
             peer.close();
             log("removed remote peer", id, List.of());
         }
-        Stranger stranger = table.strangers().remove(id);
-        if (stranger != null) {
-            stranger.close();
+        Remote remote = table.remotes().remove(id);
+        if (remote != null) {
+            remote.close();
         }
     }
 
@@ -145,8 +146,8 @@ final class HttpTransport implements PeerTransport {
     public synchronized void removeAllPeers() {
         table.peers().values().forEach(RemotePeer::close);
         table.peers().clear();
-        table.strangers().values().forEach(Stranger::close);
-        table.strangers().clear();
+        table.remotes().values().forEach(Remote::close);
+        table.remotes().clear();
     }
 
     @Override

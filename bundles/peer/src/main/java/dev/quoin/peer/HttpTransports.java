@@ -25,7 +25,7 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
     private final CountDownLatch firstTls = new CountDownLatch(1);
     private final Clock clock;
     private final Gate gate;
-    private final RaftPages pages;
+    private final RaftHandler pages;
     private final PeerRequests requests = new SingleRequests(this::dialer);
     private volatile @Nullable PeerTls tls;
     private final RelayedMeters meters = new RelayedMeters();
@@ -38,10 +38,10 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
     HttpTransports(Clock clock, Gate gate) {
         this.clock = clock;
         this.gate = gate;
-        this.pages = new RaftPages(clock);
+        this.pages = new RaftHandler(clock);
     }
 
-    RaftPages pages() {
+    RaftHandler pages() {
         return pages;
     }
 
@@ -78,7 +78,7 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
         if (started == null) {
             throw new IllegalStateException("no threads");
         }
-        Surroundings around = new Surroundings(started, through, requests, clock, meters);
+        TransportContext around = new TransportContext(started, through, requests, clock, meters);
         HttpTransport transport = new HttpTransport(local, receiver, around, pages);
         open = transport;
         return transport;

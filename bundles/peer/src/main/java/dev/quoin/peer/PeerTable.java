@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 /** The other members, and senders that are none yet. Any thread. */
 final class PeerTable {
     /** Whoever knows the cluster's id may introduce itself: beyond this many nobody is remembered. */
-    static final int STRANGERS_MAX = 64;
+    static final int REMOTES_MAX = 64;
 
     private final Map<Long, RemotePeer> peers = new ConcurrentHashMap<>();
-    private final Map<Long, Stranger> strangers = new ConcurrentHashMap<>();
+    private final Map<Long, Remote> remotes = new ConcurrentHashMap<>();
 
     @Nullable
     RemotePeer find(long id) {
@@ -18,15 +18,15 @@ final class PeerTable {
     }
 
     @Nullable
-    Stranger stranger(long id) {
-        return strangers.get(id);
+    Remote remote(long id) {
+        return remotes.get(id);
     }
 
     Map<Long, RemotePeer> peers() {
         return peers;
     }
 
-    Map<Long, Stranger> strangers() {
-        return strangers;
+    Map<Long, Remote> remotes() {
+        return remotes;
     }
 }

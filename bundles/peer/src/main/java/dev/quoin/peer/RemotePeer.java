@@ -48,7 +48,7 @@ final class RemotePeer {
     private final ScheduledFuture<?> heartbeats;
     private volatile long complainedAt = System.nanoTime() - COMPLAINT_NANOS;
 
-    RemotePeer(Surroundings around, LocalPeer local, long id, List<MemberUrl> urls, PeerReceiver receiver) {
+    RemotePeer(TransportContext around, LocalPeer local, long id, List<MemberUrl> urls, PeerReceiver receiver) {
         this.local = local;
         this.id = id;
         this.receiver = receiver;
@@ -76,7 +76,7 @@ final class RemotePeer {
         return new StreamWriter(type, local, id, status, meters, () -> receiver.unreachable(id));
     }
 
-    private StreamReader reader(StreamType type, Surroundings around, EventLoop loop, Absence absence) {
+    private StreamReader reader(StreamType type, TransportContext around, EventLoop loop, Absence absence) {
         return new StreamReader(
                 type,
                 local,

@@ -36,7 +36,8 @@ public final class PeerPort implements AutoCloseable {
             return new PeerPort(
                     Endpoint.open(
                             EndpointSettings.read(config(flags)),
-                            new Surroundings(paths, services, metering, gate, new KeptSockets(), MemoryBudget.PROCESS)),
+                            new ListenerContext(
+                                    paths, services, metering, gate, new KeptSockets(), MemoryBudget.PROCESS)),
                     gate);
         } catch (EndpointException e) {
             throw new IllegalStateException(e);

@@ -9,7 +9,7 @@ import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.EntryType;
 import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.MessageType;
-import dev.quoin.peer.wire.MessageForm;
+import dev.quoin.peer.wire.MessageCodec;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +80,7 @@ final class FullQueuesTest {
         try (TestMember two = new TestMember(2, directory)) {
             two.recorder.taking = false;
             Caller caller = new Caller();
-            two.transports.pages().handle(request("POST", "/raft", MessageForm.encode(BEAT)), caller);
+            two.transports.pages().handle(request("POST", "/raft", MessageCodec.encode(BEAT)), caller);
             assertThat(caller.status).isEqualTo(500);
             one.knows(two);
             one.transport().send(List.of(BEAT));

@@ -79,7 +79,7 @@ final class TestMember implements AutoCloseable {
         return transport instanceof HttpTransport http ? http.streamsTo(other) : 0;
     }
 
-    /** Closes the transport and opens another, as a member does that starts anew behind a port that stays open. */
+    /** Closes the transport and opens another, as a member does that restarts behind a port that stays open. */
     void reopen() {
         transport.close();
         transport = open();

@@ -111,7 +111,7 @@ final class TransportTest {
     }
 
     @Test
-    void aMemberThatStartsAnewIsFoundAgain() throws Exception {
+    void aMemberThatStartsAgainIsFoundAgain() throws Exception {
         connect();
         two.reopen();
         two.knows(one);

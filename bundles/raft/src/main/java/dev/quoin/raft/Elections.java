@@ -35,7 +35,7 @@ final class Elections {
         }
     }
 
-    /** The leader hands over: nothing is broken, so neither pre-vote nor leases apply (thesis §3.10). */
+    /** The leader transfers leadership: nothing is broken, so neither pre-vote nor leases apply (thesis §3.10). */
     void campaignByTransfer() {
         if (mayCampaign()) {
             campaignFor(VoteRequests.TRANSFER_CONTEXT);
@@ -50,7 +50,7 @@ final class Elections {
         return !node.isLeader()
                 && node.promotable()
                 && node.confLedger.allAnswered()
-                && !node.debt.lasts()
+                && !node.lostEntries.lasts()
                 && !node.log.hasUnappliedConfChange();
     }
 

@@ -5,7 +5,7 @@ import dev.quoin.api.raft.Raft;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What only a leader keeps beside the progress of its followers; begun anew at each change of role. */
+/** What only a leader keeps beside the progress of its followers; begun again at each change of role. */
 final class Leadership {
 
     /** Reads waiting for confirmation. */

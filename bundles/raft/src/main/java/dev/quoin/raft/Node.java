@@ -39,7 +39,7 @@ final class Node {
     final Timers timers;
     final Outbox outbox = new Outbox();
     final ConfLedger confLedger = new ConfLedger();
-    final Debt debt;
+    final LostEntries lostEntries;
 
     long term;
     long vote = Raft.NONE;
@@ -52,7 +52,7 @@ final class Node {
         this.id = config.id();
         this.config = config;
         this.log = log;
-        this.debt = new Debt(acknowledged, log);
+        this.lostEntries = new LostEntries(acknowledged, log);
         this.tracker = new ProgressTracker(config.maxInflightMsgs(), config.maxInflightBytes());
         this.timers = new Timers(config.electionTicks(), config.heartbeatTicks(), config.random());
         this.term = hardState.term();

@@ -21,17 +21,17 @@ final class RaftCore implements Raft {
 
     private final Node node;
     private final Inbox inbox;
-    private final Readies readies;
+    private final ReadyBuilder readyBuilder;
 
     RaftCore(Node node, Inbox inbox, HardState durable) {
         this.node = node;
         this.inbox = inbox;
-        this.readies = new Readies(node, inbox, durable);
+        this.readyBuilder = new ReadyBuilder(node, inbox, durable);
     }
 
     @Override
     public void tick() {
-        readies.tick();
+        readyBuilder.tick();
         node.timers.tickElection();
         if (node.isLeader()) {
             tickLeader();
@@ -128,22 +128,22 @@ final class RaftCore implements Raft {
 
     @Override
     public boolean hasReady() {
-        return readies.hasReady();
+        return readyBuilder.hasReady();
     }
 
     @Override
     public Ready ready() {
-        return readies.take();
+        return readyBuilder.take();
     }
 
     @Override
     public Urgent urgent() {
-        return readies.takeUrgent();
+        return readyBuilder.takeUrgent();
     }
 
     @Override
     public void advance() {
-        readies.advance();
+        readyBuilder.advance();
     }
 
     @Override
@@ -202,7 +202,7 @@ final class RaftCore implements Raft {
 
     @Override
     public boolean owesEntries() {
-        return node.debt.lasts();
+        return node.lostEntries.lasts();
     }
 
     @Override

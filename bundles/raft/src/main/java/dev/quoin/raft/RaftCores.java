@@ -17,12 +17,12 @@ public final class RaftCores implements Rafts {
 
     @Override
     public Raft start(RaftConfig config, RaftStart start, SnapshotSource snapshots) {
-        return Founding.start(config, start, snapshots);
+        return Bootstrap.start(config, start, snapshots);
     }
 
     @Override
     public Raft bootstrap(RaftConfig config, List<BootstrapPeer> peers, SnapshotSource snapshots) {
-        return Founding.bootstrap(config, peers, snapshots);
+        return Bootstrap.bootstrap(config, peers, snapshots);
     }
 
     @Override

@@ -3,7 +3,7 @@ package dev.quoin.raft;
 import java.util.random.RandomGenerator;
 
 /**
- * Counts ticks. The election timeout is drawn anew from [electionTicks, 2 * electionTicks) at each change of role, so that
+ * Counts ticks. The election timeout is drawn again from [electionTicks, 2 * electionTicks) at each change of role, so that
  * split votes are rare (paper §5.2).
  */
 final class Timers {

@@ -6,7 +6,7 @@ import dev.quoin.api.raft.Raft;
 import dev.quoin.api.raft.RaftRole;
 import dev.quoin.raft.tracker.Progress;
 
-/** TRANSFER_LEADER and TIMEOUT_NOW: handing over leadership (thesis §3.10). */
+/** TRANSFER_LEADER and TIMEOUT_NOW: leadership transfer (thesis §3.10). */
 final class Transfers {
 
     private final Node node;

@@ -40,7 +40,7 @@ final class VoteRequests {
                 || (preVote && request.term() > node.term);
         MessageType answer = preVote ? MessageType.PRE_VOTE_RESP : MessageType.VOTE_RESP;
         boolean upToDate = node.log.isUpToDate(request.index(), request.logTerm())
-                && node.debt.isCoveredBy(request.index(), request.logTerm());
+                && node.lostEntries.isCoveredBy(request.index(), request.logTerm());
         if (!canVote || !upToDate) {
             node.send(node.message(answer, request.from()).reject(true));
             return;

@@ -14,7 +14,7 @@ import dev.quoin.api.snapshot.SnapshotFiles;
 import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.server.config.DiscoverySource;
-import dev.quoin.server.config.MemberParts;
+import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.loop.ThreadExecutors;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 public final class AssembledParts {
 
     private final RelayedMeters meters = new RelayedMeters();
-    private final MemberParts parts;
+    private final MemberDependencies parts;
 
     @Activate
     public AssembledParts(
@@ -50,7 +50,7 @@ public final class AssembledParts {
             @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
                     @Nullable
                     AuthStores auth) {
-        parts = new MemberParts(
+        parts = new MemberDependencies(
                 rafts,
                 logs,
                 snapshots,
@@ -81,7 +81,7 @@ public final class AssembledParts {
         meters.unbind(bound);
     }
 
-    MemberParts all() {
+    MemberDependencies all() {
         return parts;
     }
 }

@@ -6,8 +6,8 @@ import dev.quoin.server.background.Compactor;
 import dev.quoin.server.background.DiskSpaceWatch;
 import dev.quoin.server.background.LeaseExpiry;
 import dev.quoin.server.background.V2Expiry;
+import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
-import dev.quoin.server.config.MemberParts;
 import dev.quoin.server.loop.Ticker;
 
 /** What a member does from time to time, and how often. */
@@ -19,7 +19,7 @@ final class BackgroundTasks implements AutoCloseable {
     private static final long VERSION_MILLIS = 4_000;
 
     private final MemberOptions options;
-    private final MemberParts parts;
+    private final MemberDependencies parts;
     private final ReplicatedState state;
     private final Consensus consensus;
     private final RequestPath requests;
@@ -28,7 +28,7 @@ final class BackgroundTasks implements AutoCloseable {
 
     BackgroundTasks(
             MemberOptions options,
-            MemberParts parts,
+            MemberDependencies parts,
             ReplicatedState state,
             Consensus consensus,
             RequestPath requests) {

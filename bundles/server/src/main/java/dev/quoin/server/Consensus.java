@@ -7,12 +7,12 @@ import dev.quoin.api.raft.RaftStart;
 import dev.quoin.api.raft.Rafts;
 import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.config.LevelSettings;
-import dev.quoin.server.config.MemberParts;
+import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.SnapshotSettings;
 import dev.quoin.server.loop.ApplyLoop;
 import dev.quoin.server.loop.DiskStall;
+import dev.quoin.server.loop.HeartbeatMonitor;
 import dev.quoin.server.loop.LogWriter;
-import dev.quoin.server.loop.PunctualHeartbeats;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.loop.Transport;
 import dev.quoin.server.snapshot.Checkpoints;
@@ -33,7 +33,7 @@ record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall) {
      */
     static Consensus open(
             LevelSettings settings,
-            MemberParts parts,
+            MemberDependencies parts,
             Booted booted,
             ReplicatedState state,
             Checkpoints checkpoints,
@@ -48,7 +48,7 @@ record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall) {
                 snapshot -> parts.snapshots().save(directory, snapshot.metadata(), peers.trees.of(snapshot)),
                 stall,
                 snapshotSettings.markWithConfState(),
-                parts.lanes());
+                parts.executors());
         SnapshotTaker snapshots = new SnapshotTaker(
                 snapshotSettings,
                 parts,
@@ -62,10 +62,10 @@ record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall) {
                 peers.sender::keepsLog,
                 failed);
         Raft raft = raft(settings.raft(booted.memberId(), parts.random()), parts.rafts(), booted, snapshots);
-        Transport transport = new PunctualHeartbeats(
+        Transport transport = new HeartbeatMonitor(
                 peers.peers, parts.clock(), settings.options().raft().heartbeatMillis(), parts.meters());
-        RaftLoop loop =
-                new RaftLoop(raft, booted.memberId(), log, new ApplyLoop(parts.lanes()), transport, parts.lanes());
+        RaftLoop loop = new RaftLoop(
+                raft, booted.memberId(), log, new ApplyLoop(parts.executors()), transport, parts.executors());
         state.current().checkpointBy(watcher -> snapshots.checkpoint(loop, watcher));
         return new Consensus(loop, snapshots, stall);
     }
@@ -89,12 +89,12 @@ record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall) {
     }
 
     /**
-     * Ends the lanes and closes the log, or leaves it open.
+     * Ends the executors and closes the log, or leaves it open.
      *
      * @param another whether another member of this process follows
      * @return whether nothing runs any more and nothing failed
      */
-    boolean closeLanes(boolean another) {
+    boolean closeExecutors(boolean another) {
         try {
             return loop.close(another);
         } catch (IOException | RuntimeException e) {

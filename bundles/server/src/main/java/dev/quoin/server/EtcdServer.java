@@ -25,8 +25,8 @@ import dev.quoin.server.bootstrap.KeptIndex;
 import dev.quoin.server.bootstrap.LostEntriesMarker;
 import dev.quoin.server.bootstrap.RemoteCluster;
 import dev.quoin.server.config.LevelSettings;
+import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
-import dev.quoin.server.config.MemberParts;
 import dev.quoin.server.http.Versions;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.loop.TickAdvance;
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A member that runs: everything between an opened directory and the requests, put together and taken apart again.
  *
- * <p>The order of closing is the order of the work: refuse, end the timers, answer what waits, end the lanes, close the
+ * <p>The order of closing is the order of the work: refuse, end the timers, answer what waits, end the executors, close the
  * state. Each part is closed while what it needs still works.
  */
 final class EtcdServer implements AutoCloseable {
@@ -70,7 +70,7 @@ final class EtcdServer implements AutoCloseable {
 
     EtcdServer(
             MemberOptions options,
-            MemberParts parts,
+            MemberDependencies parts,
             Booted booted,
             EtcdRelease release,
             Checkpoints checkpoints,
@@ -156,7 +156,7 @@ final class EtcdServer implements AutoCloseable {
         }
     }
 
-    /** Starts the lanes and the timers; the member elects itself at once where nobody else could be elected. */
+    /** Starts the executors and the timers; the member elects itself at once where nobody else could be elected. */
     void start() {
         state.membership().versions().logCapabilities();
         peers.open();
@@ -186,12 +186,12 @@ final class EtcdServer implements AutoCloseable {
      *
      * @param done run when that is over, however it ended; any thread
      */
-    void handOver(Runnable done) {
+    void transferLeadership(Runnable done) {
         requests.transfers.away(done);
     }
 
-    /** How long a hand-over can take: Raft gives it up after one election time-out, and the new leader has to be heard of. */
-    long handOverMillisMax() {
+    /** How long a leadership transfer can take: Raft gives it up after one election time-out, and the new leader has to be heard of. */
+    long transferMillisMax() {
         return 2 * options.raft().electionMillis();
     }
 
@@ -254,7 +254,7 @@ final class EtcdServer implements AutoCloseable {
         if (next != null) {
             loop().betweenApplies(() -> next.keep(state.store(), state.keyValues()));
         }
-        boolean rests = consensus.closeLanes(leavesOpen);
+        boolean rests = consensus.closeExecutors(leavesOpen);
         requests.close();
         consensus.snapshots().close();
         peers.close();
@@ -277,7 +277,11 @@ final class EtcdServer implements AutoCloseable {
     }
 
     private EntryApplier applier(
-            MemberParts parts, Booted booted, RequestApplier requestApplier, SlowRequests slow, PeerTransport transport)
+            MemberDependencies parts,
+            Booted booted,
+            RequestApplier requestApplier,
+            SlowRequests slow,
+            PeerTransport transport)
             throws IOException {
         requestApplier.authorizeWith(new AuthApplier(state.authorizer(), this::header));
         EntryApplier.State applied = new EntryApplier.State(

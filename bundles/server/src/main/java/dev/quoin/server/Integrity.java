@@ -7,8 +7,8 @@ import dev.quoin.rpc.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.server.apply.Headers;
+import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
-import dev.quoin.server.config.MemberParts;
 import dev.quoin.server.integrity.CompactionHashCheck;
 import dev.quoin.server.integrity.CorruptionCheck;
 import dev.quoin.server.integrity.DivergenceCheck;
@@ -58,7 +58,7 @@ final class Integrity {
     Integrity(
             MemberOptions options,
             CompatibilityLevel level,
-            MemberParts parts,
+            MemberDependencies parts,
             ReplicatedState state,
             Headers headers,
             Ways ways,

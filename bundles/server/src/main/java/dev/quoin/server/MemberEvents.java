@@ -41,7 +41,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
     private volatile boolean ready;
     private long leader;
 
-    /** The apply lane's. */
+    /** The apply thread's. */
     private boolean publishing;
 
     /** This member was removed from its cluster. */
@@ -196,7 +196,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
 
     /**
      * Publishes this member once, as soon as its leader is one of the members that it has applied: to another, which it may hear
-     * before, the proposal would find no way and be lost until its time is over. The apply lane.
+     * before, the proposal would find no way and be lost until its time is over. The apply thread.
      */
     private void publish() {
         if (!publishing && state.membership().member(consensus.loop().leader()) != null) {

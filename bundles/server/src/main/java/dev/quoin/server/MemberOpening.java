@@ -8,8 +8,8 @@ import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.bootstrap.Bootstrap;
 import dev.quoin.server.bootstrap.RemoteCluster;
 import dev.quoin.server.bootstrap.V2Deprecation;
+import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
-import dev.quoin.server.config.MemberParts;
 import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.InvalidDowngradeException;
 import dev.quoin.server.membership.Version;
@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** From options and parts to a member that can be started. Blocks as long as opening takes; needs no framework. */
-record MemberOpening(MemberOptions options, MemberParts parts, MemberEvents.Observer observer) {
+record MemberOpening(MemberOptions options, MemberDependencies parts, MemberEvents.Observer observer) {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberOpening.class);
 

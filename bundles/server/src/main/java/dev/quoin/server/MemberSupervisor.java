@@ -3,8 +3,8 @@ package dev.quoin.server;
 import dev.quoin.api.server.Ready;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.KeptIndex;
+import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
-import dev.quoin.server.config.MemberParts;
 import dev.quoin.server.membership.EtcdRelease;
 import java.io.IOException;
 import java.util.Objects;
@@ -47,7 +47,7 @@ final class MemberSupervisor {
 
     final MemberStatus status;
 
-    private final MemberParts parts;
+    private final MemberDependencies parts;
     private final FrameworkNotifier notifier;
     private final StartConditions conditions;
     private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, task -> {
@@ -65,7 +65,8 @@ final class MemberSupervisor {
     private volatile @Nullable EtcdServer server;
     private volatile @Nullable ServiceFactory<Ready> ready;
 
-    MemberSupervisor(MemberOptions options, MemberParts parts, FrameworkNotifier notifier, StartConditions conditions) {
+    MemberSupervisor(
+            MemberOptions options, MemberDependencies parts, FrameworkNotifier notifier, StartConditions conditions) {
         this.status = new MemberStatus(options);
         this.options = options;
         this.parts = parts;
@@ -231,9 +232,9 @@ final class MemberSupervisor {
 
     private static void transferLeadership(EtcdServer leader) {
         CountDownLatch done = new CountDownLatch(1);
-        leader.handOver(done::countDown);
+        leader.transferLeadership(done::countDown);
         try {
-            if (!done.await(leader.handOverMillisMax(), TimeUnit.MILLISECONDS)) {
+            if (!done.await(leader.transferMillisMax(), TimeUnit.MILLISECONDS)) {
                 LOG.warn("leadership transfer failed: no other member has taken over");
             }
         } catch (InterruptedException e) {

@@ -7,8 +7,8 @@ import dev.quoin.server.RequestPath.PeerAccess;
 import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.bootstrap.RemoteCluster;
 import dev.quoin.server.config.LevelSettings;
+import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
-import dev.quoin.server.config.MemberParts;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MemberInquiry;
@@ -38,7 +38,7 @@ final class PeerPath implements AutoCloseable {
     final SnapshotTrees trees;
 
     private final MemberOptions options;
-    private final MemberParts parts;
+    private final MemberDependencies parts;
     private final long memberId;
     private final long clusterId;
     private final @Nullable RemoteCluster joined;
@@ -50,7 +50,7 @@ final class PeerPath implements AutoCloseable {
 
     PeerPath(
             LevelSettings settings,
-            MemberParts parts,
+            MemberDependencies parts,
             Booted booted,
             ReplicatedState state,
             Checkpoints checkpoints,
@@ -70,7 +70,7 @@ final class PeerPath implements AutoCloseable {
                 Duration.ofMillis(options.raft().electionMillis()));
         StoreFormats formats = new StoreFormats(state.membership(), inquiry);
         trees = new SnapshotTrees(options.directory(), parts.disk());
-        sender = new SnapshotSender(peers.transport(), parts.images(), state::store, formats, trees, parts.lanes());
+        sender = new SnapshotSender(peers.transport(), parts.images(), state::store, formats, trees, parts.executors());
         databases = new ReceivedDatabases(options.directory(), parts.disk(), parts.images());
         install = new SnapshotInstall(
                 options.directory(),
@@ -89,10 +89,10 @@ final class PeerPath implements AutoCloseable {
         return new PeerAccess(peers.transport(), transports == null ? new NoPeers() : transports.requests(), traffic);
     }
 
-    /** Connects what comes in with who takes it. Before the lanes start. */
+    /** Connects what comes in with who takes it. Before the executors start. */
     void connect(Consensus consensus) {
         sender.connect(consensus.loop(), consensus.snapshots()::pin);
-        receiver = new SnapshotReceiver(databases, trees, consensus.loop(), parts.lanes());
+        receiver = new SnapshotReceiver(databases, trees, consensus.loop(), parts.executors());
         peers.connect(consensus.loop(), sender, receiver);
     }
 
@@ -113,7 +113,7 @@ final class PeerPath implements AutoCloseable {
         }
     }
 
-    /** Goes over to the state of a snapshot that the leader sent. The apply lane. */
+    /** Goes over to the state of a snapshot that the leader sent. The apply thread. */
     void restore(Snapshot snapshot, SnapshotTaker snapshots, RaftLoop loop) throws IOException {
         List<ClusterMember> before = state.membership().members();
         install.install(snapshot);
@@ -145,7 +145,7 @@ final class PeerPath implements AutoCloseable {
         }
     }
 
-    /** Closes what snapshots replaced. After the lanes have ended. */
+    /** Closes what snapshots replaced. After the executors have ended. */
     @Override
     public void close() {
         install.close();

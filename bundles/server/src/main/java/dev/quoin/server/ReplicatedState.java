@@ -17,7 +17,7 @@ import dev.quoin.server.apply.HeapLimit;
 import dev.quoin.server.auth.AbsentAuthStore;
 import dev.quoin.server.auth.Authorizer;
 import dev.quoin.server.bootstrap.Booted;
-import dev.quoin.server.config.MemberParts;
+import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.membership.Membership;
 import dev.quoin.server.snapshot.CurrentState;
 import dev.quoin.server.snapshot.State;
@@ -25,7 +25,7 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What entries change, and how far they have changed it. The apply lane changes it; everybody reads. */
+/** What entries change, and how far they have changed it. The apply thread changes it; everybody reads. */
 record ReplicatedState(
         CurrentState current,
         Membership membership,
@@ -37,7 +37,7 @@ record ReplicatedState(
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicatedState.class);
 
-    static ReplicatedState open(Booted booted, MemberParts parts, MvccOptions options, AuthOptions flags)
+    static ReplicatedState open(Booted booted, MemberDependencies parts, MvccOptions options, AuthOptions flags)
             throws IOException {
         AuthStores installed = parts.auth();
         AuthStore auth =
@@ -93,7 +93,7 @@ record ReplicatedState(
 
     /**
      * Makes durable what can be made durable, which closing the store does, and waits for that for a bounded time: a disk may
-     * hang. After the lanes have ended.
+     * hang. After the executors have ended.
      */
     @Override
     public void close() {

@@ -16,18 +16,18 @@ import dev.quoin.api.server.MaintenanceRequests;
 import dev.quoin.api.server.WatchRequests;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.server.access.AuthCalls;
+import dev.quoin.server.access.AuthorizationFilter;
 import dev.quoin.server.access.AuthorizedCluster;
 import dev.quoin.server.access.AuthorizedKeyValues;
 import dev.quoin.server.access.AuthorizedLeases;
 import dev.quoin.server.access.AuthorizedMaintenance;
 import dev.quoin.server.access.AuthorizedWatches;
-import dev.quoin.server.access.Gate;
 import dev.quoin.server.apply.Headers;
 import dev.quoin.server.apply.Quota;
 import dev.quoin.server.apply.SlowRequests;
 import dev.quoin.server.apply.TxnApplier;
+import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
-import dev.quoin.server.config.MemberParts;
 import dev.quoin.server.http.PeerAuthorization;
 import dev.quoin.server.http.PeerHandlers;
 import dev.quoin.server.http.QuoinHandlers;
@@ -39,7 +39,7 @@ import dev.quoin.server.membership.Membership;
 import dev.quoin.server.membership.Reconfiguration;
 import dev.quoin.server.peers.AppendTraffic;
 import dev.quoin.server.request.CaughtUp;
-import dev.quoin.server.request.Clusters;
+import dev.quoin.server.request.ClusterService;
 import dev.quoin.server.request.Downgrades;
 import dev.quoin.server.request.Guard;
 import dev.quoin.server.request.KeyValues;
@@ -47,7 +47,7 @@ import dev.quoin.server.request.LeaderCalls;
 import dev.quoin.server.request.LeaseCalls;
 import dev.quoin.server.request.Leases;
 import dev.quoin.server.request.LessorTerm;
-import dev.quoin.server.request.Maintenances;
+import dev.quoin.server.request.MaintenanceService;
 import dev.quoin.server.request.NoSpaceAlarm;
 import dev.quoin.server.request.Promotions;
 import dev.quoin.server.request.Proposals;
@@ -84,7 +84,7 @@ final class RequestPath {
     final ClusterRequests clusters;
     final MaintenanceRequests maintenances;
     final AuthCalls auth;
-    final Gate gate;
+    final AuthorizationFilter gate;
     final MemberRequests offered;
     private final Watches streams;
     final PeerHandlers pages;
@@ -103,7 +103,7 @@ final class RequestPath {
     RequestPath(
             MemberOptions options,
             CompatibilityLevel level,
-            MemberParts parts,
+            MemberDependencies parts,
             ReplicatedState state,
             RaftLoop loop,
             Headers headers,
@@ -120,8 +120,8 @@ final class RequestPath {
         long timeoutMillis = options.requestTimeoutMillis();
         long electionMillis = options.raft().electionMillis();
         guard = new Guard(() -> membership.learner(headers.memberId()), level, state.authorizer()::identity);
-        workers = new Workers(parts.lanes());
-        ticker = new Ticker(parts.lanes());
+        workers = new Workers(parts.executors());
+        ticker = new Ticker(parts.executors());
         connections = new Connections(headers.memberId(), peers.transport(), clock);
         entries = new AllowedEntries(membership, level);
         timeouts = new Timeouts(loop, membership, connections, electionMillis, level);
@@ -137,7 +137,7 @@ final class RequestPath {
                 timeouts,
                 meters);
         reads = new ReadIndexes(loop, state.applied(), ids, clock, timeoutMillis, meters);
-        gate = new Gate(state.authorizer(), reads, state.applied()::get, parts.lanes(), meters);
+        gate = new AuthorizationFilter(state.authorizer(), reads, state.applied()::get, parts.executors(), meters);
         auth = authCalls(parts, level, state, headers);
         noSpace = new NoSpaceAlarm(headers.memberId(), state.alarms(), proposals);
         leader = new LeaderCalls(loop, membership, peers.requests(), ticker, clock, timeoutMillis, electionMillis);
@@ -156,7 +156,7 @@ final class RequestPath {
         watches = new AuthorizedWatches(gate, streams);
         Reconfiguration rules = new Reconfiguration(options.cluster().strictReconfigCheck(), membership, connections);
         Promotions promotions = new Promotions(loop, membership, rules, proposals, leader, meters);
-        Clusters cluster = new Clusters(
+        ClusterService cluster = new ClusterService(
                 membership, rules, promotions, proposals, reads, guard, headers, () -> clock.wallMillis() / 1_000);
         clusters = new AuthorizedCluster(gate, cluster);
         pages = new PeerHandlers(
@@ -176,19 +176,20 @@ final class RequestPath {
         offered = new MemberRequests(keyValues, leases, watches, clusters, maintenances, auth, v2, ticker::now);
     }
 
-    private AuthCalls authCalls(MemberParts parts, CompatibilityLevel level, ReplicatedState state, Headers headers) {
+    private AuthCalls authCalls(
+            MemberDependencies parts, CompatibilityLevel level, ReplicatedState state, Headers headers) {
         Supplier<ResponseHeader> header = () -> headers.at(state.keyValues().revision());
-        return new AuthCalls(state.authorizer(), gate, guard, proposals, reads, header, level, parts.lanes());
+        return new AuthCalls(state.authorizer(), gate, guard, proposals, reads, header, level, parts.executors());
     }
 
-    private Maintenances maintenances(
-            MemberParts parts,
+    private MaintenanceService maintenances(
+            MemberDependencies parts,
             CompatibilityLevel level,
             ReplicatedState state,
             RaftLoop loop,
             Headers headers,
             Quota quota) {
-        Maintenances.State maintained = new Maintenances.State(
+        MaintenanceService.State maintained = new MaintenanceService.State(
                 state::store,
                 state::keyValues,
                 state.alarms(),
@@ -204,7 +205,7 @@ final class RequestPath {
                         reads,
                         guard,
                         () -> headers.at(state.keyValues().revision())));
-        return new Maintenances(
+        return new MaintenanceService(
                 maintained, proposals, guard, headers, transfers, workers, parts.clock(), parts.meters());
     }
 
@@ -241,7 +242,7 @@ final class RequestPath {
         transfers.stopped();
     }
 
-    /** Answers what is still under way as unknown. After the lanes have ended. */
+    /** Answers what is still under way as unknown. After the executors have ended. */
     void close() {
         proposals.stopped();
         auth.close();

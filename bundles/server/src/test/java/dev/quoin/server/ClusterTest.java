@@ -47,7 +47,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Three whole members, each with its own lanes and disk, in one JVM. */
+/** Three whole members, each with its own executors and disk, in one JVM. */
 @Timeout(180)
 final class ClusterTest {
 
@@ -240,7 +240,7 @@ final class ClusterTest {
     }
 
     @Test
-    void aLeaderThatStopsHandsOver() throws Exception {
+    void aLeaderThatStopsTransfersLeadership() throws Exception {
         startThree();
         // Raft gives up after an election time-out, which can be too short for the successor.
         await(() -> handsOver(WiredMember.leaderOf(members)));
@@ -250,7 +250,7 @@ final class ClusterTest {
     private static boolean handsOver(WiredMember first) throws Exception {
         CountDownLatch done = new CountDownLatch(1);
         long term = first.member.loop().term();
-        first.member.handOver(done::countDown);
+        first.member.transferLeadership(done::countDown);
         assertThat(done.await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
         // The wait for the successor's first message may end before that comes.
         await(() -> first.member.loop().leader() != 0);

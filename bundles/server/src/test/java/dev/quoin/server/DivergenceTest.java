@@ -69,7 +69,7 @@ final class DivergenceTest {
     }
 
     @Test
-    void catchingUpBySnapshotAndStartingAnewAfterACrashAreNoDifference() throws Exception {
+    void catchingUpBySnapshotAndStartingAgainAfterACrashAreNoDifference() throws Exception {
         startThree();
         WiredMember away = follower();
         WiredMember other = otherThan(away);
@@ -188,7 +188,7 @@ final class DivergenceTest {
     }
 
     @Test
-    void aFencedLeaderHandsOver() throws Exception {
+    void aFencedLeaderTransfersLeadership() throws Exception {
         startThree();
         members.get(0).putAndWait("k", "v");
         WiredMember wrong = WiredMember.leaderOf(members);

@@ -7,7 +7,7 @@ import dev.quoin.api.raft.Rafts;
 import dev.quoin.backend.MemoryBackends;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.CrashableDisk;
-import dev.quoin.server.config.MemberParts;
+import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
@@ -74,8 +74,8 @@ final class FirstElectionTest {
         Map<String, Object> settings = WiredMember.settings(name, CLUSTER);
         settings.put("initial$_$election$_$tick$_$advance", advance);
         CrashableDisk disk = new CrashableDisk();
-        MemberParts usual = WiredMember.parts(disk, network, MemoryBackends.on(disk), new CountedMeters());
-        MemberParts parts = new MemberParts(
+        MemberDependencies usual = WiredMember.parts(disk, network, MemoryBackends.on(disk), new CountedMeters());
+        MemberDependencies parts = new MemberDependencies(
                 counted(Rafts.class, usual.rafts()),
                 usual.logs(),
                 usual.snapshots(),
@@ -124,8 +124,8 @@ final class FirstElectionTest {
     private record StandingTimers(MemberExecutors work, MemberExecutors time) implements MemberExecutors {
 
         @Override
-        public SerialExecutor lane(String name, Runnable afterBurst) {
-            return work.lane(name, afterBurst);
+        public SerialExecutor serial(String name, Runnable afterBurst) {
+            return work.serial(name, afterBurst);
         }
 
         @Override

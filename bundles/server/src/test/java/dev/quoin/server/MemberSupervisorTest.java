@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.wal.WriteAheadLogs;
+import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
-import dev.quoin.server.config.MemberParts;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -28,7 +28,7 @@ final class MemberSupervisorTest {
 
     private final CountDownLatch letGo = new CountDownLatch(1);
 
-    private final MemberParts parts = new MemberParts(
+    private final MemberDependencies parts = new MemberDependencies(
             null,
             slow(WriteAheadLogs.class),
             null,

@@ -7,8 +7,8 @@ import dev.quoin.raft.RaftCores;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.bootstrap.Bootstrap;
+import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
-import dev.quoin.server.config.MemberParts;
 import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.snapshot.Checkpoints;
 import dev.quoin.snapshot.BboltImages;
@@ -28,7 +28,7 @@ record OpenedDirectory(Booted booted) implements AutoCloseable {
             throws IOException, BootException {
         SystemClock clock = new SystemClock();
         MemberOptions options = Flags.options(settings);
-        MemberParts parts = new MemberParts(
+        MemberDependencies parts = new MemberDependencies(
                 new RaftCores(),
                 new SegmentedLogs(disk, clock, Runnable::run, SEGMENT_BYTES),
                 new DurableSnapshotFiles(disk, clock),

@@ -86,7 +86,7 @@ final class RefilledLogTest {
         await(() -> back.applied() >= last && back.hash() == other.hash());
         await(() -> new MemberHealth(back.member).missingEntries().isEmpty());
         assertThat(owed()).isEqualTo(LogPosition.START);
-        // Raft gives a hand-over up after an election time-out.
+        // Raft gives a leadership transfer up after an election time-out.
         await(() -> takesOver(back));
         back.putAndWait("leading", "x");
         await(() -> back.hash() == other.hash());

@@ -194,7 +194,7 @@ final class TakenOverDirectoryTest {
     }
 
     @Test
-    void isTakenOverAnewWhereACrashCutTheImportShort() throws Exception {
+    void isTakenOverAgainWhereACrashCutTheImportShort() throws Exception {
         write(newest, DATABASE);
         KeptBackend backend = new KeptBackend();
         StateStore begun = backend.open(SNAP);

@@ -17,7 +17,7 @@ import dev.quoin.raft.RaftCores;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
 import dev.quoin.server.bootstrap.BootException;
-import dev.quoin.server.config.MemberParts;
+import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FutureReply;
 import dev.quoin.server.fixture.StallingDisk;
@@ -95,19 +95,19 @@ final class WiredMember implements AutoCloseable {
         this.name = (String) settings.get("name");
         this.disk = kept;
         this.stalling = disk;
-        MemberParts parts = parts(disk, network, backend, meters, auth);
+        MemberDependencies parts = parts(disk, network, backend, meters, auth);
         member = new MemberOpening(Flags.options(settings), parts, observer()).open(() -> false);
     }
 
     /** What such a member is made of. */
-    static MemberParts parts(Disk disk, WiredPeers network, ActiveBackend backend, Meters meters) {
+    static MemberDependencies parts(Disk disk, WiredPeers network, ActiveBackend backend, Meters meters) {
         return parts(disk, network, backend, meters, null);
     }
 
-    private static MemberParts parts(
+    private static MemberDependencies parts(
             Disk disk, WiredPeers network, ActiveBackend backend, Meters meters, AuthStores auth) {
         Clock clock = new SystemClock();
-        return new MemberParts(
+        return new MemberDependencies(
                 new RaftCores(),
                 new SegmentedLogs(disk, clock, Runnable::run, SEGMENT_BYTES),
                 new DurableSnapshotFiles(disk, clock),

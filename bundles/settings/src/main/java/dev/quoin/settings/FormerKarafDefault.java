@@ -8,7 +8,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a member on Karaf's former default directory, {@code data/quoin}, when the feature writes its files anew, as in an image
+ * Keeps a member on Karaf's former default directory, {@code data/quoin}, when the feature writes its files again, as in an image
  * with a volume for {@code data/}. It would otherwise start empty in the present default.
  */
 final class FormerKarafDefault {

@@ -81,7 +81,7 @@ final class Schema {
     /** Whether {@code bin/etcd} accepts a flag of this name with a warning, and does not act on it. */
     boolean hasNoEffect(String name) {
         Flag flag = table.find(name);
-        return flag != null && flag.status() == Flag.Status.VOID;
+        return flag != null && flag.status() == Flag.Status.IGNORED;
     }
 
     /** What to tell of a name that is no key of a PID. */

@@ -11,20 +11,20 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 
 /** The gRPC service Election. */
-@Component(service = BindableService.class, configurationPid = EdgeConfig.PID + SettingsCheck.EFFECTIVE)
+@Component(service = BindableService.class, configurationPid = GrpcConfig.PID + SettingsCheck.EFFECTIVE)
 public final class ElectionService implements BindableService {
 
     private final MemberSlot slot;
     private volatile long electionMillis;
 
     @Activate
-    public ElectionService(@Reference MemberSlot slot, EdgeConfig config) {
+    public ElectionService(@Reference MemberSlot slot, GrpcConfig config) {
         this.slot = slot;
         this.electionMillis = config.election$_$timeout();
     }
 
     @Modified
-    void modified(EdgeConfig config) {
+    void modified(GrpcConfig config) {
         electionMillis = config.election$_$timeout();
     }
 

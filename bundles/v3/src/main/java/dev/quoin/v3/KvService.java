@@ -18,14 +18,14 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 
 /** The gRPC service KV. */
-@Component(service = BindableService.class, configurationPid = EdgeConfig.PID + SettingsCheck.EFFECTIVE)
+@Component(service = BindableService.class, configurationPid = GrpcConfig.PID + SettingsCheck.EFFECTIVE)
 public final class KvService implements BindableService {
 
     private final MemberSlot slot;
     private volatile int txnOpsMax;
 
     @Activate
-    public KvService(@Reference MemberSlot slot, EdgeConfig config) {
+    public KvService(@Reference MemberSlot slot, GrpcConfig config) {
         this(slot, config.max$_$txn$_$ops());
     }
 
@@ -35,7 +35,7 @@ public final class KvService implements BindableService {
     }
 
     @Modified
-    void modified(EdgeConfig config) {
+    void modified(GrpcConfig config) {
         txnOpsMax = config.max$_$txn$_$ops();
     }
 

@@ -19,7 +19,7 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 
 /** The gRPC service Lease. */
-@Component(service = BindableService.class, configurationPid = EdgeConfig.PID + SettingsCheck.EFFECTIVE)
+@Component(service = BindableService.class, configurationPid = GrpcConfig.PID + SettingsCheck.EFFECTIVE)
 public final class LeaseService implements BindableService {
 
     private final MemberSlot slot;
@@ -27,7 +27,7 @@ public final class LeaseService implements BindableService {
     private volatile long electionMillis;
 
     @Activate
-    public LeaseService(@Reference MemberSlot slot, EdgeConfig config) {
+    public LeaseService(@Reference MemberSlot slot, GrpcConfig config) {
         this(slot, config.election$_$timeout());
     }
 
@@ -39,7 +39,7 @@ public final class LeaseService implements BindableService {
     }
 
     @Modified
-    void modified(EdgeConfig config) {
+    void modified(GrpcConfig config) {
         electionMillis = config.election$_$timeout();
     }
 

@@ -22,7 +22,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 
 /** The gRPC service Watch. */
-@Component(service = BindableService.class, configurationPid = EdgeConfig.PID + SettingsCheck.EFFECTIVE)
+@Component(service = BindableService.class, configurationPid = GrpcConfig.PID + SettingsCheck.EFFECTIVE)
 public final class WatchService implements BindableService {
 
     private final MemberSlot slot;
@@ -32,7 +32,7 @@ public final class WatchService implements BindableService {
     private volatile WatchSettings settings;
 
     @Activate
-    public WatchService(@Reference MemberSlot slot, EdgeConfig config) {
+    public WatchService(@Reference MemberSlot slot, GrpcConfig config) {
         this(slot, config.election$_$timeout(), settings(config));
     }
 
@@ -55,7 +55,7 @@ public final class WatchService implements BindableService {
     }
 
     @Modified
-    void modified(EdgeConfig config) {
+    void modified(GrpcConfig config) {
         electionMillis = config.election$_$timeout();
         settings = settings(config);
     }
@@ -67,7 +67,7 @@ public final class WatchService implements BindableService {
                 .build();
     }
 
-    private static WatchSettings settings(EdgeConfig config) {
+    private static WatchSettings settings(GrpcConfig config) {
         return WatchSettings.of(config.watch$_$progress$_$notify$_$interval(), config.max$_$request$_$bytes());
     }
 }

@@ -16,7 +16,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads a log around its damage, and begins it anew behind a snapshot that covers all that is lost. */
+/** Reads a log around its damage, and begins it again behind a snapshot that covers all that is lost. */
 final class DamagedLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(DamagedLog.class);

@@ -210,7 +210,7 @@ class SalvageTest {
     }
 
     @Test
-    void aCrashAtAnyPointOfBeginningAnewLeavesALogThatOpens() throws IOException {
+    void aCrashAtAnyPointOfBeginningAgainLeavesALogThatOpens() throws IOException {
         Framed record = records.stream()
                 .filter(one -> one.type == RecordType.ENTRY && one.index == 5)
                 .findFirst()

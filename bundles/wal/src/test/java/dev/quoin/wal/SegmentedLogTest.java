@@ -275,7 +275,7 @@ class SegmentedLogTest {
                 .hasMessageContaining("starts after index 0");
     }
 
-    /** A store that nothing keeps is built anew from an older mark than the one that the member went on from. */
+    /** A store that nothing keeps is rebuilt from an older mark than the one that the member went on from. */
     @Test
     void keepsWhatIsNotReleasedAlsoFromBeforeTheMarkThatItWasOpenedFrom() throws IOException {
         SnapshotMark newest = new SnapshotMark(30, 1, null);

@@ -33,7 +33,7 @@ final class Completion {
                         "compatibility-level",
                         settings.level().toString());
                 settings.forget(name);
-            } else if (flag.status() == Status.VOID) {
+            } else if (flag.status() == Status.IGNORED) {
                 log.write(LogLevel.WARN, "flag is not acted on by Quoin, ignoring", "flag", "--" + name);
                 settings.forget(name);
             }

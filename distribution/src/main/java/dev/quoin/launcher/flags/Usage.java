@@ -73,8 +73,8 @@ final class Usage {
         }
         out.append(
                 switch (flag.status()) {
-                    case WORK -> "\n";
-                    case VOID -> flag.kind() == Kind.BOOLS ? "\n" : " [ignored]\n";
+                    case SUPPORTED -> "\n";
+                    case IGNORED -> flag.kind() == Kind.BOOLS ? "\n" : " [ignored]\n";
                 });
     }
 

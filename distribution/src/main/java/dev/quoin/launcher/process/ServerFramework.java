@@ -61,7 +61,7 @@ public final class ServerFramework {
     /** The service that is there while a member serves; by its name, because its class is not ours. */
     private static final String READY = "dev.quoin.api.server.Ready";
     /** Who mends a member that gives up while a part of it is replaced. */
-    private static final String MENDER = "(quoin.role=fatal-in-operation)";
+    private static final String FAILURE_HANDLER = "(quoin.role=fatal-in-operation)";
 
     private final Path home;
     private final Framework framework;
@@ -239,8 +239,8 @@ public final class ServerFramework {
     /** A part that is just being replaced may fail: then whoever replaces it puts the former one back. */
     private static boolean takenByOperation(BundleContext context, String reason) {
         try {
-            for (ServiceReference<?> reference : context.getServiceReferences(Predicate.class, MENDER)) {
-                if (context.getService(reference) instanceof Predicate<?> mender && asked(mender, reason)) {
+            for (ServiceReference<?> reference : context.getServiceReferences(Predicate.class, FAILURE_HANDLER)) {
+                if (context.getService(reference) instanceof Predicate<?> handler && asked(handler, reason)) {
                     return true;
                 }
             }
@@ -251,8 +251,8 @@ public final class ServerFramework {
     }
 
     @SuppressWarnings("unchecked") // the filter says what it takes
-    private static boolean asked(Predicate<?> mender, String reason) {
-        return ((Predicate<String>) mender).test(reason);
+    private static boolean asked(Predicate<?> handler, String reason) {
+        return ((Predicate<String>) handler).test(reason);
     }
 
     private static void offer(BundleContext context, String role, Consumer<String> taker) {
@@ -308,7 +308,7 @@ public final class ServerFramework {
     }
 
     /**
-     * When the framework is to stop, the member goes first: a leader hands over to another member, for which it needs the way
+     * When the framework is to stop, the member goes first: a leader transfers leadership to another member, for which it needs the way
      * to it, that is the endpoint with its streams.
      */
     private void bundleChanged(BundleEvent event) {

@@ -24,7 +24,7 @@ import org.osgi.framework.BundleException;
 import org.osgi.framework.wiring.FrameworkWiring;
 
 /**
- * Replaces a bundle together with all who use its classes: what runs is stopped, the wires are made anew once, and what ran
+ * Replaces a bundle together with all who use its classes: what runs is stopped, the wires are recreated once, and what ran
  * is started. Done here, because the bundle that is asked to do it is among those that are stopped.
  *
  * <p>The member ends first, while the ports still answer; then the endpoint ends, whose sockets go on listening, and begins

@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The tables of {@code docs/configuration.md} are those of {@code flags.txt}; {@code -Drewrite} writes them anew. */
+/** The tables of {@code docs/configuration.md} are those of {@code flags.txt}; {@code -Drewrite} rewrites them. */
 class ConfigurationDocumentTest {
     private static final Path DOCUMENT = Path.of("docs/configuration.md");
-    private static final String MARK = "<!-- from flags.txt; -Drewrite writes what follows anew -->\n";
+    private static final String MARK = "<!-- from flags.txt; -Drewrite rewrites what follows -->\n";
 
     @Test
     void tellsEveryFlag() throws IOException {

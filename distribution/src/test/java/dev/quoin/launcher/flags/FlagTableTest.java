@@ -30,7 +30,7 @@ class FlagTableTest {
             boolean launchers =
                     flag.group().equals("Logging") || flag.group().equals("General") || flag.last() == Level.V3_3;
             boolean proxy = flag.name().startsWith("proxy") || flag.name().equals("discovery-fallback");
-            if (flag.status() == Flag.Status.WORK && !launchers && !proxy) {
+            if (flag.status() == Flag.Status.SUPPORTED && !launchers && !proxy) {
                 assertThat(flag.places()).describedAs(flag.name()).isNotEmpty();
             }
             assertThat(Configurations.PIDS.keySet()).containsAll(flag.places().keySet());

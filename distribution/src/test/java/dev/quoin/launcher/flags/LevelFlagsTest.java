@@ -64,7 +64,7 @@ class LevelFlagsTest {
             String[] parts = line.split("=", 2);
             Flag flag = table.get(parts[0]);
             assertThat(flag.knownAt(Level.V3_3)).as(line).isTrue();
-            assertThat(flag.status()).as(line).isNotEqualTo(Flag.Status.VOID);
+            assertThat(flag.status()).as(line).isNotEqualTo(Flag.Status.IGNORED);
             assertThat(flag.defaultAt(Level.V3_3)).as(line).isEqualTo(parts[1]);
         });
     }

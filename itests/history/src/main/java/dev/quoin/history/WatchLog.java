@@ -41,7 +41,7 @@ public final class WatchLog {
         gaps.computeIfAbsent(watcher, name -> new ArrayList<>()).add(new Gap(last(watcher) + 1, last));
     }
 
-    /** The revision that a watcher saw or skipped last, or 0: it goes on after that when it is made anew. */
+    /** The revision that a watcher saw or skipped last, or 0: it goes on after that when it is recreated. */
     public synchronized long last(String watcher) {
         List<Event> events = byWatcher.getOrDefault(watcher, List.of());
         List<Gap> skipped = gaps.getOrDefault(watcher, List.of());

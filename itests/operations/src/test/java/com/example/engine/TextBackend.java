@@ -17,7 +17,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** One text file, written anew for each batch: enough for a few keys, and for the death of the process. */
+/** One text file, rewritten for each batch: enough for a few keys, and for the death of the process. */
 final class TextBackend implements Backend {
     private final Path file;
     private volatile NavigableMap<String, String> pairs = new TreeMap<>();

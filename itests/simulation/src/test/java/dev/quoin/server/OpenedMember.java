@@ -28,8 +28,8 @@ import dev.quoin.rpc.etcdserverpb.AlarmMember;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.KeptIndex;
+import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
-import dev.quoin.server.config.MemberParts;
 import dev.quoin.server.http.VersionHandler;
 import dev.quoin.server.loop.MemberExecutors;
 import dev.quoin.server.membership.ClusterMember;
@@ -64,7 +64,7 @@ public final class OpenedMember {
             ActiveBackend backend,
             MvccStores keyValues,
             PeerTransports peers,
-            MemberExecutors lanes,
+            MemberExecutors executors,
             RandomGenerator random) {}
 
     private OpenedMember(EtcdServer member, KeptIndex index) {
@@ -87,7 +87,7 @@ public final class OpenedMember {
             throws IOException, BootException {
         MemberOptions options = Flags.options(settings);
         KeptIndex index = new KeptIndex(around.keyValues(), options.directory(), around.disk());
-        MemberParts parts = new MemberParts(
+        MemberDependencies parts = new MemberDependencies(
                 around.rafts(),
                 around.logs(),
                 new DurableSnapshotFiles(around.disk(), around.clock()),
@@ -99,7 +99,7 @@ public final class OpenedMember {
                 around.clock(),
                 Meters.NONE,
                 around.peers(),
-                around.lanes(),
+                around.executors(),
                 around.random(),
                 new BucketAuthStores(
                         around.clock(), () -> new Random(around.clock().nanos())));
@@ -126,12 +126,12 @@ public final class OpenedMember {
     }
 
     /** Hands leadership over, if there is anything to hand over and somebody to take it. */
-    public void handOver(Runnable done) {
-        member.handOver(done);
+    public void transferLeadership(Runnable done) {
+        member.transferLeadership(done);
     }
 
-    public long handOverMillisMax() {
-        return member.handOverMillisMax();
+    public long transferMillisMax() {
+        return member.transferMillisMax();
     }
 
     /** Stops in good order. */

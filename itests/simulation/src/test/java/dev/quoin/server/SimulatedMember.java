@@ -13,8 +13,8 @@ import dev.quoin.raft.RaftCores;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
 import dev.quoin.server.bootstrap.BootException;
+import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
-import dev.quoin.server.config.MemberParts;
 import dev.quoin.server.fixture.FutureReply;
 import dev.quoin.server.loop.ThreadExecutors;
 import dev.quoin.snapshot.BboltImages;
@@ -50,7 +50,7 @@ public final class SimulatedMember implements AutoCloseable {
 
     private SimulatedMember(Disk disk, long snapshotCount) throws IOException, BootException {
         Clock clock = new SystemClock();
-        MemberParts parts = new MemberParts(
+        MemberDependencies parts = new MemberDependencies(
                 new RaftCores(),
                 new SegmentedLogs(disk, clock, Runnable::run, SEGMENT_BYTES),
                 new DurableSnapshotFiles(disk, clock),

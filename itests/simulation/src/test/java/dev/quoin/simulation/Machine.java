@@ -112,16 +112,16 @@ final class Machine {
     }
 
     private void open(MemberProcess born) {
-        ScheduledLanes lanes = new ScheduledLanes(world.scheduler(), born, clock, pace);
+        ScheduledExecutors executors = new ScheduledExecutors(world.scheduler(), born, clock, pace);
         OpenedMember.Surroundings around = new OpenedMember.Surroundings(
                 new RecordedRafts(world.rafts(), world.settings().messageBytes(), made -> raft = made),
                 java.util.Objects.requireNonNull(logs),
                 disk(),
                 clock,
                 store,
-                SmallStores.on(clock, lanes),
+                SmallStores.on(clock, executors),
                 new Transports(born),
-                lanes,
+                executors,
                 new Random(random.nextLong()));
         try {
             OpenedMember opened = OpenedMember.open(
@@ -202,7 +202,7 @@ final class Machine {
         store.find();
     }
 
-    /** From it a lost store is built anew: the log is kept from there on. */
+    /** From it a lost store is rebuilt: the log is kept from there on. */
     private boolean hasCheckpoint() {
         try {
             return disk().list(SNAP).stream().anyMatch(name -> name.endsWith(".checkpoint"));
@@ -263,8 +263,10 @@ final class Machine {
         };
         Scheduler scheduler = world.scheduler();
         scheduler.at(
-                scheduler.now(), leaving, () -> stopping.handOver(() -> scheduler.at(scheduler.now(), leaving, close)));
-        long patience = clock.trueNanos(TimeUnit.MILLISECONDS.toNanos(stopping.handOverMillisMax()));
+                scheduler.now(),
+                leaving,
+                () -> stopping.transferLeadership(() -> scheduler.at(scheduler.now(), leaving, close)));
+        long patience = clock.trueNanos(TimeUnit.MILLISECONDS.toNanos(stopping.transferMillisMax()));
         scheduler.at(scheduler.now() + patience, leaving, close);
     }
 

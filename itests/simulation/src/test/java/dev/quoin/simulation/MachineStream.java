@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What one member reads from another, as far as it shows who talks to whom; messages are carried without it. It is asked for
- * again and again until it begins, and anew once it has ended, and who asks hears that it was removed, as in rafthttp.
+ * again and again until it begins, and again once it has ended, and who asks hears that it was removed, as in rafthttp.
  */
 final class MachineStream {
 

@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 /**
  * Adds, promotes and removes members. What it asked for may or may not have happened, so it looks at the list of members
  * again and again, starts machines that are in it and wipes those that no longer are, or say so: one that joined by the list
- * of a member that lagged took the id of an earlier life, and joins anew.
+ * of a member that lagged took the id of an earlier life, and joins again.
  */
 final class Operator {
 
@@ -82,7 +82,7 @@ final class Operator {
         }
     }
 
-    /** Has the next list be read anew. */
+    /** Has the next list be read again. */
     void forget() {
         listed = false;
     }

@@ -34,17 +34,17 @@ final class Pace {
         applyMicrosMax = HANDOVER_MICROS;
     }
 
-    /** Until a lane that was given something does it. */
-    long nanos(String lane) {
+    /** Until an executor that was given something does it. */
+    long nanos(String executor) {
         long micros =
-                switch (lane) {
+                switch (executor) {
                     case "quoin-wal", "quoin-snapshot" -> syncMicrosMax;
                     case "quoin-apply" -> applyMicrosMax;
                     default -> HANDOVER_MICROS;
                 };
         long chosen = 1 + (long) (random.nextDouble() * micros);
         if (chosen > SYNC_MICROS) {
-            tally.count(lane.equals("quoin-apply") ? Fault.APPLY_SLOW : Fault.DISK_SLOW);
+            tally.count(executor.equals("quoin-apply") ? Fault.APPLY_SLOW : Fault.DISK_SLOW);
         }
         return TimeUnit.MICROSECONDS.toNanos(chosen);
     }

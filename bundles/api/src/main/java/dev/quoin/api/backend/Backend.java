@@ -30,7 +30,7 @@ public interface Backend extends AutoCloseable {
     }
 
     /**
-     * Bytes of a batch below which its pairs take much more room than they need, because the engine writes whole pages anew with
+     * Bytes of a batch below which its pairs take much more room than they need, because the engine writes whole pages again with
      * each one. A copy hands over this much at once: less would waste room, and more would keep a processor from those who wait.
      */
     default int batchBytesMin() {

@@ -82,7 +82,7 @@ public interface StateStore extends AutoCloseable {
 
     /**
      * Sets what is done before the store goes over to an engine that is not durable: a checkpoint of all that has been
-     * applied, from which the store can be built anew.
+     * applied, from which the store can be rebuilt.
      *
      * @param checkpoint called from a thread of the store's own
      */

@@ -83,7 +83,7 @@ public final class RelayedMeters implements Meters {
         return Stream.concat(Stream.of(name), Arrays.stream(labels)).toList();
     }
 
-    /** Makes its meter anew wherever it is connected. */
+    /** Makes its meter again wherever it is connected. */
     private interface Relay {
         void connect(Meters meters);
     }

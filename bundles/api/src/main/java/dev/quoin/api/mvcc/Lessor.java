@@ -28,7 +28,7 @@ public interface Lessor {
     void checkpoint(StoreTxn txn, long id, long remainingSeconds);
 
     /**
-     * Starts a lease's time anew; primary only.
+     * Starts a lease's time again; primary only.
      *
      * @return the time to live in seconds, -1 where this lessor is not primary (any more): nothing is known then
      * @throws LeaseNotFoundException also where the lease has expired and waits to be revoked

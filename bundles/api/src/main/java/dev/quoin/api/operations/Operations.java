@@ -40,7 +40,7 @@ public interface Operations {
      * Puts another version in a bundle's place, in this process and for the next ones. Where the other one does not start,
      * the former one runs again.
      *
-     * @param file the other version's jar; null reads the jar anew that is in place
+     * @param file the other version's jar; null reloads the jar that is in place
      */
     Operation update(String bundle, @Nullable Path file) throws OperationException;
 

@@ -70,7 +70,7 @@ public interface Raft {
      */
     void readIndex(byte[] context);
 
-    /** Asks the leader to hand over to a voter (thesis §3.10); gives up after an election timeout. */
+    /** Asks the leader to transfer leadership to a voter (thesis §3.10); gives up after an election timeout. */
     void transferLeadership(long transferee);
 
     /** Tells a leader that the last message to a peer was lost, so that it probes before it sends more. */
@@ -111,7 +111,7 @@ public interface Raft {
      *
      * <p>Nothing comes any more once a Ready has been outstanding for an election timeout: a leader whose disk stalls falls
      * silent, so that the others elect one that can write. An owner that notices a stall earlier may {@linkplain
-     * #transferLeadership hand over} and send what comes here.
+     * #transferLeadership transfer leadership} and send what comes here.
      */
     Urgent urgent();
 

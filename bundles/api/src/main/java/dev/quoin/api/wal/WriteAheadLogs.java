@@ -65,7 +65,7 @@ public interface WriteAheadLogs {
      * @throws WalException where the log cannot be salvaged, or an entry after the snapshot is lost
      */
     default void beginAnew(Path directory, SnapshotMark from, SnapshotMark snapshot) throws IOException {
-        throw new WalException(directory + ": this log cannot be begun anew");
+        throw new WalException(directory + ": this log cannot be begun again");
     }
 
     /**
@@ -76,6 +76,6 @@ public interface WriteAheadLogs {
      * @throws WalException where the log cannot be salvaged
      */
     default void beginBehind(Path directory, SnapshotMark from, SnapshotMark snapshot) throws IOException {
-        throw new WalException(directory + ": this log cannot be begun anew");
+        throw new WalException(directory + ": this log cannot be begun again");
     }
 }

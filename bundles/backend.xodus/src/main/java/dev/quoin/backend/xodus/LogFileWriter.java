@@ -162,7 +162,7 @@ class LogFileWriter extends AbstractDataWriter {
         }
     }
 
-    /** The reader keeps files open; a file that is made anew under an old name must not be read from the old one. */
+    /** The reader keeps files open; a file that is recreated under an old name must not be read from the old one. */
     private void forgetOpenFiles() {
         reader.close();
     }

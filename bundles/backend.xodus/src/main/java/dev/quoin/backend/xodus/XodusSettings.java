@@ -33,7 +33,7 @@ final class XodusSettings {
     private XodusSettings() {}
 
     /**
-     * @param recount whether the share of live bytes must be counted anew, because the last stop was not a proper one
+     * @param recount whether the share of live bytes must be counted again, because the last stop was not a proper one
      */
     static EnvironmentConfig forFileSize(int logFileSizeKiB, boolean recount) {
         return new EnvironmentConfig()

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The order: the database is written under another name and synced, {@code .snap} files that it is behind are set aside,
  * it gets its name, and only when all that is durable go the marker, the backend and the checkpoints. Interrupted before
- * the marker goes, the directory is still Quoin's and the command begins anew; after it, the directory is etcd's, and the
+ * the marker goes, the directory is still Quoin's and the command begins again; after it, the directory is etcd's, and the
  * command takes the rest away. The log is open, and so locked, from begin to end.
  */
 final class WriteBack {

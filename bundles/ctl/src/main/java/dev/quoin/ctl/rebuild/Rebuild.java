@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 
 /**
  * {@code etcdutl rebuild}: fetches another member's database, checks it, and lays it beside the member's own, which the
- * member then replaces: at its next opening, and one that runs opens itself anew at once.
+ * member then replaces: at its next opening, and one that runs opens itself again at once.
  *
  * <p>Why the id can stay: the log is untouched, and with it term, vote and acknowledged entries. The database must have
  * reached the newest {@code .snap}, where the log begins, so that no entry is missing between the two.

@@ -52,7 +52,7 @@ final class FollowerTest {
     }
 
     @Test
-    void aMemberThatWasStartedAnewIsNotWaitedFor() {
+    void aMemberThatWasStartedAgainIsNotWaitedFor() {
         assertThatThrownBy(() -> followUntilTheMemberAnswers(call -> call.onError(Status.NOT_FOUND.asException())))
                 .hasMessageContaining("has no record of 'switch to mvstore'");
     }

@@ -59,11 +59,11 @@ final class Der {
         return value(BIT_STRING, new byte[] {(byte) unused}, content);
     }
 
-    static byte[] yes() {
+    static byte[] booleanTrue() {
         return new byte[] {0x01, 0x01, (byte) 0xff};
     }
 
-    static byte[] nothing() {
+    static byte[] nullValue() {
         return new byte[] {0x05, 0x00};
     }
 

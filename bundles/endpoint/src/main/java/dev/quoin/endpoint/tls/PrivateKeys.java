@@ -25,7 +25,7 @@ final class PrivateKeys {
         List<DerValue> fields = DerValue.of(key).elements();
         return switch (fields.size() < 2 ? 0 : fields.get(1).tag()) {
             case Der.SEQUENCE -> fromPkcs8(key);
-            case Der.INTEGER -> fromPkcs8(pkcs8(Der.sequence(Der.identifier(RSA), Der.nothing()), key));
+            case Der.INTEGER -> fromPkcs8(pkcs8(Der.sequence(Der.identifier(RSA), Der.nullValue()), key));
             case Der.OCTET_STRING -> fromPkcs8(pkcs8(Der.sequence(Der.identifier(EC), curveOf(fields, curve)), key));
             default -> throw new InvalidKeySpecException("neither PKCS #8, PKCS #1 nor SEC 1");
         };

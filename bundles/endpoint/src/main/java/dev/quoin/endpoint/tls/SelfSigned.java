@@ -121,8 +121,12 @@ public final class SelfSigned {
 
     private static byte[] extensions(List<String> hosts) throws IOException {
         return Der.sequence(
-                Der.sequence(Der.identifier(BASIC_CONSTRAINTS), Der.yes(), Der.octets(Der.sequence(Der.yes()))),
-                Der.sequence(Der.identifier(KEY_USAGE), Der.yes(), Der.octets(Der.bits(1, new byte[] {USAGES}))),
+                Der.sequence(
+                        Der.identifier(BASIC_CONSTRAINTS),
+                        Der.booleanTrue(),
+                        Der.octets(Der.sequence(Der.booleanTrue()))),
+                Der.sequence(
+                        Der.identifier(KEY_USAGE), Der.booleanTrue(), Der.octets(Der.bits(1, new byte[] {USAGES}))),
                 Der.sequence(
                         Der.identifier(EXTENDED_KEY_USAGE),
                         Der.octets(Der.sequence(

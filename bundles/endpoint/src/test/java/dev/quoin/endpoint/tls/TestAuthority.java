@@ -70,7 +70,7 @@ public final class TestAuthority {
                             : Der.value(0x82, host.getBytes(US_ASCII)));
         }
         byte[] constraints = Der.sequence(
-                Der.identifier("2.5.29.19"), Der.octets(authority ? Der.sequence(Der.yes()) : Der.sequence()));
+                Der.identifier("2.5.29.19"), Der.octets(authority ? Der.sequence(Der.booleanTrue()) : Der.sequence()));
         byte[] alternatives = names.isEmpty()
                 ? new byte[0]
                 : Der.sequence(Der.identifier("2.5.29.17"), Der.octets(Der.sequence(names.toArray(new byte[0][]))));

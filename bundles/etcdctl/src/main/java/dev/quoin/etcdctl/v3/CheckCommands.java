@@ -193,7 +193,7 @@ final class CheckCommands {
 
     private void cleanUp() {
         RangeRequest.Builder range = Keys.rangeOfPrefix(prefix);
-        long revision = session.callPatiently(
+        long revision = session.callLongRunning(
                         KVGrpc.getDeleteRangeMethod(),
                         DeleteRangeRequest.newBuilder()
                                 .setKey(range.getKey())
@@ -203,7 +203,7 @@ final class CheckCommands {
                 .getRevision();
         if (session.arguments.on("auto-compact")) {
             session.println("Compacting with revision " + revision);
-            session.callPatiently(
+            session.callLongRunning(
                     KVGrpc.getCompactMethod(),
                     CompactionRequest.newBuilder()
                             .setRevision(revision)

@@ -87,7 +87,9 @@ final class LeaseCommands {
                 .setKeys(withKeys)
                 .build();
         LeaseTimeToLiveResponse lease = failing(
-                Exit.BAD_CONNECTION, "%s", () -> session.callPatiently(LeaseGrpc.getLeaseTimeToLiveMethod(), request));
+                Exit.BAD_CONNECTION,
+                "%s",
+                () -> session.callLongRunning(LeaseGrpc.getLeaseTimeToLiveMethod(), request));
         List<ByteString> keys = lease.getKeysList();
         String state = lease.getGrantedTTL() == 0 && lease.getTTL() == -1
                 ? "already expired"
@@ -121,7 +123,8 @@ final class LeaseCommands {
         LeaseLeasesResponse response = failing(
                 Exit.BAD_CONNECTION,
                 "%s",
-                () -> session.callPatiently(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance()));
+                () -> session.callLongRunning(
+                        LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance()));
         List<Long> ids =
                 response.getLeasesList().stream().map(LeaseStatus::getID).toList();
         result(

@@ -73,7 +73,7 @@ final class RoleCommands {
 
     private static void list(Session session) {
         AuthRoleListResponse roles =
-                session.callPatiently(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance());
+                session.callLongRunning(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance());
         session.printer
                 .result(roles)
                 .simple(() -> roles.getRolesList().forEach(session::println))
@@ -87,7 +87,7 @@ final class RoleCommands {
     }
 
     static void get(Session session, String name) {
-        AuthRoleGetResponse role = session.callPatiently(
+        AuthRoleGetResponse role = session.callLongRunning(
                 AuthGrpc.getRoleGetMethod(),
                 AuthRoleGetRequest.newBuilder().setRole(name).build());
         Printer printer = session.printer;

@@ -220,7 +220,7 @@ final class Session implements AutoCloseable {
     }
 
     /** A call that may take any time once a member is reached, as etcdctl's transactions and user commands. */
-    <Q, R> R callPatiently(MethodDescriptor<Q, R> method, Q request) {
+    <Q, R> R callLongRunning(MethodDescriptor<Q, R> method, Q request) {
         return await(client().call(method, request, CallOptions.DEFAULT));
     }
 

@@ -46,7 +46,7 @@ final class TxnCommand {
         block(session, "compares:", line -> txn.addCompare(compare(line)));
         block(session, "success requests (get, put, del):", line -> txn.addSuccess(request(line)));
         block(session, "failure requests (get, put, del):", line -> txn.addFailure(request(line)));
-        session.kvOutput.print(session.callPatiently(KVGrpc.getTxnMethod(), txn.build()), false);
+        session.kvOutput.print(session.callLongRunning(KVGrpc.getTxnMethod(), txn.build()), false);
     }
 
     private static void block(Session session, String prompt, Consumer<String> lines) {

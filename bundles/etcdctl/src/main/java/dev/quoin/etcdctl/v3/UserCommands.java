@@ -76,7 +76,7 @@ final class UserCommands {
                         UserCommands::get,
                         Option.flag("detail", "Also print their permissions.")),
                 new Command<>("user list", "", "List the users.", session -> {
-                    AuthUserListResponse users = session.callPatiently(
+                    AuthUserListResponse users = session.callLongRunning(
                             AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance());
                     session.printer
                             .result(users)
@@ -177,7 +177,7 @@ final class UserCommands {
     }
 
     private static void get(Session session) {
-        AuthUserGetResponse user = session.callPatiently(
+        AuthUserGetResponse user = session.callLongRunning(
                 AuthGrpc.getUserGetMethod(),
                 AuthUserGetRequest.newBuilder().setName(name(session)).build());
         if (!session.arguments.on("detail")) {
@@ -201,7 +201,7 @@ final class UserCommands {
 
     /** A call whose response is a header and nothing else. */
     static <Q, R extends Message> void done(Session session, MethodDescriptor<Q, R> method, Q request, String line) {
-        R response = session.callPatiently(method, request);
+        R response = session.callLongRunning(method, request);
         session.printer
                 .result(response)
                 .simple(line)

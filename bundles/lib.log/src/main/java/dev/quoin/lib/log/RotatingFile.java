@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log file that is renamed and begun anew before a line would make it too large.
+ * A log file that is renamed and begun again before a line would make it too large.
  *
  * <p>The launcher and the framework each have an instance for the same file, in different class loaders. They lock on an
  * interned string, the one kind of object that both can find, and check before each line that the path is still their file.

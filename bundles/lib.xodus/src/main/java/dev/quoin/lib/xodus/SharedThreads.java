@@ -10,7 +10,7 @@ import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 
 /**
- * Ends the threads that Xodus shares among its environments and keeps for ever. A bundle that is started anew without a
+ * Ends the threads that Xodus shares among its environments and keeps for ever. A bundle that is restarted without a
  * refresh has its old class loader, and with it the processors of Xodus: their threads are started again then.
  */
 public final class SharedThreads implements BundleActivator {

@@ -1,7 +1,7 @@
 package dev.quoin.mvcc.index;
 
 import dev.quoin.api.backend.BackendException;
-import dev.quoin.mvcc.sum.Mix128;
+import dev.quoin.mvcc.checksum.Mix128;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.quoin.mvcc.index;
 
-import dev.quoin.mvcc.sum.Mix128;
-import dev.quoin.mvcc.sum.Sum128;
+import dev.quoin.mvcc.checksum.Mix128;
+import dev.quoin.mvcc.checksum.Sum128;
 
 /**
  * How many keys are alive, and a sum over them: key, revisions, version, and whether there is a lease. All of that the index

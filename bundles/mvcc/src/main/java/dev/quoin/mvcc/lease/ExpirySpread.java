@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * Spreads expiry on a new primary.
  *
- * <p>After a change of leader all leases start anew, so that many may expire in the same second, more than can be revoked
+ * <p>After a change of leader all leases start again, so that many may expire in the same second, more than can be revoked
  * in one. As in etcd, at most three quarters of the revocation rate are left to expire in a window of one second; the
  * others get a delay that grows with their number.
  */

@@ -128,7 +128,7 @@ final class CatchUp {
             }
             from = taken.stream().mapToLong(watcher -> watcher.next).min().getAsLong();
             target = hub.current();
-            run = hub.recent().from(from, new Portion(EVENTS_MAX, BYTES_MAX), history);
+            run = hub.recent().from(from, new EventBatch(EVENTS_MAX, BYTES_MAX), history);
         } finally {
             hub.unlock();
         }
@@ -163,12 +163,12 @@ final class CatchUp {
     }
 
     private EventRun read(long from, long target) throws BackendException {
-        Portion portion = new Portion(EVENTS_MAX, BYTES_MAX);
-        long upTo = history.read(from, target, portion);
-        return new EventRun(history, from, portion.upTo(upTo), portion.events());
+        EventBatch eventBatch = new EventBatch(EVENTS_MAX, BYTES_MAX);
+        long upTo = history.read(from, target, eventBatch);
+        return new EventRun(history, from, eventBatch.upTo(upTo), eventBatch.events());
     }
 
-    /** Serves watchers whose next revision is too large for a portion; returns those that need another pass. */
+    /** Serves watchers whose next revision is too large for a eventBatch; returns those that need another pass. */
     private List<Watcher> serveLarge(List<Watcher> watchers, long revision, long target) throws BackendException {
         List<Watcher> putOff = new ArrayList<>();
         for (LargeRevision.Group group : new LargeRevision(history, watchers, revisionBytesMax).read(revision)) {
@@ -246,7 +246,7 @@ final class CatchUp {
         if (former != null && former.from() <= watcher.next) {
             return former;
         }
-        EventRun run = hub.recent().from(watcher.next, new Portion(EVENTS_MAX, BYTES_MAX), history);
+        EventRun run = hub.recent().from(watcher.next, new EventBatch(EVENTS_MAX, BYTES_MAX), history);
         return run == null || run.upTo() < hub.current() ? null : new Selections(run, hub.current());
     }
 

@@ -42,39 +42,40 @@ final class EventRun {
         return upTo;
     }
 
-    /** The event as a flavour of watcher sees it, or null where it leaves it out. */
+    /** The event as a filter of watcher sees it, or null where it leaves it out. */
     @Nullable
-    Event event(int index, Flavour flavour) {
+    Event event(int index, WatchFilter filter) {
         Event event = events.get(index);
-        if (!flavour.admits(event)) {
+        if (!filter.admits(event)) {
             return null;
         }
-        return flavour.previous() ? withPrevious(index) : event;
+        return filter.previous() ? withPrevious(index) : event;
     }
 
     /**
      * What a watcher of a range that has seen everything below {@code fromRevision} is to see next; may be empty. Previous values
      * can make that much larger than the run, so that it may end before the run does, or even before its first revision.
      */
-    Selected select(WatchRange range, Flavour flavour, long fromRevision) {
-        Portion portion = new Portion(Integer.MAX_VALUE, flavour.previous() ? CatchUp.BYTES_MAX : Long.MAX_VALUE);
+    Selected select(WatchRange range, WatchFilter filter, long fromRevision) {
+        EventBatch eventBatch =
+                new EventBatch(Integer.MAX_VALUE, filter.previous() ? CatchUp.BYTES_MAX : Long.MAX_VALUE);
         long last = upTo;
         long revision = 0;
-        for (int i = 0; i < events.size() && !portion.cut(); i++) {
+        for (int i = 0; i < events.size() && !eventBatch.cut(); i++) {
             KeyValue kv = events.get(i).getKv();
-            if (kv.getModRevision() != revision && portion.full()) {
+            if (kv.getModRevision() != revision && eventBatch.full()) {
                 last = kv.getModRevision() - 1;
                 break;
             }
             revision = kv.getModRevision();
-            Event event = revision >= fromRevision && range.contains(kv.getKey()) ? event(i, flavour) : null;
+            Event event = revision >= fromRevision && range.contains(kv.getKey()) ? event(i, filter) : null;
             if (event != null) {
-                portion.add(event);
+                eventBatch.add(event);
             }
         }
         long bytes =
-                portion.events().stream().mapToLong(Event::getSerializedSize).sum();
-        return new Selected(portion.events(), portion.upTo(last), bytes);
+                eventBatch.events().stream().mapToLong(Event::getSerializedSize).sum();
+        return new Selected(eventBatch.events(), eventBatch.upTo(last), bytes);
     }
 
     /** Bytes of the previous key-values that were read for this run so far. */
@@ -87,7 +88,7 @@ final class EventRun {
         if (event == null) {
             event = withPrevious(events.get(index), history);
             previousBytes += event.getPrevKv().getSerializedSize();
-            if (previousBytes <= Portion.HEAP_BYTES_MAX) {
+            if (previousBytes <= EventBatch.HEAP_BYTES_MAX) {
                 withPrevious[index] = event;
             }
         }

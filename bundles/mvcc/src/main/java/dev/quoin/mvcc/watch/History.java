@@ -21,14 +21,14 @@ public interface History {
     long compactRevision();
 
     /**
-     * Adds the events of whole revisions in order until the portion is full or there are no more. A put carries the whole
+     * Adds the events of whole revisions in order until the eventBatch is full or there are no more. A put carries the whole
      * key-value, a deletion the key and its revision.
      *
      * @param fromRevision first revision, inclusive
      * @param toRevision last revision, inclusive; not above {@link #revision()}
-     * @return the last revision that was looked at: {@code toRevision} unless the portion was full before
+     * @return the last revision that was looked at: {@code toRevision} unless the eventBatch was full before
      */
-    long read(long fromRevision, long toRevision, Portion portion) throws BackendException;
+    long read(long fromRevision, long toRevision, EventBatch eventBatch) throws BackendException;
 
     /** The live key-value that a key had just before main revision {@code modRevision}, or null where unknown or none. */
     @Nullable

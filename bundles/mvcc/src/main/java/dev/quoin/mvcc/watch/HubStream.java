@@ -53,7 +53,7 @@ final class HubStream implements WatchStream {
                 throw new DuplicateWatchIdException();
             }
             long next = hub.firstWanted(spec.startRevision());
-            Watcher watcher = new Watcher(this, id, range, Flavour.of(spec), next);
+            Watcher watcher = new Watcher(this, id, range, WatchFilter.of(spec), next);
             watchers.put(id, watcher);
             hub.begin(watcher);
             return id;

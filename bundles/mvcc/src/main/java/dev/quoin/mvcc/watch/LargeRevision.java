@@ -25,7 +25,7 @@ final class LargeRevision {
     private final Map<Wanted, Group> groups = new LinkedHashMap<>();
     private long bytes;
 
-    private record Wanted(WatchRange range, Flavour flavour) {}
+    private record Wanted(WatchRange range, WatchFilter filter) {}
 
     /** The watchers that want the same. */
     static final class Group {
@@ -50,7 +50,7 @@ final class LargeRevision {
         this.history = history;
         this.bytesMax = bytesMax;
         for (Watcher watcher : watchers) {
-            groups.computeIfAbsent(new Wanted(watcher.range, watcher.flavour), this::group)
+            groups.computeIfAbsent(new Wanted(watcher.range, watcher.filter), this::group)
                     .watchers
                     .add(watcher);
         }
@@ -68,7 +68,7 @@ final class LargeRevision {
 
     /** Reads the revision. At least one group is not put off. */
     List<Group> read(long revision) throws BackendException {
-        history.read(revision, revision, Portion.passing(this::offer));
+        history.read(revision, revision, EventBatch.passing(this::offer));
         return List.copyOf(groups.values());
     }
 
@@ -85,12 +85,12 @@ final class LargeRevision {
     }
 
     private void add(Group group, Event event) {
-        Flavour flavour = group.wanted.flavour;
+        WatchFilter filter = group.wanted.filter;
         EncodedEvents.Builder events = group.events;
-        if (events == null || !flavour.admits(event)) {
+        if (events == null || !filter.admits(event)) {
             return;
         }
-        bytes += events.add(flavour.previous() ? EventRun.withPrevious(event, history) : event);
+        bytes += events.add(filter.previous() ? EventRun.withPrevious(event, history) : event);
         while (bytes > bytesMax) {
             Group largest = Collections.max(groups.values(), Comparator.comparingInt(Group::bytes));
             largest.tooLarge = largest.bytes() > bytesMax;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Publication {
 
-    private record Content(BitSet changes, Flavour flavour) {}
+    private record Content(BitSet changes, WatchFilter filter) {}
 
     private final long revision;
     private final EventRun run;
@@ -41,31 +41,31 @@ final class Publication {
 
     /** Whether so many previous values were read that the remaining watchers who want them are left to catch up. */
     boolean exhausted() {
-        return run.previousBytes() > Portion.HEAP_BYTES_MAX;
+        return run.previousBytes() > EventBatch.HEAP_BYTES_MAX;
     }
 
     /**
-     * What watchers of a flavour see of some of the changes, or null where they leave all of them out. With previous values it is
+     * What watchers of a filter see of some of the changes, or null where they leave all of them out. With previous values it is
      * incomplete where the publication is {@link #exhausted} afterwards.
      */
     @Nullable
-    SharedEvents events(BitSet changes, Flavour flavour) {
-        Content content = new Content(changes, flavour);
+    SharedEvents events(BitSet changes, WatchFilter filter) {
+        Content content = new Content(changes, filter);
         SharedEvents known = shared.get(content);
         if (known == null) {
-            known = new SharedEvents(revision, select(changes, flavour));
+            known = new SharedEvents(revision, select(changes, filter));
             shared.put(content, known);
         }
         return known.events().isEmpty() ? null : known;
     }
 
-    private List<Event> select(BitSet changes, Flavour flavour) {
+    private List<Event> select(BitSet changes, WatchFilter filter) {
         List<Event> selected = new ArrayList<>(changes.cardinality());
         for (int i = changes.nextSetBit(0); i >= 0; i = changes.nextSetBit(i + 1)) {
-            if (flavour.previous() && exhausted()) {
+            if (filter.previous() && exhausted()) {
                 break;
             }
-            Event event = run.event(i, flavour);
+            Event event = run.event(i, filter);
             if (event != null) {
                 selected.add(event);
             }

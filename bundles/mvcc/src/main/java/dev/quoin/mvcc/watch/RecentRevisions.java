@@ -45,9 +45,9 @@ final class RecentRevisions {
         bytes = 0;
     }
 
-    /** A run from a revision on, of as many whole revisions as it takes to fill the portion; null if too old. */
+    /** A run from a revision on, of as many whole revisions as it takes to fill the eventBatch; null if too old. */
     @Nullable
-    EventRun from(long fromRevision, Portion portion, History history) {
+    EventRun from(long fromRevision, EventBatch eventBatch, History history) {
         if (revisions.isEmpty() || revisions.getFirst().revision() > fromRevision) {
             return null;
         }
@@ -62,12 +62,12 @@ final class RecentRevisions {
             wanted.addFirst(revision);
         }
         for (Revision revision : wanted) {
-            revision.events().forEach(portion::add);
+            revision.events().forEach(eventBatch::add);
             upTo = revision.revision();
-            if (portion.full()) {
+            if (eventBatch.full()) {
                 break;
             }
         }
-        return new EventRun(history, fromRevision, portion.upTo(upTo), portion.events());
+        return new EventRun(history, fromRevision, eventBatch.upTo(upTo), eventBatch.events());
     }
 }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** What watchers see of a run of revisions, made once for all that want the same. Used by one thread. */
 final class Selections {
 
-    private record Wanted(WatchRange range, Flavour flavour, long next) {}
+    private record Wanted(WatchRange range, WatchFilter filter, long next) {}
 
     /**
      * What a watcher is handed.
@@ -34,19 +34,19 @@ final class Selections {
 
     /** Whether the selections so far take so much memory that they are to be handed over before more are made. */
     boolean full() {
-        return bytes > Portion.HEAP_BYTES_MAX;
+        return bytes > EventBatch.HEAP_BYTES_MAX;
     }
 
     /** What a watcher is to see next of the run. */
     Selection of(Watcher watcher) {
-        Wanted wanted = new Wanted(watcher.range, watcher.flavour, watcher.next);
+        Wanted wanted = new Wanted(watcher.range, watcher.filter, watcher.next);
         Selection known = shared.get(wanted);
         if (known == null) {
             if (full()) {
                 shared.clear();
                 bytes = 0;
             }
-            EventRun.Selected selected = run.select(watcher.range, watcher.flavour, watcher.next);
+            EventRun.Selected selected = run.select(watcher.range, watcher.filter, watcher.next);
             known = new Selection(
                     selected.events().isEmpty() ? null : new SharedEvents(revision, selected.events()),
                     selected.upTo());

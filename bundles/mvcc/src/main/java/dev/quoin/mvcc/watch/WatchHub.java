@@ -133,13 +133,13 @@ public final class WatchHub implements AutoCloseable {
         long offered = 0;
         for (Map.Entry<WatcherGroup, BitSet> match :
                 publication.match(events, index).entrySet()) {
-            for (int flavour = 0; flavour < Flavour.COUNT; flavour++) {
-                List<Watcher> group = match.getKey().watchers(flavour);
+            for (int filter = 0; filter < WatchFilter.COUNT; filter++) {
+                List<Watcher> group = match.getKey().watchers(filter);
                 if (group.isEmpty()) {
                     continue;
                 }
-                SharedEvents batch = publication.events(match.getValue(), Flavour.at(flavour));
-                if (Flavour.at(flavour).previous() && publication.exhausted()) {
+                SharedEvents batch = publication.events(match.getValue(), WatchFilter.at(filter));
+                if (WatchFilter.at(filter).previous() && publication.exhausted()) {
                     fallBehind(group, revision);
                 } else if (batch != null) {
                     offered += (long) offer(group, batch, revision)
@@ -155,7 +155,7 @@ public final class WatchHub implements AutoCloseable {
         for (int i = 0; i < changes.size(); i++) {
             KeyValue change = changes.get(i);
             bytes += (long) change.getKey().size() + change.getValue().size();
-            if (Portion.heapBytes(i + 1, bytes) > Portion.HEAP_BYTES_MAX) {
+            if (EventBatch.heapBytes(i + 1, bytes) > EventBatch.HEAP_BYTES_MAX) {
                 return true;
             }
         }
@@ -169,8 +169,8 @@ public final class WatchHub implements AutoCloseable {
             index.watching(changes.get(i).getKey(), concerned::add);
         }
         for (WatcherGroup group : concerned) {
-            for (int flavour = 0; flavour < Flavour.COUNT; flavour++) {
-                fallBehind(group.watchers(flavour), revision);
+            for (int filter = 0; filter < WatchFilter.COUNT; filter++) {
+                fallBehind(group.watchers(filter), revision);
             }
         }
     }

@@ -20,7 +20,7 @@ final class Watcher {
     final HubStream stream;
     final long id;
     final WatchRange range;
-    final Flavour flavour;
+    final WatchFilter filter;
 
     /**
      * Every event below this revision has been offered and taken, or is not wanted. For a synced watcher: the first
@@ -36,11 +36,11 @@ final class Watcher {
     /** Index in its group's list while synced. */
     int slot = -1;
 
-    Watcher(HubStream stream, long id, WatchRange range, Flavour flavour, long next) {
+    Watcher(HubStream stream, long id, WatchRange range, WatchFilter filter, long next) {
         this.stream = stream;
         this.id = id;
         this.range = range;
-        this.flavour = flavour;
+        this.filter = filter;
         this.next = next;
     }
 }

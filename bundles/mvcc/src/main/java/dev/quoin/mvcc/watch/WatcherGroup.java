@@ -3,17 +3,17 @@ package dev.quoin.mvcc.watch;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The synced watchers of one range, by flavour. */
+/** The synced watchers of one range, by filter. */
 final class WatcherGroup {
 
     private final WatchRange range;
-    private final List<List<Watcher>> byFlavour = new ArrayList<>(Flavour.COUNT);
+    private final List<List<Watcher>> byFilter = new ArrayList<>(WatchFilter.COUNT);
     private int size;
 
     WatcherGroup(WatchRange range) {
         this.range = range;
-        for (int i = 0; i < Flavour.COUNT; i++) {
-            byFlavour.add(new ArrayList<>(0));
+        for (int i = 0; i < WatchFilter.COUNT; i++) {
+            byFilter.add(new ArrayList<>(0));
         }
     }
 
@@ -25,13 +25,13 @@ final class WatcherGroup {
         return size == 0;
     }
 
-    /** The watchers of a flavour; whoever removes while walking walks backwards. */
-    List<Watcher> watchers(int flavour) {
-        return byFlavour.get(flavour);
+    /** The watchers of a filter; whoever removes while walking walks backwards. */
+    List<Watcher> watchers(int filter) {
+        return byFilter.get(filter);
     }
 
     void add(Watcher watcher) {
-        List<Watcher> list = byFlavour.get(watcher.flavour.ordinal());
+        List<Watcher> list = byFilter.get(watcher.filter.ordinal());
         watcher.slot = list.size();
         list.add(watcher);
         size++;
@@ -39,7 +39,7 @@ final class WatcherGroup {
 
     /** Removes a watcher; the last of its list takes its place. */
     void remove(Watcher watcher) {
-        List<Watcher> list = byFlavour.get(watcher.flavour.ordinal());
+        List<Watcher> list = byFilter.get(watcher.filter.ordinal());
         Watcher last = list.remove(list.size() - 1);
         if (last != watcher) {
             list.set(watcher.slot, last);

@@ -75,7 +75,7 @@ class LeaseTableTest {
     }
 
     @Test
-    void aRenewedLeaseStartsAnew() throws Exception {
+    void aRenewedLeaseStartsAgain() throws Exception {
         leases.promote(0);
         leases.grant(world, 1, 5);
         world.advance(4);

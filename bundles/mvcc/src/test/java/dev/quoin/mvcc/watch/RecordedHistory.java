@@ -81,12 +81,12 @@ final class RecordedHistory implements History {
     }
 
     @Override
-    public synchronized long read(long fromRevision, long toRevision, Portion portion) {
+    public synchronized long read(long fromRevision, long toRevision, EventBatch eventBatch) {
         reads++;
         for (Map.Entry<Long, List<Event>> of :
                 revisions.subMap(fromRevision, true, toRevision, true).entrySet()) {
-            of.getValue().forEach(portion::add);
-            if (portion.full()) {
+            of.getValue().forEach(eventBatch::add);
+            if (eventBatch.full()) {
                 return of.getKey();
             }
         }

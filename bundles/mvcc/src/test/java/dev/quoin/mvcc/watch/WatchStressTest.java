@@ -190,12 +190,12 @@ class WatchStressTest {
     }
 
     private static Stream<Event> expected(RecordedHistory history, WatchSpec spec) {
-        Flavour flavour = Flavour.of(spec);
+        WatchFilter filter = WatchFilter.of(spec);
         WatchRange range = WatchRange.of(spec);
         return history.all().stream()
                 .filter(event -> event.getKv().getModRevision() >= spec.startRevision())
                 .filter(event -> range.contains(event.getKv().getKey()))
-                .filter(flavour::admits)
+                .filter(filter::admits)
                 .map(event -> spec.previous() ? withPrevious(history, event) : event);
     }
 

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the member lacks, found anew whenever a bundle comes or goes, and read by whoever refuses a caller. */
+/** What the member lacks, found again whenever a bundle comes or goes, and read by whoever refuses a caller. */
 public final class MissingParts implements Absence {
     private static final Logger LOG = LoggerFactory.getLogger(MissingParts.class);
 

@@ -132,15 +132,15 @@ public final class BundleUpdate {
     private String inPlace(RunningOperation operation, Bundle target, @Nullable Path jar, State before)
             throws OperationException {
         Version version = target.getVersion();
-        Takeover takeover = before.critical ? Takeover.begin(tools.context, tools.readiness) : null;
+        FailureHandler failureHandler = before.critical ? FailureHandler.begin(tools.context, tools.readiness) : null;
         try {
             turn(operation, target, jar, before);
             tools.check.verify(before.baseline, tools.readiness::failure);
         } catch (OperationException e) {
-            goBack(operation, target, before, takeover, e);
+            goBack(operation, target, before, failureHandler, e);
         } finally {
-            if (takeover != null) {
-                takeover.end();
+            if (failureHandler != null) {
+                failureHandler.end();
             }
         }
         return version + " was replaced by " + target.getVersion()
@@ -187,7 +187,7 @@ public final class BundleUpdate {
             RunningOperation operation,
             Bundle target,
             State before,
-            @Nullable Takeover takeover,
+            @Nullable FailureHandler failureHandler,
             OperationException cause)
             throws OperationException {
         operation.now("the update failed (" + cause.reason() + "); rolling back");
@@ -198,9 +198,9 @@ public final class BundleUpdate {
                 throw new OperationException(failure, "");
             }
         } catch (OperationException e) {
-            if (takeover != null) {
+            if (failureHandler != null) {
                 // Otherwise it would take this failure too, and the process would stay up without a member.
-                takeover.end();
+                failureHandler.end();
                 tools.launcher.giveUp(e.reason());
             }
             throw new OperationException(

@@ -282,7 +282,7 @@ final class SimulatedCluster {
                     .isGreaterThan(TIMEOUT);
         }
         if (cause == Step.Cause.OUTDATED && name.equals(leader)) {
-            assertThat(features).as("the leader hands over first").doesNotContain(Feature.LEADER_TRANSFER);
+            assertThat(features).as("the leader transfers leadership first").doesNotContain(Feature.LEADER_TRANSFER);
             assertThat(voters())
                     .as("the leader is last")
                     .allMatch(other -> other.equals(name) || !up(other) || pods.get(other).spec == spec);

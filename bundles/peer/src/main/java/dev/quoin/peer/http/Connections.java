@@ -43,7 +43,7 @@ public final class Connections implements AutoCloseable {
     }
 
     /** Sends a request and gives the answer, or why there is none within the time. */
-    public CompletableFuture<Answer> send(Supplier<FullHttpRequest> request, long timeoutMillis, int bodyBytesMax) {
+    public CompletableFuture<Response> send(Supplier<FullHttpRequest> request, long timeoutMillis, int bodyBytesMax) {
         Channel kept = take();
         if (kept == null) {
             return fresh(request, timeoutMillis, bodyBytesMax);
@@ -56,18 +56,18 @@ public final class Connections implements AutoCloseable {
 
     private static boolean isStale(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof AnswerHandler.NoAnswerException;
+        return cause instanceof ResponseHandler.NoAnswerException;
     }
 
-    private CompletableFuture<Answer> fresh(Supplier<FullHttpRequest> request, long timeoutMillis, int bodyBytesMax) {
+    private CompletableFuture<Response> fresh(Supplier<FullHttpRequest> request, long timeoutMillis, int bodyBytesMax) {
         return dialer.dial(url, Math.min(dialMillis, timeoutMillis))
                 .thenCompose(channel -> exchange(channel, request.get(), timeoutMillis, bodyBytesMax));
     }
 
-    private CompletableFuture<Answer> exchange(
+    private CompletableFuture<Response> exchange(
             Channel channel, FullHttpRequest request, long timeoutMillis, int bodyBytesMax) {
-        CompletableFuture<Answer> answer = new CompletableFuture<>();
-        channel.pipeline().addLast(new AnswerHandler(answer, bodyBytesMax));
+        CompletableFuture<Response> answer = new CompletableFuture<>();
+        channel.pipeline().addLast(new ResponseHandler(answer, bodyBytesMax));
         ScheduledFuture<?> deadline = channel.eventLoop()
                 .schedule(
                         () -> answer.completeExceptionally(new IOException("i/o timeout")),
@@ -76,7 +76,7 @@ public final class Connections implements AutoCloseable {
         channel.writeAndFlush(request).addListener(written -> {
             if (!written.isSuccess()) {
                 answer.completeExceptionally(
-                        new AnswerHandler.NoAnswerException(Reasons.of(written.cause()), written.cause()));
+                        new ResponseHandler.NoAnswerException(Reasons.of(written.cause()), written.cause()));
             }
         });
         return answer.whenComplete((given, failure) -> {

@@ -68,7 +68,7 @@ public final class SingleRequests implements PeerRequests {
         return head;
     }
 
-    private static PeerResponse response(Answer answer) {
+    private static PeerResponse response(Response answer) {
         Map<String, String> headers = new HashMap<>();
         answer.headers()
                 .forEach(header -> headers.putIfAbsent(header.getKey().toLowerCase(Locale.ROOT), header.getValue()));

@@ -1,6 +1,6 @@
 package dev.quoin.peer.snapshot;
 
-import dev.quoin.peer.http.Answer;
+import dev.quoin.peer.http.Response;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -21,10 +21,10 @@ final class BodyChannel implements WritableByteChannel {
     private static final long STALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
     private final Channel channel;
-    private final CompletableFuture<Answer> answer;
+    private final CompletableFuture<Response> answer;
     private final Object changed = new Object();
 
-    BodyChannel(Channel channel, CompletableFuture<Answer> answer) {
+    BodyChannel(Channel channel, CompletableFuture<Response> answer) {
         this.channel = channel;
         this.answer = answer;
         var unused = answer.whenComplete((given, failure) -> wake());

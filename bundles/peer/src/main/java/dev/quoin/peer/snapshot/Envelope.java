@@ -2,7 +2,7 @@ package dev.quoin.peer.snapshot;
 
 import dev.quoin.api.env.StoredBytes;
 import dev.quoin.api.raft.Message;
-import dev.quoin.peer.wire.MessageForm;
+import dev.quoin.peer.wire.MessageCodec;
 import dev.quoin.rpc.wire.FieldStream;
 import dev.quoin.rpc.wire.MalformedMessageException;
 import dev.quoin.rpc.wire.Varint;
@@ -59,7 +59,7 @@ final class Envelope {
         } catch (MalformedMessageException e) {
             throw fields.remaining() == size ? new MalformedMessageException("EOF") : e;
         }
-        return MessageForm.decode(message.toByteArray(), 0, message.size());
+        return MessageCodec.decode(message.toByteArray(), 0, message.size());
     }
 
     private void copySnapshot(FieldStream fields, ByteArrayOutputStream message) throws IOException {

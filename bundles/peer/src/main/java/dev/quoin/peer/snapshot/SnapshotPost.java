@@ -5,12 +5,12 @@ import dev.quoin.api.env.ByteSource;
 import dev.quoin.api.peer.LocalPeer;
 import dev.quoin.api.peer.SnapshotCargo;
 import dev.quoin.api.raft.Message;
-import dev.quoin.peer.http.Answer;
-import dev.quoin.peer.http.AnswerHandler;
 import dev.quoin.peer.http.Dialer;
 import dev.quoin.peer.http.RequestHead;
+import dev.quoin.peer.http.Response;
+import dev.quoin.peer.http.ResponseHandler;
 import dev.quoin.peer.stream.PostRefusal;
-import dev.quoin.peer.wire.MessageForm;
+import dev.quoin.peer.wire.MessageCodec;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http.DefaultHttpRequest;
@@ -34,9 +34,9 @@ final class SnapshotPost {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotPost.class);
     private static final String PATH = "/raft/snapshot";
     /** The receiver syncs the whole file, and Raft takes the message, before it answers. */
-    private static final int ANSWER_SECONDS_MAX = 300;
+    private static final int RESPONSE_SECONDS_MAX = 300;
 
-    private static final int ANSWER_BYTES_MAX = 64 << 10;
+    private static final int RESPONSE_BYTES_MAX = 64 << 10;
     private static final int BUFFER_BYTES = 64 << 10;
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -56,15 +56,15 @@ final class SnapshotPost {
     /** Why it was not taken; null if it was. */
     @Nullable
     String run(Message message, ByteSource data, SnapshotCargo cargo) throws IOException {
-        Channel connected = await(dialer.dial(url, 1_000 + local.electionMillis()), 2 * ANSWER_SECONDS_MAX);
+        Channel connected = await(dialer.dial(url, 1_000 + local.electionMillis()), 2 * RESPONSE_SECONDS_MAX);
         channel = connected;
-        CompletableFuture<Answer> answer = new CompletableFuture<>();
+        CompletableFuture<Response> answer = new CompletableFuture<>();
         BodyChannel body = new BodyChannel(connected, answer);
         try {
             if (aborted) {
                 return "stopped";
             }
-            connected.pipeline().addLast(body.writability(), new AnswerHandler(answer, ANSWER_BYTES_MAX));
+            connected.pipeline().addLast(body.writability(), new ResponseHandler(answer, RESPONSE_BYTES_MAX));
             ChannelFuture unused = connected.write(head(cargo.mediaType()));
             try {
                 write(body, message, data, cargo);
@@ -75,7 +75,7 @@ final class SnapshotPost {
                 // Refused before the end: the answer says why.
                 LOG.debug("the other member does not want more", e);
             }
-            Answer given = await(answer, ANSWER_SECONDS_MAX);
+            Response given = await(answer, RESPONSE_SECONDS_MAX);
             status = given.status();
             return PostRefusal.of(given.status(), given.text(), url + PATH);
         } finally {
@@ -98,7 +98,7 @@ final class SnapshotPost {
 
     private void write(BodyChannel body, Message message, ByteSource data, SnapshotCargo cargo) throws IOException {
         OutputStream envelope = new BufferedOutputStream(Channels.newOutputStream(body), BUFFER_BYTES);
-        MessageForm.write(envelope, message, data);
+        MessageCodec.write(envelope, message, data);
         envelope.flush();
         long[] reported = {System.nanoTime()};
         cargo.writeTo(body, written -> {

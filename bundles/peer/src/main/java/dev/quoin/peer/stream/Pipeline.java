@@ -3,13 +3,13 @@ package dev.quoin.peer.stream;
 import dev.quoin.api.endpoint.MemberUrl;
 import dev.quoin.api.peer.LocalPeer;
 import dev.quoin.api.raft.Message;
-import dev.quoin.peer.http.Answer;
 import dev.quoin.peer.http.Connections;
 import dev.quoin.peer.http.Dialer;
 import dev.quoin.peer.http.Reasons;
 import dev.quoin.peer.http.RequestHead;
+import dev.quoin.peer.http.Response;
 import dev.quoin.peer.http.UrlPicker;
-import dev.quoin.peer.wire.MessageForm;
+import dev.quoin.peer.wire.MessageCodec;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.FullHttpRequest;
@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 public final class Pipeline {
     private static final int REQUESTS_MAX = 4;
     private static final int WAITING_MAX = 64;
-    private static final int ANSWER_BYTES_MAX = 64 << 10;
+    private static final int RESPONSE_BYTES_MAX = 64 << 10;
     /** A member answers once Raft has taken the message. */
-    private static final long ANSWER_MILLIS_MAX = 10_000;
+    private static final long RESPONSE_MILLIS_MAX = 10_000;
 
     private final LocalPeer local;
     private final UrlPicker picker;
@@ -83,9 +83,9 @@ public final class Pipeline {
     }
 
     private void post(Message message) {
-        byte[] body = MessageForm.encode(message);
+        byte[] body = MessageCodec.encode(message);
         Connections through = connections();
-        var unused = through.send(() -> request(through.url(), body), ANSWER_MILLIS_MAX, ANSWER_BYTES_MAX)
+        var unused = through.send(() -> request(through.url(), body), RESPONSE_MILLIS_MAX, RESPONSE_BYTES_MAX)
                 .whenComplete((answer, failure) -> {
                     try {
                         finish(message, body.length, through.url(), answer, failure);
@@ -96,7 +96,7 @@ public final class Pipeline {
     }
 
     private void finish(
-            Message message, int bytes, MemberUrl url, @Nullable Answer answer, @Nullable Throwable failure) {
+            Message message, int bytes, MemberUrl url, @Nullable Response answer, @Nullable Throwable failure) {
         String refusal = failure != null ? Reasons.of(failure) : answer == null ? "EOF" : refusal(answer, url);
         if (refusal == null) {
             status.activate();
@@ -118,7 +118,7 @@ public final class Pipeline {
         outcome.failed(message);
     }
 
-    private @Nullable String refusal(Answer answer, MemberUrl url) {
+    private @Nullable String refusal(Response answer, MemberUrl url) {
         return PostRefusal.of(answer.status(), answer.text(), url + "/raft");
     }
 

@@ -24,7 +24,7 @@ final class MessageDecoder extends FrameDecoder {
             return length;
         }
         inMessage = false;
-        Message message = MessageForm.decode(bytes, start, stop);
+        Message message = MessageCodec.decode(bytes, start, stop);
         boolean onlyAlive = message.type() == MessageType.HEARTBEAT && message.from() == 0 && message.to() == 0;
         if (!onlyAlive) {
             messages.accept(message, stop - start);

@@ -9,11 +9,11 @@ final class MessageEncoder implements FrameEncoder {
 
     @Override
     public void encode(Outgoing outgoing, Chunk target) {
-        MessageForm.append(target, outgoing.message());
+        MessageCodec.append(target, outgoing.message());
     }
 
     @Override
     public void heartbeat(Chunk target) {
-        MessageForm.append(target, ALIVE);
+        MessageCodec.append(target, ALIVE);
     }
 }

@@ -59,7 +59,7 @@ final class MsgAppV2Decoder extends FrameDecoder {
                 return next(Part.ENTRY, size);
             }
             case ENTRY -> {
-                entries.add(EntryForm.read(new FieldReader(bytes, start, stop)));
+                entries.add(EntryCodec.read(new FieldReader(bytes, start, stop)));
                 index++;
                 entriesLeft--;
                 return next(entriesLeft > 0 ? Part.ENTRY_SIZE : Part.COMMIT, Long.BYTES);
@@ -76,7 +76,7 @@ final class MsgAppV2Decoder extends FrameDecoder {
                 return next(Part.MESSAGE, size);
             }
             case MESSAGE -> {
-                Message message = MessageForm.decode(bytes, start, stop);
+                Message message = MessageCodec.decode(bytes, start, stop);
                 term = message.term();
                 List<Entry> sent = message.entries();
                 index = sent.isEmpty()

@@ -28,7 +28,7 @@ final class MsgAppV2Encoder implements FrameEncoder {
             index += entries.size();
         } else {
             target.putByte(MESSAGE);
-            MessageForm.append(target, message);
+            MessageCodec.append(target, message);
             term = message.term();
             index = entries.isEmpty()
                     ? message.index()

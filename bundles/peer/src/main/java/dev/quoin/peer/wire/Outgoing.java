@@ -55,7 +55,7 @@ public final class Outgoing {
             this.entries = entries;
             long sum = 0;
             for (int i = 0; i < entries.size(); i++) {
-                sum += Long.BYTES + EntryForm.size(entries.get(i));
+                sum += Long.BYTES + EntryCodec.size(entries.get(i));
             }
             this.bytes = sum;
         }
@@ -76,7 +76,7 @@ public final class Outgoing {
             byte[] made = new byte[Math.toIntExact(bytes)];
             int at = 0;
             for (int i = 0; i < entries.size(); i++) {
-                int end = EntryForm.put(made, at + Long.BYTES, entries.get(i));
+                int end = EntryCodec.put(made, at + Long.BYTES, entries.get(i));
                 Chunk.putLong(made, at, end - at - Long.BYTES);
                 at = end;
             }

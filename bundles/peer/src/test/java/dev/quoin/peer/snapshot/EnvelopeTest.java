@@ -9,7 +9,7 @@ import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.MessageType;
 import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.raft.SnapshotMetadata;
-import dev.quoin.peer.wire.MessageForm;
+import dev.quoin.peer.wire.MessageCodec;
 import dev.quoin.rpc.wire.MalformedMessageException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -40,7 +40,7 @@ final class EnvelopeTest {
             byte[] data = new byte[random.nextInt(1 << random.nextInt(18))];
             random.nextBytes(data);
             byte[] sent = sent(data);
-            byte[] whole = MessageForm.encode(WITHOUT_DATA.withSnapshot(new Snapshot(POINT, data)));
+            byte[] whole = MessageCodec.encode(WITHOUT_DATA.withSnapshot(new Snapshot(POINT, data)));
             assertThat(sent)
                     .as("seed %d", seed)
                     .isEqualTo(ByteBuffer.allocate(Long.BYTES + whole.length)
@@ -77,7 +77,7 @@ final class EnvelopeTest {
 
     @Test
     void holdsNoOtherLargeFieldOnTheHeap() {
-        byte[] message = MessageForm.encode(
+        byte[] message = MessageCodec.encode(
                 Message.builder(MessageType.SNAP).context(new byte[2 << 20]).build());
         byte[] sent = ByteBuffer.allocate(Long.BYTES + message.length)
                 .putLong(message.length)
@@ -93,7 +93,7 @@ final class EnvelopeTest {
 
     private static byte[] sent(byte[] data) throws IOException {
         ByteArrayOutputStream sent = new ByteArrayOutputStream();
-        MessageForm.write(sent, WITHOUT_DATA, StoredBytes.of(data));
+        MessageCodec.write(sent, WITHOUT_DATA, StoredBytes.of(data));
         return sent.toByteArray();
     }
 }

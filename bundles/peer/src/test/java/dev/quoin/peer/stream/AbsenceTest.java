@@ -41,7 +41,7 @@ class AbsenceTest {
     }
 
     @Test
-    void aConnectionBeginsTheCountAnew() {
+    void aConnectionBeginsTheCountAgain() {
         absence.failed(StreamType.MESSAGE, true, 1);
         absence.connected(StreamType.MESSAGE);
         absence.failed(StreamType.MSG_APP_V2, true, 1);

@@ -103,7 +103,7 @@ final class FramesTest {
         long index = 3;
         for (int i = 0; i < 20; i++) {
             if (type == StreamType.MESSAGE) {
-                messages.add(MessageFormTest.random(random));
+                messages.add(MessageCodecTest.random(random));
             } else {
                 int count = random.nextInt(4);
                 messages.add(append(random.nextInt(8) == 0 ? 6 : 5, 5, index, count));

@@ -39,7 +39,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
     private static final int LOGIN_ATTEMPTS_MAX = 20;
 
     private final Authorizer authorizer;
-    private final Gate gate;
+    private final AuthorizationFilter gate;
     private final Guard guard;
     private final Proposals proposals;
     private final ReadIndexes reads;
@@ -57,7 +57,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
 
     public AuthCalls(
             Authorizer authorizer,
-            Gate gate,
+            AuthorizationFilter gate,
             Guard guard,
             Proposals proposals,
             ReadIndexes reads,

@@ -18,7 +18,7 @@ import dev.quoin.server.access.Call.Kind;
 import dev.quoin.server.auth.Requirement;
 
 /** The Cluster requests: any user may list the members, and root may change them. */
-public record AuthorizedCluster(Gate gate, ClusterRequests next) implements ClusterRequests {
+public record AuthorizedCluster(AuthorizationFilter gate, ClusterRequests next) implements ClusterRequests {
     @Override
     public void list(Caller caller, MemberListRequest request, Reply<MemberListResponse> reply) {
         Kind kind = request.getLinearizable() ? Kind.READ : Kind.LOCAL_READ;

@@ -20,7 +20,7 @@ import dev.quoin.server.access.Call.Kind;
 import dev.quoin.server.auth.Requirement;
 
 /** The KV requests, each behind its permissions. */
-public record AuthorizedKeyValues(Gate gate, KeyValueRequests next) implements KeyValueRequests {
+public record AuthorizedKeyValues(AuthorizationFilter gate, KeyValueRequests next) implements KeyValueRequests {
     @Override
     public void range(Caller caller, RangeRequest request, Reply<RangeResponse> reply) {
         gate.admit(read(caller, "Range", request), reply, checked -> next.range(caller, request, checked));

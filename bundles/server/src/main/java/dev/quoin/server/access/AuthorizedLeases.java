@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * The Lease requests, each behind its permissions. The peer protocol carries no credentials for the calls that a follower
  * forwards to the leader, so they are checked here, on the member that the client asked.
  */
-public record AuthorizedLeases(Gate gate, LeaseRequests next) implements LeaseRequests {
+public record AuthorizedLeases(AuthorizationFilter gate, LeaseRequests next) implements LeaseRequests {
     @Override
     public void grant(Caller caller, LeaseGrantRequest request, Reply<LeaseGrantResponse> reply) {
         Call call = new Call(caller, "LeaseGrant", request, Kind.WRITE, Requirement.USER);
@@ -63,10 +63,10 @@ public record AuthorizedLeases(Gate gate, LeaseRequests next) implements LeaseRe
 
     /** Checks the keys in the leader's answer, which may be more than this member knows of. */
     private static final class ReadableKeys extends FilteredReply<LeaseTimeToLiveResponse> {
-        private final Gate gate;
+        private final AuthorizationFilter gate;
         private final Call call;
 
-        ReadableKeys(Gate gate, Call call, Reply<LeaseTimeToLiveResponse> reply) {
+        ReadableKeys(AuthorizationFilter gate, Call call, Reply<LeaseTimeToLiveResponse> reply) {
             super(reply);
             this.gate = gate;
             this.call = call;

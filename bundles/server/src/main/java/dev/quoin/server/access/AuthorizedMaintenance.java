@@ -26,7 +26,7 @@ import dev.quoin.server.auth.Requirement;
 import java.util.Map;
 
 /** The Maintenance requests: any user may see the status and the alarms, and root may do the rest. */
-public record AuthorizedMaintenance(Gate gate, MaintenanceRequests next, CompatibilityLevel level)
+public record AuthorizedMaintenance(AuthorizationFilter gate, MaintenanceRequests next, CompatibilityLevel level)
         implements MaintenanceRequests {
     @Override
     public void alarm(Caller caller, AlarmRequest request, Reply<AlarmResponse> reply) {

@@ -12,7 +12,7 @@ import dev.quoin.server.access.Call.Kind;
 import dev.quoin.server.auth.Requirement;
 
 /** The Watch requests. As in etcd, a watcher is checked when it is created. */
-public record AuthorizedWatches(Gate gate, WatchRequests next) implements WatchRequests {
+public record AuthorizedWatches(AuthorizationFilter gate, WatchRequests next) implements WatchRequests {
     private static final ByteString LEAST_KEY = ByteString.copyFrom(new byte[1]);
 
     @Override

@@ -6,7 +6,7 @@ import dev.quoin.server.auth.Requirement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request on its way through the {@link Gate}.
+ * A request on its way through the {@link AuthorizationFilter}.
  *
  * @param method the RPC's name, for the audit log
  * @param request for the audit log; null where there is none

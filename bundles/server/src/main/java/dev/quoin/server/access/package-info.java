@@ -1,5 +1,5 @@
 /**
- * The request interfaces as edges get them: each method states what it needs and passes the {@code Gate} before the request
+ * The request interfaces as edges get them: each method states what it needs and passes the {@code AuthorizationFilter} before the request
  * is served. Also the Auth service.
  */
 @NullMarked

@@ -16,7 +16,7 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The raised alarms, replicated. Changing belongs to the apply lane; reading to any thread. */
+/** The raised alarms, replicated. Changing belongs to the apply thread; reading to any thread. */
 public final class Alarms {
 
     private static final Logger LOG = LoggerFactory.getLogger(Alarms.class);

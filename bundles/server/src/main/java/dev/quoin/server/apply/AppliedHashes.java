@@ -26,7 +26,7 @@ public final class AppliedHashes {
         this.store = store;
     }
 
-    /** An entry was applied, and nothing after it. The apply lane. */
+    /** An entry was applied, and nothing after it. The apply thread. */
     public void applied(long index) {
         Applied now = new Applied(index, store.get().runningHash());
         synchronized (this) {

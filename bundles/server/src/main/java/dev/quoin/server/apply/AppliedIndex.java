@@ -20,7 +20,7 @@ public final class AppliedIndex {
         return index;
     }
 
-    /** Runs a task once the index is reached: now, or later on the apply lane. */
+    /** Runs a task once the index is reached: now, or later on the apply thread. */
     public void whenReached(long wanted, Runnable task) {
         synchronized (waiters) {
             if (index < wanted) {
@@ -31,7 +31,7 @@ public final class AppliedIndex {
         task.run();
     }
 
-    /** Sets the index and runs those who waited for it. The apply lane. */
+    /** Sets the index and runs those who waited for it. The apply thread. */
     public void reached(long newIndex) {
         List<Runnable> due = List.of();
         synchronized (waiters) {

@@ -58,7 +58,7 @@ public final class EntryApplier implements Applier {
     /** Whether the database names the members that the tree names; not before both are at the same entry. */
     private boolean membersAligned;
 
-    /** What the applier tells the member; the apply lane. */
+    /** What the applier tells the member; the apply thread. */
     public interface ApplyEvents {
 
         /**
@@ -81,7 +81,7 @@ public final class EntryApplier implements Applier {
     @FunctionalInterface
     public interface Restorer {
 
-        /** Returns when store, tree, key-values, membership and alarms are those of the snapshot. The apply lane. */
+        /** Returns when store, tree, key-values, membership and alarms are those of the snapshot. The apply thread. */
         void restore(Snapshot snapshot) throws IOException;
     }
 
@@ -225,7 +225,7 @@ public final class EntryApplier implements Applier {
             answers.add(() -> proposed.answerConfChange(change.id(), refusal));
         } else if (entry.size() == 0) {
             begun = entry.term();
-        } else if (EntryForm.isV2(entry.data())) {
+        } else if (EntryCodec.isV2(entry.data())) {
             membership.versions().appliedV2Entry();
             Request request = Request.parseFrom(entry.data());
             V2Outcome outcome = v2.apply(txn, request, entry.index());
@@ -238,10 +238,10 @@ public final class EntryApplier implements Applier {
 
     private void applyRequest(StoreTxn txn, Entry entry) throws IOException, UnknownEntryException {
         boolean stored = entry.index() <= consistentIndex.get();
-        if (stored && !EntryForm.isMembership(entry.data())) {
+        if (stored && !EntryCodec.isMembership(entry.data())) {
             return;
         }
-        long id = EntryForm.requestId(entry.data());
+        long id = EntryCodec.requestId(entry.data());
         InternalRaftRequest request = id == 0 ? null : proposed.request(id);
         boolean awaited = request != null;
         if (request == null) {

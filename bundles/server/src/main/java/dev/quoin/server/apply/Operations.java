@@ -18,7 +18,7 @@ import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.rpc.mvccpb.KeyValue;
-import dev.quoin.server.read.Answer;
+import dev.quoin.server.read.LazyResponse;
 import dev.quoin.server.read.Listing;
 import dev.quoin.server.read.Query;
 import java.util.function.LongFunction;
@@ -32,7 +32,7 @@ final class Operations {
     /** Most bytes of key-values that are read into one response while it is applied. */
     private static final int INLINE_BYTES_MAX = 64 << 10;
 
-    private static final Answer NO_RANGE = Answer.of(RangeResponse.getDefaultInstance());
+    private static final LazyResponse NO_RANGE = LazyResponse.of(RangeResponse.getDefaultInstance());
 
     private final MvccTxn txn;
     private final boolean awaited;
@@ -44,7 +44,7 @@ final class Operations {
     }
 
     /** Puts a key; leases have been checked. */
-    Answer put(PutRequest request, LongFunction<ResponseHeader> header) throws MemberException, BackendException {
+    LazyResponse put(PutRequest request, LongFunction<ResponseHeader> header) throws MemberException, BackendException {
         ByteString value = request.getValue();
         long lease = request.getLease();
         boolean inherits = request.getIgnoreValue() || request.getIgnoreLease();
@@ -67,11 +67,11 @@ final class Operations {
             }
         }
         response.setHeader(header.apply(txn.put(request.getKey(), value, lease)));
-        return unread == null ? Answer.of(response.build()) : Listing.of(unread, response.build());
+        return unread == null ? LazyResponse.of(response.build()) : Listing.of(unread, response.build());
     }
 
     /** Deletes keys. */
-    Answer deleteRange(DeleteRangeRequest request, LongFunction<ResponseHeader> header) throws BackendException {
+    LazyResponse deleteRange(DeleteRangeRequest request, LongFunction<ResponseHeader> header) throws BackendException {
         ByteString end = KeyRanges.end(request.getRangeEnd());
         DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder();
         KeyRange unread = null;
@@ -84,11 +84,11 @@ final class Operations {
             }
         }
         response.setDeleted(txn.deleteRange(request.getKey(), end)).setHeader(header.apply(txn.revision()));
-        return unread == null ? Answer.of(response.build()) : Listing.of(unread, response.build());
+        return unread == null ? LazyResponse.of(response.build()) : Listing.of(unread, response.build());
     }
 
     /** Reads a range. One whose revision cannot be read is empty: the transaction reports it when its writes are done. */
-    Answer range(Query query) throws BackendException {
+    LazyResponse range(Query query) throws BackendException {
         if (!awaited) {
             return NO_RANGE;
         }
@@ -100,7 +100,7 @@ final class Operations {
                 RangeResult result = txn.range(request.getKey(), null, request.getRevision(), 0, query.content());
                 RangeResponse response = query.single(result, header);
                 if (fitsInline(response)) {
-                    return Answer.of(response);
+                    return LazyResponse.of(response);
                 }
             }
             return Listing.of(txn.openRange(request.getKey(), end, request.getRevision()), query, header);

@@ -3,7 +3,7 @@ package dev.quoin.server.apply;
 import com.google.protobuf.MessageLite;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
-import dev.quoin.server.read.Answer;
+import dev.quoin.server.read.LazyResponse;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ public record Outcome(
         @Nullable MemberException failure,
         @Nullable CompletionStage<Void> physical,
         boolean overQuota,
-        @Nullable Answer unread) {
+        @Nullable LazyResponse unread) {
 
     public Outcome(
             @Nullable MessageLite response,
@@ -37,7 +37,7 @@ public record Outcome(
         return new Outcome(response, null, null);
     }
 
-    static Outcome of(Answer answer) {
+    static Outcome of(LazyResponse answer) {
         MessageLite response = answer.complete();
         return response != null ? of(response) : new Outcome(null, null, null, false, answer);
     }

@@ -21,7 +21,7 @@ import org.slf4j.spi.LoggingEventBuilder;
  * Warns of requests that took longer than {@code --warning-apply-duration}, and counts them, and of those that could not be
  * applied; in etcd's words.
  *
- * <p>The clock is read once for each entry: where one ends the next begins. Beginning and applying belong to the apply lane,
+ * <p>The clock is read once for each entry: where one ends the next begins. Beginning and applying belong to the apply thread,
  * reads to any thread.
  */
 public final class SlowRequests {

@@ -13,10 +13,10 @@ import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.ResponseOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
-import dev.quoin.server.read.Answer;
+import dev.quoin.server.read.LazyResponse;
+import dev.quoin.server.read.LazyTxnResponse;
 import dev.quoin.server.read.Listing;
 import dev.quoin.server.read.Query;
-import dev.quoin.server.read.TxnAnswer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +49,7 @@ public final class TxnApplier {
     }
 
     /** Decides a transaction that does not write, and pins its ranges, all at one revision. Any thread. */
-    public Answer read(TxnRequest request) throws MemberException, BackendException {
+    public LazyResponse read(TxnRequest request) throws MemberException, BackendException {
         while (true) {
             long revision = store.get().revision();
             try {
@@ -63,11 +63,11 @@ public final class TxnApplier {
         }
     }
 
-    private Answer read(TxnPath path, long revision)
+    private LazyResponse read(TxnPath path, long revision)
             throws MemberException, BackendException, CompactedException, FutureRevisionException {
         refuse(path.firstRefusal(
                 op -> TxnPath.rangeRefusal(op, revision, store.get().compactRevision())));
-        TxnAnswer answer = new TxnAnswer(path.succeeded());
+        LazyTxnResponse answer = new LazyTxnResponse(path.succeeded());
         answer.header(headers.at(revision));
         try {
             for (RequestOp op : path.branch()) {
@@ -101,11 +101,12 @@ public final class TxnApplier {
      *
      * @param awaited whether a client of this member waits for the response; if not, its ranges stay empty
      */
-    Answer apply(StoreTxn storeTxn, TxnRequest request, boolean awaited) throws MemberException, BackendException {
+    LazyResponse apply(StoreTxn storeTxn, TxnRequest request, boolean awaited)
+            throws MemberException, BackendException {
         TxnPath path = TxnPath.decide(store.get(), request);
         check(path);
         MvccTxn txn = store.get().begin(storeTxn);
-        TxnAnswer answer;
+        LazyTxnResponse answer;
         long revision;
         try {
             answer = execute(path, new Operations(txn, awaited));
@@ -158,19 +159,19 @@ public final class TxnApplier {
         return false;
     }
 
-    private TxnAnswer execute(TxnPath path, Operations operations) throws MemberException, BackendException {
-        TxnAnswer answer = new TxnAnswer(path.succeeded());
+    private LazyTxnResponse execute(TxnPath path, Operations operations) throws MemberException, BackendException {
+        LazyTxnResponse answer = new LazyTxnResponse(path.succeeded());
         int nested = 0;
         try {
             for (RequestOp op : path.branch()) {
-                Answer next =
+                LazyResponse next =
                         switch (op.getRequestCase()) {
                             case REQUEST_RANGE -> operations.range(query(op.getRequestRange()));
                             case REQUEST_PUT -> operations.put(op.getRequestPut(), Headers::inner);
                             case REQUEST_DELETE_RANGE ->
                                 operations.deleteRange(op.getRequestDeleteRange(), Headers::inner);
                             case REQUEST_TXN -> execute(path.nested().get(nested++), operations);
-                            case REQUEST_NOT_SET -> Answer.of(ResponseOp.getDefaultInstance());
+                            case REQUEST_NOT_SET -> LazyResponse.of(ResponseOp.getDefaultInstance());
                         };
                 answer.add(op.getRequestCase(), next);
             }

@@ -62,7 +62,7 @@ public final class V2Operations {
         V2Node stored = tree.peek(Membership.versionPath());
         String version = stored == null ? "" : String.valueOf(stored.value());
         for (Entry entry : entries) {
-            if (entry.type() == EntryType.NORMAL && EntryForm.isV2(entry.data())) {
+            if (entry.type() == EntryType.NORMAL && EntryCodec.isV2(entry.data())) {
                 Request request = Request.parseFrom(entry.data());
                 if (request.getMethod().equals("PUT") && request.getPath().equals(Membership.versionPath())) {
                     version = request.getVal();

@@ -1,4 +1,4 @@
-/** What an entry does. Everything here runs under the apply lane and depends only on the entry and the state before it. */
+/** What an entry does. Everything here runs under the apply thread and depends only on the entry and the state before it. */
 @NullMarked
 package dev.quoin.server.apply;
 

@@ -26,7 +26,7 @@ public final class AutoCompaction {
     }
 
     /**
-     * Compacts in this way from now on, counting time anew. Settings that cannot be understood change nothing, and the log
+     * Compacts in this way from now on, counting time again. Settings that cannot be understood change nothing, and the log
      * says so: a container may hand on what nobody has checked.
      */
     public void configure(String mode, String retention) {

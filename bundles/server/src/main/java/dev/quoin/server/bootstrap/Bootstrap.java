@@ -22,8 +22,8 @@ import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.rpc.etcdserverpb.Metadata;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.config.DataDirectory;
+import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
-import dev.quoin.server.config.MemberParts;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.snapshot.Checkpoints;
@@ -52,7 +52,7 @@ public final class Bootstrap {
     private static final long EVERY_INDEX = -1;
     private final MemberOptions options;
     private final DataDirectory directory;
-    private final MemberParts parts;
+    private final MemberDependencies parts;
     private final ClusterSource source;
     private final Checkpoints checkpoints;
     private final ReceivedDatabases received;
@@ -62,7 +62,8 @@ public final class Bootstrap {
     private final EarlierRelease earlier;
 
     /** @param closing whether to stop waiting for discovery */
-    public Bootstrap(MemberOptions options, MemberParts parts, Checkpoints checkpoints, BooleanSupplier closing) {
+    public Bootstrap(
+            MemberOptions options, MemberDependencies parts, Checkpoints checkpoints, BooleanSupplier closing) {
         this.options = options;
         this.source = new ClusterSource(options, parts.discovery(), closing);
         this.directory = options.directory();
@@ -90,7 +91,7 @@ public final class Bootstrap {
         return restartRepaired(false);
     }
 
-    /** Opens the directory with a backend that is made anew, because the one there turned out to be damaged. */
+    /** Opens the directory with a backend that is recreated, because the one there turned out to be damaged. */
     public Booted bootWithoutBackend() throws IOException, BootException {
         return restartRepaired(true);
     }

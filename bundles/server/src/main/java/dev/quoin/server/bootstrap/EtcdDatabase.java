@@ -9,7 +9,7 @@ import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.auth.AbsentAuthStore;
 import dev.quoin.server.config.DataDirectory;
-import dev.quoin.server.config.MemberParts;
+import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.snapshot.Checkpoints;
 import dev.quoin.server.snapshot.ImageImport;
 import java.io.IOException;
@@ -35,7 +35,7 @@ final class EtcdDatabase {
     private final Path file;
     private final boolean authInstalled;
 
-    EtcdDatabase(DataDirectory directory, MemberParts parts) {
+    EtcdDatabase(DataDirectory directory, MemberDependencies parts) {
         this.disk = parts.disk();
         this.images = parts.images();
         this.snap = directory.snap();

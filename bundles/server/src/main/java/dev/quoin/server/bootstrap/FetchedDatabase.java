@@ -11,7 +11,7 @@ import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.config.DataDirectory;
-import dev.quoin.server.config.MemberParts;
+import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.integrity.FenceMarker;
 import dev.quoin.server.snapshot.Checkpoints;
 import dev.quoin.server.snapshot.ImageImport;
@@ -42,7 +42,7 @@ public final class FetchedDatabase {
     private final Path file;
     private final AppliedCommit commit;
 
-    public FetchedDatabase(DataDirectory directory, MemberParts parts) {
+    public FetchedDatabase(DataDirectory directory, MemberDependencies parts) {
         this.directory = directory;
         this.disk = parts.disk();
         this.images = parts.images();

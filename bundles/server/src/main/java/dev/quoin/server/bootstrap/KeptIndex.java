@@ -21,11 +21,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens a member's key-value state with the key index that the member before it left in {@code member/snap/index}, so that a
- * member that starts anew, since a bundle was updated, need not read every record first.
+ * member that restarts, since a bundle was updated, need not read every record first.
  *
  * <p>That counts within one process only. Another one reads the records all the same: that is how it finds what was damaged while
  * nothing ran. The file begins with a line that names the process and the store's consistent index; it is used once, and a
- * backend that was made anew meanwhile has taken it away.
+ * backend that was recreated meanwhile has taken it away.
  */
 public final class KeptIndex implements MvccStores {
 
@@ -55,7 +55,7 @@ public final class KeptIndex implements MvccStores {
                 + self.info().startInstant().map(Object::toString).orElse("?" + System.nanoTime());
     }
 
-    /** Leaves the index for the next one, which does without where that fails. The apply lane, as its last task. */
+    /** Leaves the index for the next one, which does without where that fails. The apply thread, as its last task. */
     public void keep(StateStore store, MvccStore keyValues) {
         try {
             forget(disk, file);

@@ -19,7 +19,7 @@ import dev.quoin.rpc.etcdserverpb.Metadata;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.apply.V2Position;
 import dev.quoin.server.config.DataDirectory;
-import dev.quoin.server.config.MemberParts;
+import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.snapshot.Checkpoints;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -49,12 +49,12 @@ final class LogRepair {
                     + " and adding it again with an empty --data-dir, or, with a single member, restoring a snapshot into a new"
                     + " --data-dir would help";
 
-    private final MemberParts parts;
+    private final MemberDependencies parts;
     private final DataDirectory directory;
     private final Checkpoints checkpoints;
     private final LostEntriesMarker owed;
 
-    LogRepair(MemberParts parts, DataDirectory directory, Checkpoints checkpoints) {
+    LogRepair(MemberDependencies parts, DataDirectory directory, Checkpoints checkpoints) {
         this.parts = parts;
         this.directory = directory;
         this.checkpoints = checkpoints;

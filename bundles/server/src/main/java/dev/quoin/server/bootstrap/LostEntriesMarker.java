@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /**
  * The note in a member's directory that entries which it acknowledged are lost: {@code member/snap/owed}, with the position
- * of the last one. Written before the damaged log is begun anew, and there until the leader has sent what is missing; while
+ * of the last one. Written before the damaged log is begun again, and there until the leader has sent what is missing; while
  * it is there nobody else's process may open the directory as a voter's.
  */
 public final class LostEntriesMarker {

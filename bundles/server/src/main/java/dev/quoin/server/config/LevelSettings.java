@@ -10,7 +10,7 @@ public record LevelSettings(MemberOptions options, CompatibilityLevel level) {
 
     private static final long SNAPSHOT_COUNT = 100_000;
     private static final long SNAPSHOT_COUNT_FROM_3_6 = 10_000;
-    private static final int TICKS_TO_HAND_OVER = 2;
+    private static final int TICKS_TO_TRANSFER = 2;
     private static final long MILLIS_PER_SECOND = 1_000;
 
     /** For each follower. Entries for one that lags are copies, which wait on the heap for its connection. */
@@ -31,7 +31,7 @@ public record LevelSettings(MemberOptions options, CompatibilityLevel level) {
      */
     public long stallMillis() {
         MemberOptions.Raft raft = options.raft();
-        return Math.max(1, raft.electionTicks() - TICKS_TO_HAND_OVER) * raft.heartbeatMillis();
+        return Math.max(1, raft.electionTicks() - TICKS_TO_TRANSFER) * raft.heartbeatMillis();
     }
 
     public MvccOptions keyValues() {

@@ -128,7 +128,7 @@ public final class ReadyHandler {
 
     /** Tells what is wrong, by check. */
     private void run(
-            Optional<Health> present, List<String> checks, boolean liveness, Consumer<Map<String, String>> told) {
+            Optional<Health> present, List<String> checks, boolean liveness, Consumer<Map<String, String>> listener) {
         Map<String, String> errors = new HashMap<>();
         String lacking = absence.get();
         if (!lacking.isEmpty()) {
@@ -143,7 +143,7 @@ public final class ReadyHandler {
             errors.put(LINEARIZABLE, reason);
         }
         if (present.isEmpty()) {
-            told.accept(errors);
+            listener.accept(errors);
             return;
         }
         Health member = present.get();
@@ -166,20 +166,20 @@ public final class ReadyHandler {
             errors.put(NON_LEARNER, "not supported for learner");
         }
         if (!checks.contains(LINEARIZABLE) || errors.containsKey(LINEARIZABLE)) {
-            told.accept(errors);
+            listener.accept(errors);
             return;
         }
         if (checks.contains(LOG_DISK) && member.diskStalled()) {
             // What is committed cannot be applied either before the disk comes back; whoever asks has less patience.
             errors.put(LINEARIZABLE, "not tried while the disk of the log has stalled");
-            told.accept(errors);
+            listener.accept(errors);
             return;
         }
         member.read(failure -> {
             if (failure != null) {
                 errors.put(LINEARIZABLE, failure.text());
             }
-            told.accept(errors);
+            listener.accept(errors);
         });
     }
 

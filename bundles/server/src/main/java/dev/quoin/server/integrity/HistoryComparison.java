@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * had then is in none of the running sums: a value that was wrong by then, in a record that is whole, shows only here.
  *
  * <p>Members of etcd are not asked, since they write nothing while they read their history for it. What does not come to an
- * answer is tried again, less and less often; where the two differ, at once when the other one has begun anew.
+ * answer is tried again, less and less often; where the two differ, at once when the other one has begun again.
  */
 public final class HistoryComparison {
 
@@ -81,8 +81,8 @@ public final class HistoryComparison {
     }
 
     private boolean due(RunningHash own, long next, long nextBegun) {
-        boolean otherBeganAnew = differs && next == asked && nextBegun != askedBegun;
-        if (own.since() != begun || otherBeganAnew) {
+        boolean otherBeganAgain = differs && next == asked && nextBegun != askedBegun;
+        if (own.since() != begun || otherBeganAgain) {
             begun = own.since();
             settled = false;
             backoff.reset();

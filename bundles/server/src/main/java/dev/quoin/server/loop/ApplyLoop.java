@@ -10,7 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the applier on a lane of its own. A small group may run on the caller's thread instead while the lane has nothing to
+ * Runs the applier on an executor of its own. A small group may run on the caller's thread instead while the executor has nothing to
  * do: one wake-up less for a lone request.
  */
 public final class ApplyLoop {
@@ -26,20 +26,20 @@ public final class ApplyLoop {
 
     static final long WAITING_BYTES_MAX = Math.min(64, (Runtime.getRuntime().maxMemory() >> 20) / 8) << 20;
 
-    private final SerialExecutor lane;
+    private final SerialExecutor executor;
     private final ReentrantLock applying = new ReentrantLock();
     private final AtomicInteger queued = new AtomicInteger();
     private final AtomicLong queuedBytes = new AtomicLong();
     private @Nullable Applier applier;
     private volatile boolean closed;
 
-    public ApplyLoop(MemberExecutors lanes) {
-        lane = lanes.lane("quoin-apply", () -> {});
+    public ApplyLoop(MemberExecutors executors) {
+        executor = executors.serial("quoin-apply", () -> {});
     }
 
     void start(Applier with, RaftListener listener) {
         applier = with;
-        lane.start(e -> listener.fatal("failed to apply", e));
+        executor.start(e -> listener.fatal("failed to apply", e));
     }
 
     /** Applies now if that takes no waiting; false if the caller must {@link #submit}. */
@@ -61,7 +61,7 @@ public final class ApplyLoop {
         }
     }
 
-    /** Applies on the lane. */
+    /** Applies on the executor. */
     void submit(List<Entry> entries) {
         long bytes = 0;
         for (Entry entry : entries) {
@@ -80,7 +80,7 @@ public final class ApplyLoop {
         return queued.get() >= WAITING_MAX || queuedBytes.get() >= WAITING_BYTES_MAX;
     }
 
-    /** Replaces the state on the lane. */
+    /** Replaces the state on the executor. */
     void restore(Snapshot snapshot) {
         run(() -> {
             try {
@@ -93,13 +93,13 @@ public final class ApplyLoop {
         });
     }
 
-    /** Runs a task on the lane between two groups of entries, with no other apply going on. */
+    /** Runs a task on the executor between two groups of entries, with no other apply going on. */
     public void run(Runnable task) {
         if (closed) {
             return;
         }
         queued.incrementAndGet();
-        lane.submit(() -> {
+        executor.submit(() -> {
             applying.lock();
             try {
                 task.run();
@@ -110,11 +110,11 @@ public final class ApplyLoop {
         });
     }
 
-    /** Lets what is queued be applied, passes over what comes later, and ends the lane; false where it does not end. */
+    /** Lets what is queued be applied, passes over what comes later, and ends the executor; false where it does not end. */
     boolean close() {
         closed = true;
-        lane.close();
-        return lane.ended();
+        executor.close();
+        return executor.ended();
     }
 
     private void run(List<Entry> entries) {
@@ -127,7 +127,7 @@ public final class ApplyLoop {
         }
     }
 
-    /** Carries a failed apply out of a lane. */
+    /** Carries a failed apply out of an executor. */
     static final class ApplyFailure extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

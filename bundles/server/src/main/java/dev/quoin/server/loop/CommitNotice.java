@@ -6,18 +6,18 @@ import dev.quoin.api.raft.Raft;
  * Tells followers how far the log is committed where no append does so soon. Most often one does: a client that had its
  * answer sends the next request, and half of all messages of a lone write would only have told of its commitment.
  *
- * <p>On Raft's lane.
+ * <p>On Raft's thread.
  */
 final class CommitNotice {
 
     /** Longer than a client takes for its next request, and too short for a watcher at a follower to notice. */
     private static final long WAIT_MILLIS = 2;
 
-    private final SerialExecutor lane;
+    private final SerialExecutor executor;
     private boolean waits;
 
-    CommitNotice(SerialExecutor lane) {
-        this.lane = lane;
+    CommitNotice(SerialExecutor executor) {
+        this.executor = executor;
     }
 
     /** Looks whether there is something to tell; after each burst. */
@@ -25,7 +25,7 @@ final class CommitNotice {
         long committed = raft.committed();
         if (!waits && raft.owesCommit(committed)) {
             waits = true;
-            lane.later(WAIT_MILLIS, () -> due(raft, committed));
+            executor.later(WAIT_MILLIS, () -> due(raft, committed));
         }
     }
 

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
  * Shortens the wait for an election where the leader's process is known to be gone, which etcd waits out. This member forgets
  * the leader, so that it may vote for another within the lease, and asks for pre-votes, which change nothing where the others
  * still hear a leader or, being etcd's, hold on to the lease. The voters take turns, a few ticks apart, so that votes are
- * not split; whose log is behind is refused, and the next one's turn comes. Raft's lane.
+ * not split; whose log is behind is refused, and the next one's turn comes. Raft's thread.
  */
 final class DepartedLeader {
 

@@ -57,7 +57,7 @@ public final class DiskStall {
         }
     }
 
-    /** Whether a sync that was meant to find out took so little that the disk is well again; the log's lane. */
+    /** Whether a sync that was meant to find out took so little that the disk is well again; the log's thread. */
     boolean probe(Write sync) throws IOException {
         long begun = clock.nanos();
         watched(sync);

@@ -12,8 +12,8 @@ import java.util.Queue;
 
 /**
  * Proposals that other members handed to this one, which led when they did. Raft drops those that come while leadership is
- * handed over, silently, and their clients would wait for them until their time is over. Here they are kept for a moment and
- * proposed again, most often to the next leader. Large ones also wait while the log is too large for the heap. Raft's lane.
+ * transferred, silently, and their clients would wait for them until their time is over. Here they are kept for a moment and
+ * proposed again, most often to the next leader. Large ones also wait while the log is too large for the heap. Raft's thread.
  */
 final class ForwardedProposals {
 
@@ -23,7 +23,7 @@ final class ForwardedProposals {
     /** Most bytes of them: Raft also drops what comes while too much is uncommitted, and that must not gather here. */
     static final long HELD_BYTES_MAX = 16 << 20;
 
-    /** Longest time that one is kept: about as long as Raft tries to hand over. */
+    /** Longest time that one is kept: about as long as Raft tries to transfer leadership. */
     static final int HELD_TICKS_MAX = 20;
 
     private record Held(List<byte[]> data, long tick) {
@@ -62,7 +62,7 @@ final class ForwardedProposals {
         }
     }
 
-    /** A unit of time has passed: the hand-over may have been given up. */
+    /** A unit of time has passed: the leadership transfer may have been given up. */
     void tick() {
         ticks++;
         while (!held.isEmpty() && ticks - held.element().tick > HELD_TICKS_MAX) {

@@ -32,7 +32,7 @@ public final class LogBacklog {
         return bytesMax;
     }
 
-    /** Counts the entries that the member read at its start. Before the lanes start. */
+    /** Counts the entries that the member read at its start. Before the executors start. */
     public void startedWith(long bytes) {
         logBytesAtSaved = -bytes;
         logBytesAtBegun = -bytes;

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the log on a lane of its own, or on the caller's thread where the caller may wait for the disk.
+ * Writes the log on an executor of its own, or on the caller's thread where the caller may wait for the disk.
  *
  * <p>A hard state that only moves the commit index need not be durable, so it waits here for the next write that is: one
  * write and one sync for each group of entries. If none comes, the next tick writes it without a sync, because offline
@@ -25,7 +25,7 @@ public final class LogWriter {
     private final SnapshotStorage snapshots;
     private final DiskStall stall;
     private final boolean marksWithConfState;
-    private final SerialExecutor lane;
+    private final SerialExecutor executor;
     private volatile boolean probing;
     private volatile boolean flushing;
     private final AtomicReference<HardState> pending = new AtomicReference<>(HardState.EMPTY);
@@ -44,12 +44,12 @@ public final class LogWriter {
             SnapshotStorage snapshots,
             DiskStall stall,
             boolean marksWithConfState,
-            MemberExecutors lanes) {
+            MemberExecutors executors) {
         this.log = log;
         this.snapshots = snapshots;
         this.stall = stall;
         this.marksWithConfState = marksWithConfState;
-        this.lane = lanes.lane("quoin-wal", () -> {});
+        this.executor = executors.serial("quoin-wal", () -> {});
     }
 
     public LogBacklog backlog() {
@@ -57,7 +57,7 @@ public final class LogWriter {
     }
 
     void start(RaftListener listener) {
-        lane.start(e -> listener.fatal("failed to save Raft hard state and entries", e));
+        executor.start(e -> listener.fatal("failed to save Raft hard state and entries", e));
     }
 
     DiskStall stall() {
@@ -69,7 +69,7 @@ public final class LogWriter {
         probeIfStalled();
         if (!flushing && !pending.get().isEmpty()) {
             flushing = true;
-            lane.submit(() -> {
+            executor.submit(() -> {
                 flushing = false;
                 try {
                     flush();
@@ -80,13 +80,13 @@ public final class LogWriter {
         }
     }
 
-    /** Finds out whether a disk that has stalled syncs again, on the lane, one try at a time. */
+    /** Finds out whether a disk that has stalled syncs again, on the executor, one try at a time. */
     private void probeIfStalled() {
         if (!stall.wantsProbe() || probing) {
             return;
         }
         probing = true;
-        lane.submit(() -> {
+        executor.submit(() -> {
             try {
                 synchronized (this) {
                     stall.probe(log::sync);
@@ -105,20 +105,20 @@ public final class LogWriter {
         }
     }
 
-    /** Makes entries and hard state durable on the lane, then runs {@code persisted} there. */
+    /** Makes entries and hard state durable on the executor, then runs {@code persisted} there. */
     void saveThen(HardState hardState, List<Entry> entries, Runnable persisted) {
-        lane.submit(() -> {
+        executor.submit(() -> {
             save(hardState, entries);
             persisted.run();
         });
     }
 
     /**
-     * Makes a snapshot from the leader durable on the lane, then runs {@code persisted} there. First its file, then the
+     * Makes a snapshot from the leader durable on the executor, then runs {@code persisted} there. First its file, then the
      * log's mark, then the hard state that commits it: a crash in between leaves the state before it.
      */
     void installThen(Snapshot snapshot, HardState hardState, Runnable persisted) {
-        lane.submit(() -> {
+        executor.submit(() -> {
             try {
                 install(snapshot, hardState);
             } catch (IOException e) {
@@ -197,15 +197,15 @@ public final class LogWriter {
     }
 
     /**
-     * Ends the lane and closes the log, which stays open, its last hard state unwritten, where somebody does not come back
+     * Ends the executor and closes the log, which stays open, its last hard state unwritten, where somebody does not come back
      * from the disk: he holds the monitor, and the file may still be written to.
      *
      * @param othersEnded whether nobody else who writes is left
      * @param left whose log is left open for another member, as far as it is durable; null closes it
      */
     void close(boolean othersEnded, @Nullable Raft left) throws IOException {
-        lane.close();
-        if (!othersEnded || !lane.ended()) {
+        executor.close();
+        if (!othersEnded || !executor.ended()) {
             return;
         }
         synchronized (this) {
@@ -226,7 +226,7 @@ public final class LogWriter {
         }
     }
 
-    /** Carries a failed write out of a lane. */
+    /** Carries a failed write out of an executor. */
     static final class LogFailure extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

@@ -7,11 +7,11 @@ package dev.quoin.server.loop;
 public interface MemberExecutors {
 
     /**
-     * A lane, not started.
+     * An executor, not started.
      *
-     * @param afterBurst run on the lane after each run of tasks, and once at start
+     * @param afterBurst run on the executor after each run of tasks, and once at start
      */
-    SerialExecutor lane(String name, Runnable afterBurst);
+    SerialExecutor serial(String name, Runnable afterBurst);
 
     /** A pool, started. */
     Pool pool(String name, int threads, int waitingMax);

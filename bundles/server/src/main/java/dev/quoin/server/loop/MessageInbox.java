@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Other members' messages on their way to Raft's lane, bounded in number and bytes. Where too many wait, those that carry
+ * Other members' messages on their way to Raft's thread, bounded in number and bytes. Where too many wait, those that carry
  * entries or are sent again anyway are passed over; votes and answers, which are small and few, only at twice the bound.
  */
 final class MessageInbox {
@@ -15,15 +15,15 @@ final class MessageInbox {
     private static final int WAITING_MAX = 4_096;
     static final long WAITING_BYTES_MAX = Math.min(128, (Runtime.getRuntime().maxMemory() >> 20) / 8) << 20;
 
-    private final SerialExecutor lane;
+    private final SerialExecutor executor;
     private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicLong waitingBytes = new AtomicLong();
 
-    MessageInbox(SerialExecutor lane) {
-        this.lane = lane;
+    MessageInbox(SerialExecutor executor) {
+        this.executor = executor;
     }
 
-    /** Hands a message to the lane; false where it was passed over. Any thread. */
+    /** Hands a message to the executor; false where it was passed over. Any thread. */
     boolean take(Message message, Consumer<Message> step) {
         long bytes = bytes(message);
         int most = sentAgain(message) ? WAITING_MAX : 2 * WAITING_MAX;
@@ -33,7 +33,7 @@ final class MessageInbox {
         }
         waiting.incrementAndGet();
         waitingBytes.addAndGet(bytes);
-        lane.submit(() -> {
+        executor.submit(() -> {
             waiting.decrementAndGet();
             waitingBytes.addAndGet(-bytes);
             step.accept(message);

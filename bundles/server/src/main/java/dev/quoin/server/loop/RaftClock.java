@@ -10,15 +10,15 @@ import dev.quoin.api.raft.RaftRole;
 final class RaftClock {
 
     private final Raft raft;
-    private final RaftStatus standing;
+    private final RaftStatus status;
     private final DiskStall stall;
     private final FirstContact contact;
     private final DepartedLeader departedLeader;
     private volatile boolean standsBack;
 
-    RaftClock(Raft raft, RaftStatus standing, DiskStall stall, FirstContact contact, DepartedLeader departedLeader) {
+    RaftClock(Raft raft, RaftStatus status, DiskStall stall, FirstContact contact, DepartedLeader departedLeader) {
         this.raft = raft;
-        this.standing = standing;
+        this.status = status;
         this.stall = stall;
         this.contact = contact;
         this.departedLeader = departedLeader;
@@ -35,7 +35,7 @@ final class RaftClock {
      */
     void tick() {
         boolean campaigns = mayCampaign() && contact.made();
-        if (campaigns || standing.soleVoter() || raft.softState().role() == RaftRole.LEADER) {
+        if (campaigns || status.soleVoter() || raft.softState().role() == RaftRole.LEADER) {
             raft.tick();
             departedLeader.tick(raft);
         }

@@ -34,13 +34,13 @@ public final class RaftLoop {
     private final LogWriter logWriter;
     private final ApplyLoop applyLoop;
     private final Transport transport;
-    private final SerialExecutor lane;
+    private final SerialExecutor executor;
     private final MessageInbox inbox;
     private final ForwardedProposals forwarded;
     private final DiskStall stall;
     private final StepDown stepDown;
     private final DepartedLeader departedLeader;
-    private final RaftStatus standing;
+    private final RaftStatus status;
     private final FirstContact contact;
     private final RaftClock clock;
     private final CommitNotice commitNotice;
@@ -55,46 +55,51 @@ public final class RaftLoop {
     private long savedIndex;
 
     public RaftLoop(
-            Raft raft, long id, LogWriter logWriter, ApplyLoop applyLoop, Transport transport, MemberExecutors lanes) {
+            Raft raft,
+            long id,
+            LogWriter logWriter,
+            ApplyLoop applyLoop,
+            Transport transport,
+            MemberExecutors executors) {
         this.raft = raft;
         this.id = id;
         this.logWriter = logWriter;
         this.applyLoop = applyLoop;
         this.transport = transport;
-        this.lane = lanes.lane("quoin-raft", this::work);
-        this.inbox = new MessageInbox(lane);
+        this.executor = executors.serial("quoin-raft", this::work);
+        this.inbox = new MessageInbox(executor);
         this.forwarded = new ForwardedProposals(raft, logWriter.backlog());
         this.stall = logWriter.stall();
         this.stepDown = new StepDown(stall.clock());
         this.departedLeader = new DepartedLeader(id);
-        this.standing = new RaftStatus(id);
+        this.status = new RaftStatus(id);
         this.contact = new FirstContact(transport);
-        this.clock = new RaftClock(raft, standing, stall, contact, departedLeader);
-        this.commitNotice = new CommitNotice(lane);
-        standing.observe(raft, softState);
+        this.clock = new RaftClock(raft, status, stall, contact, departedLeader);
+        this.commitNotice = new CommitNotice(executor);
+        status.observe(raft, softState);
     }
 
-    /** Starts the three lanes. */
-    public void start(Applier applier, RaftListener told) {
-        listener = told;
-        logWriter.start(told);
-        applyLoop.start(applier, told);
-        lane.start(e -> {
+    /** Starts the three executors. */
+    public void start(Applier applier, RaftListener raftListener) {
+        listener = raftListener;
+        logWriter.start(raftListener);
+        applyLoop.start(applier, raftListener);
+        executor.start(e -> {
             broken = true;
-            told.fatal("failed to save Raft hard state and entries, or to apply", e);
+            raftListener.fatal("failed to save Raft hard state and entries, or to apply", e);
         });
     }
 
     /** Lets one unit of time pass. The timer's thread, which sees a stalled disk when Raft's own waits for it. */
     public void tick() {
         if (stall.begins()) {
-            lane.submit(() -> stepDown.handOver(raft, id));
+            executor.submit(() -> stepDown.transferLeadership(raft, id));
         }
         logWriter.tick();
         // A thread that was held up has heard nobody meanwhile, so that it must not count the time either.
         if (!timeWaits) {
             timeWaits = true;
-            lane.submit(this::passTime);
+            executor.submit(this::passTime);
         }
     }
 
@@ -110,7 +115,7 @@ public final class RaftLoop {
      * replays its log, tries again after each.
      */
     public void electWhenAlone() {
-        lane.submit(() -> {
+        executor.submit(() -> {
             electsAlone = true;
             electIfAlone();
         });
@@ -123,7 +128,7 @@ public final class RaftLoop {
 
     /** Proposes an entry; {@code dropped} runs if it certainly did not get into the log. */
     public void propose(byte[] data, Consumer<ProposalDroppedException> dropped) {
-        lane.submit(() -> {
+        executor.submit(() -> {
             try {
                 raft.propose(data);
             } catch (ProposalDroppedException e) {
@@ -134,7 +139,7 @@ public final class RaftLoop {
 
     /** Proposes an entry if this member leads, and runs {@code refused} otherwise: the entry is not handed to another leader. */
     public void proposeAsLeader(byte[] data, Runnable refused) {
-        lane.submit(() -> {
+        executor.submit(() -> {
             if (raft.softState().role() != RaftRole.LEADER) {
                 refused.run();
                 return;
@@ -149,7 +154,7 @@ public final class RaftLoop {
 
     /** Proposes a configuration change. */
     public void propose(ConfChange change, Consumer<ProposalDroppedException> dropped) {
-        lane.submit(() -> {
+        executor.submit(() -> {
             try {
                 raft.proposeConfChange(change);
             } catch (ProposalDroppedException e) {
@@ -160,7 +165,7 @@ public final class RaftLoop {
 
     /** Asks for a read index. */
     public void readIndex(byte[] context) {
-        lane.submit(() -> raft.readIndex(context));
+        executor.submit(() -> raft.readIndex(context));
     }
 
     /** Takes another member's message; false where it was passed over because too much waits. */
@@ -179,76 +184,76 @@ public final class RaftLoop {
 
     /** A message to a member was lost. */
     public void unreachable(long member) {
-        lane.submit(() -> raft.reportUnreachable(member));
+        executor.submit(() -> raft.reportUnreachable(member));
     }
 
-    /** A member's process is gone; told often. */
+    /** A member's process is gone; raftListener often. */
     public void departed(long member) {
-        if (member == standing.leader()) {
-            lane.submit(() -> departedLeader.departed(raft, member));
+        if (member == status.leader()) {
+            executor.submit(() -> departedLeader.departed(raft, member));
         }
     }
 
     /** How sending a snapshot ended. */
     public void snapshotSent(long member, boolean received) {
-        lane.submit(() -> raft.reportSnapshot(member, received));
+        executor.submit(() -> raft.reportSnapshot(member, received));
     }
 
     /** Lets time pass at once for a member that knows no leader, so that it need not wait for a whole election time-out. */
     void advance(int ticks) {
-        lane.submit(() -> clock.advance(ticks));
+        executor.submit(() -> clock.advance(ticks));
     }
 
-    /** Runs a task on the apply lane between two groups of entries. */
+    /** Runs a task on the apply thread between two groups of entries. */
     public void betweenApplies(Runnable task) {
         applyLoop.run(task);
     }
 
     /** Puts an applied configuration change into force; completes with the configuration. Waits for Raft's thread. */
     public ConfState applyConfChange(ConfChange change) {
-        return lane.ask(() -> changeConfiguration(change));
+        return executor.ask(() -> changeConfiguration(change));
     }
 
     /** Forgets the log up to an index. */
     public void compact(long index) {
-        lane.submit(() -> raft.compact(Math.min(index, raft.applied())));
+        executor.submit(() -> raft.compact(Math.min(index, raft.applied())));
     }
 
     /** A snapshot is durable: the entries up to it may go whenever the log is too large. */
     public void snapshotSaved(long index) {
-        lane.submit(() -> savedIndex = Math.min(index, raft.applied()));
+        executor.submit(() -> savedIndex = Math.min(index, raft.applied()));
     }
 
     /** Runs a question on Raft's thread. */
     public void inspect(Consumer<Raft> question) {
-        lane.submit(() -> question.accept(raft));
+        executor.submit(() -> question.accept(raft));
     }
 
     /** Whether every acknowledged write is known to be applied once this index is, so that a local read is linearizable. */
     public boolean soleLeaderAt(long appliedIndex) {
-        return standing.soleLeaderAt(appliedIndex);
+        return status.soleLeaderAt(appliedIndex);
     }
 
     /** The leader, or {@link Raft#NONE}. */
     public long leader() {
-        return standing.leader();
+        return status.leader();
     }
 
     /** Whether this member leads. */
     public boolean leading() {
-        return standing.leader() == id;
+        return status.leader() == id;
     }
 
     public long term() {
-        return standing.term();
+        return status.term();
     }
 
     public long committed() {
-        return standing.committed();
+        return status.committed();
     }
 
     /**
-     * Ends the lanes and closes the log. The apply lane goes first: it may be waiting for Raft's thread. What is committed
+     * Ends the executors and closes the log. The apply thread goes first: it may be waiting for Raft's thread. What is committed
      * but not applied then is applied by the next start.
      *
      * @param another whether another member of this process follows, to which the log is left open
@@ -256,26 +261,26 @@ public final class RaftLoop {
      */
     public boolean close(boolean another) throws IOException {
         boolean applied = applyLoop.close();
-        lane.close();
-        logWriter.close(lane.ended(), another ? raft : null);
-        return applied && lane.ended();
+        executor.close();
+        logWriter.close(executor.ended(), another ? raft : null);
+        return applied && executor.ended();
     }
 
     private ConfState changeConfiguration(ConfChange change) {
         ConfState state = raft.applyConfChange(change);
-        standing.observe(raft, softState);
+        status.observe(raft, softState);
         // Soon, not now: the entry of this change still counts as waiting to be applied.
-        lane.submit(this::electIfAlone);
+        executor.submit(this::electIfAlone);
         return state;
     }
 
     private void electIfAlone() {
-        if (electsAlone && standing.soleVoter() && softState.leader() == Raft.NONE) {
+        if (electsAlone && status.soleVoter() && softState.leader() == Raft.NONE) {
             raft.campaign();
         }
     }
 
-    /** Takes Readies until one has to wait for the log's lane or nothing is left to do. */
+    /** Takes Readies until one has to wait for the log's thread or nothing is left to do. */
     private void work() {
         if (raft.logBytes() > backlog().bytesMax()) {
             raft.compactToSize(savedIndex, backlog().bytesMax());
@@ -286,7 +291,7 @@ public final class RaftLoop {
         if (outstanding && !broken) {
             sendUrgent();
         }
-        standing.observe(raft, softState);
+        status.observe(raft, softState);
         commitNotice.observe(raft);
     }
 
@@ -295,7 +300,7 @@ public final class RaftLoop {
         tellLeadership(raft.softState());
         Urgent urgent = raft.urgent();
         for (ReadState read : urgent.readStates()) {
-            told().confirmed(read);
+            raftListener().confirmed(read);
         }
         if (!urgent.messages().isEmpty()) {
             transport.send(urgent.messages());
@@ -305,9 +310,9 @@ public final class RaftLoop {
     private void tellLeadership(SoftState now) {
         if (now.leader() != softState.leader() || now.role() != softState.role()) {
             softState = now;
-            standing.observe(raft, softState);
+            status.observe(raft, softState);
             forwarded.again();
-            told().leadership(now, standing.term());
+            raftListener().leadership(now, status.term());
         }
     }
 
@@ -317,7 +322,7 @@ public final class RaftLoop {
             tellLeadership(changed);
         }
         for (ReadState read : ready.readStates()) {
-            told().confirmed(read);
+            raftListener().confirmed(read);
         }
         if (!ready.messages().isEmpty()) {
             transport.send(ready.messages());
@@ -330,17 +335,17 @@ public final class RaftLoop {
             logWriter.installThen(
                     snapshot,
                     unwritten,
-                    () -> lane.submit(() -> {
+                    () -> executor.submit(() -> {
                         outstanding = false;
                         applyLoop.restore(snapshot);
-                        sendPromisesAndAdvance(ready);
+                        sendAcksAndVotesThenAdvance(ready);
                     }));
         } else if (!ready.mustSync()) {
             if (hardState != null) {
                 logWriter.postpone(hardState);
             }
             finish(ready);
-        } else if (standing.soleVoter()) {
+        } else if (status.soleVoter()) {
             logWriter.saveAlone(unwritten, ready.entries(), softState.role() == RaftRole.LEADER);
             finish(ready);
         } else {
@@ -349,7 +354,7 @@ public final class RaftLoop {
             logWriter.saveThen(
                     unwritten,
                     ready.entries(),
-                    () -> lane.submit(() -> {
+                    () -> executor.submit(() -> {
                         outstanding = false;
                         finishPersisted(ready);
                     }));
@@ -367,17 +372,17 @@ public final class RaftLoop {
         if (needsOwnWrite(ready)) {
             apply(ready.committedEntries());
         }
-        sendPromisesAndAdvance(ready);
+        sendAcksAndVotesThenAdvance(ready);
     }
 
     private void finish(Ready ready) {
         // Advance first: what the advance commits is then ready before an inline apply takes its time.
-        sendPromisesAndAdvance(ready);
-        standing.observe(raft, softState);
+        sendAcksAndVotesThenAdvance(ready);
+        status.observe(raft, softState);
         apply(ready.committedEntries());
     }
 
-    private void sendPromisesAndAdvance(Ready ready) {
+    private void sendAcksAndVotesThenAdvance(Ready ready) {
         if (!ready.messagesAfterPersist().isEmpty()) {
             transport.send(ready.messagesAfterPersist());
         }
@@ -396,13 +401,13 @@ public final class RaftLoop {
         if (entries.isEmpty()) {
             return;
         }
-        if (standing.soleVoter() && lane.quiet() && applyLoop.tryApply(entries)) {
+        if (status.soleVoter() && executor.quiet() && applyLoop.tryApply(entries)) {
             return;
         }
         applyLoop.submit(entries);
     }
 
-    private RaftListener told() {
+    private RaftListener raftListener() {
         return Objects.requireNonNull(listener, "not started");
     }
 }

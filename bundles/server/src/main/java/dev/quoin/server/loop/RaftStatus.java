@@ -5,7 +5,7 @@ import dev.quoin.api.raft.Raft;
 import dev.quoin.api.raft.RaftRole;
 import dev.quoin.api.raft.SoftState;
 
-/** Where this member stands in its group, for other threads to see; observed on Raft's lane. */
+/** Where this member stands in its group, for other threads to see; observed on Raft's thread. */
 final class RaftStatus {
 
     private static final long NEVER = Long.MAX_VALUE;
@@ -52,7 +52,7 @@ final class RaftStatus {
         }
     }
 
-    /** Whether this member alone makes up the group's voters. Raft's lane. */
+    /** Whether this member alone makes up the group's voters. Raft's thread. */
     boolean soleVoter() {
         return soleVoter;
     }

@@ -12,30 +12,30 @@ public interface SerialExecutor extends AutoCloseable {
     /**
      * Begins to run what was and will be submitted, after the closing piece of work once. Called once.
      *
-     * @param onFailure told about a task that threw; the lane ends
+     * @param onFailure told about a task that threw; the executor ends
      */
     void start(Consumer<Throwable> onFailure);
 
-    /** Hands a task over; it is dropped silently once the lane is closed. */
+    /** Hands a task over; it is dropped silently once the executor is closed. */
     void submit(Runnable task);
 
-    /** Runs a task so many milliseconds from now, in place of one that waits for its time already. On the lane. */
+    /** Runs a task so many milliseconds from now, in place of one that waits for its time already. On the executor. */
     void later(long millis, Runnable task);
 
     /** Whether nothing waits to be run. */
     boolean quiet();
 
-    /** Runs a question on the lane and waits for its answer; at once where the caller is on the lane. */
+    /** Runs a question on the executor and waits for its answer; at once where the caller is on the executor. */
     <T> T ask(Supplier<T> question);
 
     /**
-     * Lets run what was submitted so far, then ends the lane and waits for that, for a bounded time, unless the caller is on
+     * Lets run what was submitted so far, then ends the executor and waits for that, for a bounded time, unless the caller is on
      * it.
      */
     @Override
     void close();
 
-    /** Whether nothing runs on the lane any more once {@link #close} has returned; false where a task does not end. */
+    /** Whether nothing runs on the executor any more once {@link #close} has returned; false where a task does not end. */
     default boolean ended() {
         return true;
     }

@@ -10,10 +10,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whom a leader with a stalled disk hands over to: an active voter that has everything committed, so that it can go on at
+ * Whom a leader with a stalled disk transfers leadership to: an active voter that has everything committed, so that it can go on at
  * once, and has written what hangs here, so that its own disk is known to work: disks of one machine or one storage system
- * stall together. Where there is none the leader stays; and it does not hand over again and again, which would only move the
- * trouble around a cluster whose disks are slow in turns. Raft's lane.
+ * stall together. Where there is none the leader stays; and it does not transfer it again and again, which would only move the
+ * trouble around a cluster whose disks are slow in turns. Raft's thread.
  */
 final class StepDown {
 
@@ -33,8 +33,8 @@ final class StepDown {
         this.clock = clock;
     }
 
-    /** Begins to hand over if this member leads and somebody can follow; whether it does. */
-    boolean handOver(Raft raft, long self) {
+    /** Begins to transfer leadership if this member leads and somebody can follow; whether it does. */
+    boolean transferLeadership(Raft raft, long self) {
         if (raft.softState().role() != RaftRole.LEADER) {
             return false;
         }

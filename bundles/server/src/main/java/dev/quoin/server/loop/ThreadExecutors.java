@@ -18,22 +18,22 @@ public final class ThreadExecutors implements MemberExecutors {
     private static final Logger LOG = LoggerFactory.getLogger(ThreadExecutors.class);
     private static final long IDLE_SECONDS = 10;
     private static final long CLOSE_SECONDS = 5;
-    private static final Duration LANE_CLOSE_MAX = Duration.ofSeconds(10);
+    private static final Duration EXECUTOR_CLOSE_MAX = Duration.ofSeconds(10);
 
-    private final Duration laneCloseMax;
+    private final Duration executorCloseMax;
 
     public ThreadExecutors() {
-        this(LANE_CLOSE_MAX);
+        this(EXECUTOR_CLOSE_MAX);
     }
 
-    /** With another time for which closing a lane waits. */
-    ThreadExecutors(Duration laneCloseMax) {
-        this.laneCloseMax = laneCloseMax;
+    /** With another time for which closing an executor waits. */
+    ThreadExecutors(Duration executorCloseMax) {
+        this.executorCloseMax = executorCloseMax;
     }
 
     @Override
-    public SerialExecutor lane(String name, Runnable afterBurst) {
-        return new ThreadSerialExecutor(name, afterBurst, laneCloseMax);
+    public SerialExecutor serial(String name, Runnable afterBurst) {
+        return new ThreadSerialExecutor(name, afterBurst, executorCloseMax);
     }
 
     @Override

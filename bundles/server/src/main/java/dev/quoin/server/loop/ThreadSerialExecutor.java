@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A lane on a thread of its own, which is never interrupted. */
+/** An executor on a thread of its own, which is never interrupted. */
 final class ThreadSerialExecutor implements SerialExecutor {
 
     private static final Logger LOG = LoggerFactory.getLogger(ThreadSerialExecutor.class);
@@ -62,7 +62,7 @@ final class ThreadSerialExecutor implements SerialExecutor {
 
     @Override
     public <T> T ask(Supplier<T> question) {
-        if (onLane()) {
+        if (onExecutor()) {
             return question.get();
         }
         CompletableFuture<T> answer = new CompletableFuture<>();
@@ -77,7 +77,7 @@ final class ThreadSerialExecutor implements SerialExecutor {
         return answer.join();
     }
 
-    private boolean onLane() {
+    private boolean onExecutor() {
         return Thread.currentThread() == thread;
     }
 
@@ -85,12 +85,12 @@ final class ThreadSerialExecutor implements SerialExecutor {
     public void close() {
         closing = true;
         LockSupport.unpark(thread);
-        if (onLane()) {
+        if (onExecutor()) {
             return;
         }
         if (!joined()) {
             LOG.atError()
-                    .addKeyValue("lane", thread.getName())
+                    .addKeyValue("executor", thread.getName())
                     .addKeyValue("waited", closeMax)
                     .addKeyValue("at", Arrays.toString(thread.getStackTrace()))
                     .log("a thread of the member did not stop; the disk may be stalled");
@@ -99,7 +99,7 @@ final class ThreadSerialExecutor implements SerialExecutor {
 
     @Override
     public boolean ended() {
-        return onLane() || !thread.isAlive();
+        return onExecutor() || !thread.isAlive();
     }
 
     private boolean joined() {

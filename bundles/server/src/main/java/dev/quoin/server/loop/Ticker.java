@@ -5,8 +5,8 @@ public final class Ticker implements AutoCloseable {
 
     private final MemberExecutors.Timer timer;
 
-    public Ticker(MemberExecutors lanes) {
-        timer = lanes.timer("quoin-timer");
+    public Ticker(MemberExecutors executors) {
+        timer = executors.timer("quoin-timer");
     }
 
     /** Runs a task every so many milliseconds, first after one interval. */

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The members in the database's buckets. Quoin reads the v2 tree; tools read these, and so does etcd from 3.6 on, which would
- * go on with whoever was left here by mistake. The apply lane.
+ * go on with whoever was left here by mistake. The apply thread.
  */
 final class MemberBuckets {
 

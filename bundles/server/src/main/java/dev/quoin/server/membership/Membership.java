@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The members of the cluster and its version.
  *
  * <p>Kept twice, as etcd 3.4 and 3.5 keep them: in the v2 tree, which travels in {@code .snap} files and is what a restart
- * reads, and in the database's buckets, which tools read. Changing belongs to the apply lane; reading to any thread, from
+ * reads, and in the database's buckets, which tools read. Changing belongs to the apply thread; reading to any thread, from
  * an immutable copy.
  */
 public final class Membership {
@@ -47,7 +47,7 @@ public final class Membership {
         recover();
     }
 
-    /** Takes over what the tree holds now. The apply lane. */
+    /** Takes over what the tree holds now. The apply thread. */
     public void recover() throws IOException {
         byId.clear();
         for (V2Node node : children(MEMBERS)) {
@@ -68,7 +68,7 @@ public final class Membership {
 
     /**
      * Takes over what the database alone holds: whether a downgrade is under way, and what the first members were called in the
-     * entries that added them, until they publish themselves. After {@link #recover()}; the apply lane, outside a transaction.
+     * entries that added them, until they publish themselves. After {@link #recover()}; the apply thread, outside a transaction.
      */
     public void recoverStored(StateStore store) throws IOException {
         for (ClusterMember stored : buckets.read(store)) {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The other members as this one deals with them: messages go out as they are, snapshots by a way of their own, and what
- * comes in is handed to Raft's lane.
+ * comes in is handed to Raft's thread.
  */
 public final class Peers implements PeerReceiver, Transport, AutoCloseable {
 

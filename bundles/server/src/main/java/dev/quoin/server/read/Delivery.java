@@ -16,12 +16,12 @@ public final class Delivery<T extends MessageLite> implements Runnable {
     /** Longest gRPC message that etcd sends, and that protobuf libraries read. */
     private static final long MESSAGE_BYTES_MAX = Integer.MAX_VALUE;
 
-    private final Answer answer;
+    private final LazyResponse answer;
     private final Class<T> type;
     private final Reply<T> reply;
     private final Readers readers;
     private final Observer observer;
-    private final Allowance allowance;
+    private final ReadBudget budget;
     private final List<Listing> listings = new ArrayList<>(1);
     private int measured;
     private boolean forgotten;
@@ -37,13 +37,13 @@ public final class Delivery<T extends MessageLite> implements Runnable {
     }
 
     /** The delivery owns the answer from now on. */
-    public Delivery(Answer answer, Class<T> type, Reply<T> reply, Readers readers, Observer observer) {
+    public Delivery(LazyResponse answer, Class<T> type, Reply<T> reply, Readers readers, Observer observer) {
         this.answer = answer;
         this.type = type;
         this.reply = reply;
         this.readers = readers;
         this.observer = observer;
-        this.allowance = new Allowance(reply);
+        this.budget = new ReadBudget(reply);
         answer.listings(listings);
     }
 
@@ -84,17 +84,17 @@ public final class Delivery<T extends MessageLite> implements Runnable {
     }
 
     private boolean readSlice() throws MemberException, CompactedException, BackendException {
-        allowance.beginSlice();
-        while (measured < listings.size() && listings.get(measured).measure(allowance)) {
+        budget.beginSlice();
+        while (measured < listings.size() && listings.get(measured).measure(budget)) {
             measured++;
         }
-        if (!allowance.keeping() && !forgotten) {
+        if (!budget.keeping() && !forgotten) {
             forgotten = true;
             listings.forEach(Listing::forget);
             reply.reserve(0);
         }
         boolean finished = measured == listings.size();
-        if ((finished ? answer.size() : allowance.listedBytes()) > MESSAGE_BYTES_MAX) {
+        if ((finished ? answer.size() : budget.listedBytes()) > MESSAGE_BYTES_MAX) {
             throw MemberException.exhausted("the response is larger than " + MESSAGE_BYTES_MAX
                     + " bytes, the limit of a gRPC message; ask for fewer keys with a limit");
         }
@@ -106,7 +106,7 @@ public final class Delivery<T extends MessageLite> implements Runnable {
         Arrays.setAll(keys, i -> listings.get(i).listed());
         long size = answer.size();
         observer.ended(keys, size, null);
-        if (allowance.keeping()) {
+        if (budget.keeping()) {
             answer.close();
             reply.done(type.cast(answer.build()));
         } else {

@@ -19,9 +19,9 @@ final class EncodedPieces implements Pieces<ByteString> {
     /** A piece ends with the key-value that takes it beyond this. */
     private static final int PIECE_BYTES = 256 << 10;
 
-    private final Answer answer;
+    private final LazyResponse answer;
     private final Readers readers;
-    private final ArrayDeque<Answer.Segment> segments;
+    private final ArrayDeque<LazyResponse.Segment> segments;
     private Listing.@Nullable Pass pass;
     private int field;
 
@@ -30,10 +30,10 @@ final class EncodedPieces implements Pieces<ByteString> {
 
     private volatile long bytesLeft;
 
-    EncodedPieces(Answer answer, Readers readers) {
+    EncodedPieces(LazyResponse answer, Readers readers) {
         this.answer = answer;
         this.readers = readers;
-        List<Answer.Segment> all = new ArrayList<>();
+        List<LazyResponse.Segment> all = new ArrayList<>();
         answer.segments(all);
         this.segments = new ArrayDeque<>(all);
         this.bytesLeft = answer.size();
@@ -61,7 +61,7 @@ final class EncodedPieces implements Pieces<ByteString> {
                 bytes = bytes.concat(keyValues(Objects.requireNonNull(pass), PIECE_BYTES - bytes.size()));
                 continue;
             }
-            Answer.Segment segment = segments.remove();
+            LazyResponse.Segment segment = segments.remove();
             bytes = bytes.concat(segment.bytes());
             Listing listing = segment.listing();
             if (listing != null) {

@@ -16,7 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A response with the key-values of one range: that of a range, or of a write with {@code prev_kv}. One thread at a time. */
-public final class Listing extends Answer {
+public final class Listing extends LazyResponse {
     private final KeyRange range;
     private final Query query;
     private final int field;
@@ -59,21 +59,21 @@ public final class Listing extends Answer {
      *
      * @return false where the slice ended before the pass did
      */
-    boolean measure(Allowance allowance) throws MemberException, CompactedException, BackendException {
+    boolean measure(ReadBudget budget) throws MemberException, CompactedException, BackendException {
         if (query.request().getCountOnly()) {
             counted(range.count(), false);
             return true;
         }
-        if (ranking != null && !ranking.advance(allowance)) {
+        if (ranking != null && !ranking.advance(budget)) {
             return false;
         }
         Pass pass = measuring == null ? new Pass() : measuring;
         measuring = pass;
         boolean asStored =
                 ranking == null && !query.filtered() && !query.request().getKeysOnly();
-        while (!allowance.sliceEnded()) {
+        while (!budget.sliceEnded()) {
             // What is not kept is read again in the second pass; now only its size counts.
-            boolean skips = asStored && !allowance.keeping();
+            boolean skips = asStored && !budget.keeping();
             KeyValue keyValue = skips ? null : pass.read();
             int size = skips ? pass.skip() : keyValue == null ? KeyRange.Cursor.END : keyValue.getSerializedSize();
             if (size == KeyRange.Cursor.END) {
@@ -81,7 +81,7 @@ public final class Listing extends Answer {
                 return true;
             }
             int bytes = CodedOutputStream.computeTagSize(field) + CodedOutputStream.computeUInt32SizeNoTag(size) + size;
-            allowance.read(bytes);
+            budget.read(bytes);
             if (keyValue != null && !query.passes(keyValue)) {
                 continue;
             }
@@ -91,7 +91,7 @@ public final class Listing extends Answer {
             }
             listed++;
             listedBytes += bytes;
-            if (allowance.keep(bytes) && keyValue != null) {
+            if (budget.keep(bytes) && keyValue != null) {
                 kept.add(keyValue);
             }
         }

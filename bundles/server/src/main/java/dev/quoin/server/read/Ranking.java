@@ -57,8 +57,8 @@ final class Ranking implements AutoCloseable {
     }
 
     /** Reads on; true once the order is known. */
-    boolean advance(Allowance allowance) throws MemberException, CompactedException, BackendException {
-        while (!sorted && !allowance.sliceEnded()) {
+    boolean advance(ReadBudget budget) throws MemberException, CompactedException, BackendException {
+        while (!sorted && !budget.sliceEnded()) {
             KeyValue keyValue = seen < query.candidates() ? cursor.next() : null;
             if (keyValue == null) {
                 sort();
@@ -66,7 +66,7 @@ final class Ranking implements AutoCloseable {
                 break;
             }
             seen++;
-            allowance.read(keyValue.getSerializedSize());
+            budget.read(keyValue.getSerializedSize());
             if (query.passes(keyValue)) {
                 passed++;
                 ranks.add(rank(keyValue));

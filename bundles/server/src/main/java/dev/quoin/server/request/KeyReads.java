@@ -23,8 +23,8 @@ import dev.quoin.server.apply.KeyRanges;
 import dev.quoin.server.apply.Outcome;
 import dev.quoin.server.apply.SlowRequests;
 import dev.quoin.server.apply.TxnApplier;
-import dev.quoin.server.read.Answer;
 import dev.quoin.server.read.Delivery;
+import dev.quoin.server.read.LazyResponse;
 import dev.quoin.server.read.Listing;
 import dev.quoin.server.read.Query;
 import dev.quoin.server.read.RangeChunks;
@@ -75,7 +75,7 @@ final class KeyReads {
             failed(request, reply, began, Workers.failure(e));
             return;
         }
-        Answer answer = Listing.of(range, query, headers.at(range.revision()));
+        LazyResponse answer = Listing.of(range, query, headers.at(range.revision()));
         Delivery<RangeResponse> delivery =
                 new Delivery<>(answer, RangeResponse.class, reply, readers, observer(request, began));
         boolean few = request.getLimit() > 0 && request.getLimit() <= INLINE_KEYS_MAX;
@@ -109,7 +109,7 @@ final class KeyReads {
     /** Answers a transaction that does not write. */
     void txn(TxnRequest request, Reply<TxnResponse> reply, long began) {
         readers.read(reply, () -> {
-            Answer answer;
+            LazyResponse answer;
             try {
                 answer = txns.read(request);
             } catch (MemberException e) {
@@ -125,7 +125,7 @@ final class KeyReads {
 
     /** Answers a write that has been applied, after reading what the applier left unread. */
     <T extends MessageLite> void written(Outcome outcome, Class<T> type, Reply<T> reply) {
-        Answer unread = outcome.unread();
+        LazyResponse unread = outcome.unread();
         if (unread == null) {
             Proposals.deliver(outcome, type, reply);
         } else {

@@ -102,7 +102,7 @@ public final class Leases implements LeaseRequests {
                 found -> reply.done(
                         found.setHeader(headers.at(store.get().revision())).build()),
                 reply::failed);
-        // There may be a hundred thousand keys to sort, and that it has caught up is told by the apply lane.
+        // There may be a hundred thousand keys to sort, and that it has caught up is told by the apply thread.
         caughtUp.thenAsLeader(request.getKeys() ? () -> workers.read(reply, answer) : answer, reply);
     }
 

@@ -79,25 +79,25 @@ public final class Transfers {
     }
 
     /** Hands over to a member, and then tells null, or why not. */
-    public void to(long target, Consumer<@Nullable EtcdError> told) {
+    public void to(long target, Consumer<@Nullable EtcdError> listener) {
         if (!loop.leading()) {
-            told.accept(EtcdError.NOT_LEADER);
+            listener.accept(EtcdError.NOT_LEADER);
             return;
         }
         ClusterMember member = membership.member(target);
         if (member == null || member.learner()) {
-            told.accept(EtcdError.BAD_LEADER_TRANSFEREE);
+            listener.accept(EtcdError.BAD_LEADER_TRANSFEREE);
             return;
         }
-        begin(target, () -> true, told);
+        begin(target, () -> true, listener);
     }
 
-    private void begin(long target, BooleanSupplier mayStill, Consumer<@Nullable EtcdError> told) {
+    private void begin(long target, BooleanSupplier mayStill, Consumer<@Nullable EtcdError> listener) {
         LOG.atInfo()
                 .addKeyValue("current-leader-member-id", MemberIds.hex(loop.leader()))
                 .addKeyValue("transferee-member-id", MemberIds.hex(target))
                 .log("leadership transfer starting");
-        Transfer transfer = new Transfer(target, mayStill, told, clock.nanos() + timeoutNanos);
+        Transfer transfer = new Transfer(target, mayStill, listener, clock.nanos() + timeoutNanos);
         open.add(transfer);
         loop.inspect((Raft raft) -> raft.transferLeadership(target));
         transfer.poll();
@@ -111,14 +111,14 @@ public final class Transfers {
     private final class Transfer {
         private final long target;
         private final BooleanSupplier mayStill;
-        private final Consumer<@Nullable EtcdError> told;
+        private final Consumer<@Nullable EtcdError> listener;
         private final long deadlineNanos;
 
         /** {@code mayStill} says whether there is any hope. */
-        Transfer(long target, BooleanSupplier mayStill, Consumer<@Nullable EtcdError> told, long deadlineNanos) {
+        Transfer(long target, BooleanSupplier mayStill, Consumer<@Nullable EtcdError> listener, long deadlineNanos) {
             this.target = target;
             this.mayStill = mayStill;
-            this.told = told;
+            this.listener = listener;
             this.deadlineNanos = deadlineNanos;
         }
 
@@ -137,7 +137,7 @@ public final class Transfers {
 
         private void end(@Nullable EtcdError failure) {
             if (open.remove(this)) {
-                told.accept(failure);
+                listener.accept(failure);
             }
         }
     }

@@ -177,7 +177,7 @@ public final class V2Service implements V2Requests {
 
     @Override
     public List<Member> members() {
-        return membership.members().stream().map(Clusters::message).toList();
+        return membership.members().stream().map(ClusterService::message).toList();
     }
 
     @Override

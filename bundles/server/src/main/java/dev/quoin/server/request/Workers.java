@@ -24,9 +24,9 @@ public final class Workers implements AutoCloseable {
     private final MemberExecutors.Pool maintainers;
     private volatile boolean closed;
 
-    public Workers(MemberExecutors lanes) {
-        readers = lanes.pool("quoin-read", READERS, READS_WAITING_MAX);
-        maintainers = lanes.pool("quoin-maintenance", MAINTAINERS, MAINTENANCE_WAITING_MAX);
+    public Workers(MemberExecutors executors) {
+        readers = executors.pool("quoin-read", READERS, READS_WAITING_MAX);
+        maintainers = executors.pool("quoin-maintenance", MAINTAINERS, MAINTENANCE_WAITING_MAX);
     }
 
     /** Answers from a read of many keys. */

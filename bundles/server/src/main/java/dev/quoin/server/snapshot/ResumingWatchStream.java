@@ -43,7 +43,7 @@ final class ResumingWatchStream implements WatchStream {
         this.stream = store.watch(new Noting());
     }
 
-    /** Takes note of where each watcher is and lets the present state go. The apply lane. */
+    /** Takes note of where each watcher is and lets the present state go. The apply thread. */
     synchronized void leave() {
         leaving = true;
         // Those that have seen everything say so: the state will not move any more.

@@ -13,7 +13,7 @@ import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.config.DataDirectory;
-import dev.quoin.server.config.MemberParts;
+import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.loop.MemberExecutors;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ public final class SnapshotInstall implements AutoCloseable {
     private static final long READERS_MILLIS = 10_000;
 
     private final DataDirectory directory;
-    private final MemberParts parts;
+    private final MemberDependencies parts;
     private final MvccOptions options;
     private final ReceivedDatabases databases;
     private final SnapshotTrees trees;
@@ -50,7 +50,7 @@ public final class SnapshotInstall implements AutoCloseable {
 
     public SnapshotInstall(
             DataDirectory directory,
-            MemberParts parts,
+            MemberDependencies parts,
             MvccOptions options,
             ReceivedDatabases databases,
             SnapshotTrees trees,
@@ -65,10 +65,10 @@ public final class SnapshotInstall implements AutoCloseable {
         this.trees = trees;
         this.checkpoints = checkpoints;
         this.current = current;
-        this.timer = parts.lanes().timer("quoin-former-state");
+        this.timer = parts.executors().timer("quoin-former-state");
     }
 
-    /** Replaces tree, store and key-values; what was there answers reads until then. The apply lane. */
+    /** Replaces tree, store and key-values; what was there answers reads until then. The apply thread. */
     public void install(Snapshot snapshot) throws IOException {
         underWay = true;
         replace(snapshot);

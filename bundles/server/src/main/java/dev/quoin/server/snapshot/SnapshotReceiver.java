@@ -29,11 +29,12 @@ public final class SnapshotReceiver implements AutoCloseable {
     private final RaftLoop loop;
     private final MemberExecutors.Pool pool;
 
-    public SnapshotReceiver(ReceivedDatabases databases, SnapshotTrees trees, RaftLoop loop, MemberExecutors lanes) {
+    public SnapshotReceiver(
+            ReceivedDatabases databases, SnapshotTrees trees, RaftLoop loop, MemberExecutors executors) {
         this.databases = databases;
         this.trees = trees;
         this.loop = loop;
-        this.pool = lanes.pool("quoin-receive-snapshot", 1, WAITING_MAX);
+        this.pool = executors.pool("quoin-receive-snapshot", 1, WAITING_MAX);
     }
 
     /** Where a state goes that comes in. Any thread. */

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends snapshots. Raft names the follower; what the follower gets is the state at the applied index, all parts of it from
- * that one index, so it is pinned on the apply lane between two groups of entries. Everything that takes longer than the
+ * that one index, so it is pinned on the apply thread between two groups of entries. Everything that takes longer than the
  * pin happens off it.
  *
  * <p>What is sent is a bbolt file; where the follower's store has the format of this one it is the store's files, which costs
@@ -56,7 +56,7 @@ public final class SnapshotSender implements AutoCloseable {
     private @Nullable RaftLoop loop;
     private @Nullable Pinning pinning;
 
-    /** Pins the state at the applied index; the apply lane. */
+    /** Pins the state at the applied index; the apply thread. */
     @FunctionalInterface
     public interface Pinning {
 
@@ -71,17 +71,17 @@ public final class SnapshotSender implements AutoCloseable {
             Supplier<StateStore> store,
             StoreFormats formats,
             SnapshotTrees trees,
-            MemberExecutors lanes) {
+            MemberExecutors executors) {
         this.transport = transport;
         this.images = images;
         this.store = store;
         this.formats = formats;
         this.trees = trees;
-        this.pool = lanes.pool("quoin-send-snapshot", UNDER_WAY_MAX, UNDER_WAY_MAX);
-        this.timer = lanes.timer("quoin-keep-log");
+        this.pool = executors.pool("quoin-send-snapshot", UNDER_WAY_MAX, UNDER_WAY_MAX);
+        this.timer = executors.timer("quoin-keep-log");
     }
 
-    /** Tells where the state comes from. Once, before the lanes start. */
+    /** Tells where the state comes from. Once, before the executors start. */
     public void connect(RaftLoop raftLoop, Pinning state) {
         loop = raftLoop;
         pinning = state;
@@ -92,7 +92,7 @@ public final class SnapshotSender implements AutoCloseable {
         return keepingLog > 0;
     }
 
-    /** Sends a snapshot in place of the one that Raft holds. Raft's lane. */
+    /** Sends a snapshot in place of the one that Raft holds. Raft's thread. */
     public void send(Message message) {
         if (!begin(message.to())) {
             loop().snapshotSent(message.to(), false);

@@ -15,7 +15,7 @@ import dev.quoin.api.raft.SnapshotSource;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.server.apply.ConsistentIndex;
-import dev.quoin.server.config.MemberParts;
+import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.SnapshotSettings;
 import dev.quoin.server.loop.LogBacklog;
 import dev.quoin.server.loop.LogWriter;
@@ -53,7 +53,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     private static final long CHECKPOINT_AFTER_MILLIS = 10_000;
 
     private final SnapshotSettings settings;
-    private final MemberParts parts;
+    private final MemberDependencies parts;
     private final Supplier<StateStore> store;
     private final Supplier<V2Store> tree;
     private final Supplier<MvccStore> keyValues;
@@ -68,10 +68,10 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     private final CheckpointRule checkpointRule;
     private long snapshotIndex;
 
-    /** No entry after this index is missing in the log; the apply lane's. */
+    /** No entry after this index is missing in the log; the apply thread's. */
     private long logCompleteFrom;
 
-    /** The last applied point; the apply lane's. */
+    /** The last applied point; the apply thread's. */
     private SnapshotMetadata applied;
 
     /** Whether {@link #cutLog()} waits for the next snapshot; the apply thread's. */
@@ -88,7 +88,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
      */
     public SnapshotTaker(
             SnapshotSettings settings,
-            MemberParts parts,
+            MemberDependencies parts,
             Supplier<StateStore> store,
             Supplier<V2Store> tree,
             Supplier<MvccStore> keyValues,
@@ -118,8 +118,8 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         this.checkpointRule = new CheckpointRule(
                 store, log::bytesWritten, CheckpointRule.bytesOfOlderSegments(parts.disk(), settings.directory()));
 
-        this.worker = parts.lanes().pool("quoin-snapshot", 1, WAITING_MAX);
-        this.timer = parts.lanes().timer("quoin-checkpoint");
+        this.worker = parts.executors().pool("quoin-snapshot", 1, WAITING_MAX);
+        this.timer = parts.executors().timer("quoin-checkpoint");
     }
 
     /** The newest snapshot's metadata; null before the first. What is sent in its place has the tree. */
@@ -128,7 +128,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         return latest;
     }
 
-    /** Takes a snapshot at the applied index if it is time. The apply lane, between two groups of entries. */
+    /** Takes a snapshot at the applied index if it is time. The apply thread, between two groups of entries. */
     public void applied(long index, long term, ConfState confState, RaftLoop loop) {
         applied = new SnapshotMetadata(confState, index, term);
         if (backlog.saving() || !due(index)) {
@@ -204,7 +204,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
                 point, tree.get().snapshot(), pinned, keyValues.get().indexImage(pinned));
     }
 
-    /** Goes on from a snapshot that a leader sent and that is installed. The apply lane. */
+    /** Goes on from a snapshot that a leader sent and that is installed. The apply thread. */
     public void installed(Snapshot snapshot, RaftLoop loop) throws IOException {
         began(snapshot.index());
         backlog.saved();
@@ -263,7 +263,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
 
     /**
      * Sees to a young checkpoint for a store that is about to keep nothing, and waits for it as long as it is wanted. Any thread
-     * but a lane's.
+     * but an executor's.
      */
     public void checkpoint(RaftLoop loop, Watcher watcher) throws BackendException {
         boolean saved = false;
@@ -282,7 +282,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         return watcher.hear(written.bytes(), written.bytesTotal());
     }
 
-    /** What is asked of a lane that is closed is never answered. */
+    /** What is asked of an executor that is closed is never answered. */
     private boolean await(CompletableFuture<Boolean> outcome, Watcher watcher) throws BackendException {
         while (!closed) {
             if (!wanted(watcher)) {
@@ -299,7 +299,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         throw new BackendException("cannot write a checkpoint: the member is stopping");
     }
 
-    /** The apply lane. Ends with false where it is to be tried again: while a log is replayed, or a snapshot is taken. */
+    /** The apply thread. Ends with false where it is to be tried again: while a log is replayed, or a snapshot is taken. */
     private void beginCheckpoint(RaftLoop loop, CompletableFuture<Boolean> outcome) {
         SnapshotMetadata point = applied;
         PinnedState state = null;

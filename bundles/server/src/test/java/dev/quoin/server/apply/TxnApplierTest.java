@@ -18,7 +18,7 @@ import dev.quoin.rpc.etcdserverpb.TxnResponse;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import dev.quoin.server.fixture.KeyValueState;
 import dev.quoin.server.fixture.ManualClock;
-import dev.quoin.server.read.Answer;
+import dev.quoin.server.read.LazyResponse;
 import dev.quoin.server.read.Responses;
 import java.io.IOException;
 import java.time.Duration;
@@ -159,7 +159,7 @@ class TxnApplierTest {
                         .setRangeEnd(key("c"))
                         .setPrevKv(true));
         StoreTxn txn = state.store.begin();
-        Answer answer = txns.apply(txn, txn(all, put("x", "v"), all, deletion, all, put("y", "w")), true);
+        LazyResponse answer = txns.apply(txn, txn(all, put("x", "v"), all, deletion, all, put("y", "w")), true);
         txn.end();
         state.put("x", "later");
         txn = state.store.begin();

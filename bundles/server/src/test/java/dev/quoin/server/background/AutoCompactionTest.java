@@ -21,12 +21,12 @@ import org.junit.jupiter.api.Test;
 class AutoCompactionTest {
 
     private final ManualClock clock = new ManualClock();
-    private final ManualExecutors lanes = new ManualExecutors(clock);
+    private final ManualExecutors executors = new ManualExecutors(clock);
     private final List<Retention> made = new ArrayList<>();
     private final ScriptedLoop scripted = new ScriptedLoop();
     private final Proposals proposals =
             new Proposing(scripted, new FakeMembers().membership, clock, new CountedMeters()).proposals;
-    private final AutoCompaction compaction = new AutoCompaction(new Ticker(lanes), this::compactor);
+    private final AutoCompaction compaction = new AutoCompaction(new Ticker(executors), this::compactor);
     private int looks;
 
     @BeforeEach
@@ -40,13 +40,13 @@ class AutoCompactionTest {
     }
 
     @Test
-    void goesOnUntilItIsConfiguredAnew() {
+    void goesOnUntilItIsConfiguredAgain() {
         compaction.configure("revision", "100");
-        lanes.pass(Duration.ofMinutes(11));
+        executors.pass(Duration.ofMinutes(11));
         assertThat(looks).as("at once, after five minutes and after ten").isEqualTo(3);
 
         compaction.configure("revision", "0");
-        lanes.pass(Duration.ofHours(1));
+        executors.pass(Duration.ofHours(1));
         assertThat(looks).isEqualTo(3);
         assertThat(made).containsExactly(new Retention(true, 100));
     }
@@ -56,7 +56,7 @@ class AutoCompactionTest {
         compaction.configure("revision", "100");
         compaction.configure("sometimes", "100");
         compaction.configure("revision", "1h");
-        lanes.pass(Duration.ofMinutes(6));
+        executors.pass(Duration.ofMinutes(6));
         assertThat(looks).isEqualTo(2);
         assertThat(made).hasSize(1);
     }

@@ -40,7 +40,7 @@ class PeerHandlersTest {
     private static final long CLUSTER = 0x507a91866de12f89L;
 
     private final ManualClock clock = new ManualClock();
-    private final ManualExecutors lanes = new ManualExecutors(clock);
+    private final ManualExecutors executors = new ManualExecutors(clock);
     private final FakeMembers members = new FakeMembers().voters(1, 2).add(4, true, "m4");
     private final ScriptedLoop scripted = new ScriptedLoop();
     private final Proposing proposing = new Proposing(scripted, members.membership, clock, new CountedMeters());
@@ -123,12 +123,12 @@ class PeerHandlersTest {
     void readsTheKeysOfALeaseWhereNoWriteWaitsForThem() throws Exception {
         lead();
         state.keyValues.lessor().grant(state.store.begin(), 5, 60);
-        lanes.busyPools();
+        executors.busyPools();
         assertThat(ask("POST", "/leases/internal", "\n\2\b\5")).startsWith("200 ");
         Recorded withKeys = new Recorded();
         pages.handle(request("POST", "/leases/internal", "\n\4\b\5\20\1"), withKeys);
         assertThat(withKeys.answer).isEmpty();
-        lanes.freePools();
+        executors.freePools();
         assertThat(withKeys.answer).startsWith("200 ");
     }
 
@@ -150,7 +150,7 @@ class PeerHandlersTest {
         Recorded late = new Recorded();
         pages.handle(request("POST", "/leases", "\b\5"), late);
         assertThat(late.answer).isEmpty();
-        lanes.pass(Duration.ofSeconds(1));
+        executors.pass(Duration.ofSeconds(1));
         String why = "waiting for node to catch up its applied index has timed out";
         assertThat(late.answer).isEqualTo("408 text/plain; charset=utf-8 -\n" + why + "\n");
     }
@@ -216,7 +216,7 @@ class PeerHandlersTest {
     }
 
     private PeerHandlers pages(CompatibilityLevel level) {
-        Ticker ticker = new Ticker(lanes);
+        Ticker ticker = new Ticker(executors);
         LeaderCalls leader =
                 new LeaderCalls(scripted.loop, members.membership, proposing.peers, ticker, clock, 7_000, 1_000);
         Reconfiguration rules = new Reconfiguration(
@@ -229,7 +229,7 @@ class PeerHandlersTest {
                 new CaughtUp(scripted.loop, applied, ticker),
                 new Renewals(() -> state.keyValues.lessor(), primacy, reads),
                 reads,
-                new Workers(lanes),
+                new Workers(executors),
                 level,
                 CLUSTER);
     }

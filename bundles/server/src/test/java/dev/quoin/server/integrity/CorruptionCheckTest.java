@@ -32,7 +32,7 @@ class CorruptionCheckTest {
     private static final String SAME = "{\"header\":{\"revision\":1},\"hash\":1084519789,\"compact_revision\":-1}";
 
     private final ManualClock clock = new ManualClock();
-    private final ManualExecutors lanes = new ManualExecutors(clock);
+    private final ManualExecutors executors = new ManualExecutors(clock);
     private final FakePeers peers = new FakePeers();
     private final FakeMembers members = new FakeMembers().voters(1, 2, 3);
     private final ScriptedLoop scripted = new ScriptedLoop();
@@ -51,7 +51,7 @@ class CorruptionCheckTest {
                 new PeerHashes(1, members.membership, new MemberInquiry(peers, 0xabc, Duration.ofSeconds(7))),
                 scripted.loop,
                 reads,
-                new Workers(lanes),
+                new Workers(executors),
                 alarms::add);
     }
 

@@ -59,7 +59,7 @@ class HistoryComparisonTest {
     void itIsComparedAgainWhenASnapshotReplacedIt() throws Exception {
         answers(3, 0);
         rounds(2, 3L);
-        RunningHash installed = begunAnew(state.keyValues.runningHash());
+        RunningHash installed = begunAgain(state.keyValues.runningHash());
         round(installed, installed, 3L);
         round(installed, installed, 3L);
         assertThat(peers.asked).hasSize(2);
@@ -99,7 +99,7 @@ class HistoryComparisonTest {
         rounds(100, 3L);
         answers(3, 0);
         RunningHash own = state.keyValues.runningHash();
-        round(own, begunAnew(own), 3L);
+        round(own, begunAgain(own), 3L);
         assertThat(comparison.differs()).isFalse();
     }
 
@@ -127,7 +127,7 @@ class HistoryComparisonTest {
         clock.pass(Duration.ofMillis(ReplicaComparison.INTERVAL_MILLIS));
     }
 
-    private static RunningHash begunAnew(RunningHash hash) {
+    private static RunningHash begunAgain(RunningHash hash) {
         return new RunningHash(
                 hash.revision(),
                 hash.liveHigh(),

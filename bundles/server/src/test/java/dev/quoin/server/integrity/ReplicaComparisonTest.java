@@ -91,7 +91,7 @@ class ReplicaComparisonTest {
         twoRounds();
         assertThat(comparison.difference()).isNotEmpty();
         assertThat(before.keyValues.revision()).isEqualTo(other.keyValues.revision());
-        // As after a rebuild: the other began its sum anew, and both go on from the same.
+        // As after a rebuild: the other began its sum again, and both go on from the same.
         peers.answers("http://p:3", request -> answerOf(hashes, request.path()));
         both("k", "x");
         twoRounds();

@@ -11,23 +11,23 @@ import org.junit.jupiter.api.Test;
 class CommitNoticeTest {
 
     private final ScriptedRaft raft = new ScriptedRaft();
-    private final HeldLane lane = new HeldLane();
-    private final CommitNotice notice = new CommitNotice(lane);
+    private final HeldExecutor executor = new HeldExecutor();
+    private final CommitNotice notice = new CommitNotice(executor);
 
     @Test
     void tellsWhatNoAppendHasToldMeanwhile() {
         commit(5);
-        lane.timed.remove().run();
+        executor.timed.remove().run();
         assertThat(raft.commitNotices).isEqualTo(1);
         notice.observe(raft);
-        assertThat(lane.timed).as("there is nothing to tell any more").isEmpty();
+        assertThat(executor.timed).as("there is nothing to tell any more").isEmpty();
     }
 
     @Test
     void isSilentWhereAnAppendHasTold() {
         commit(5);
         raft.commitTold = 5;
-        lane.timed.remove().run();
+        executor.timed.remove().run();
         assertThat(raft.commitNotices).isZero();
     }
 
@@ -36,11 +36,11 @@ class CommitNoticeTest {
         commit(5);
         raft.commitTold = 5;
         commit(6);
-        assertThat(lane.timed).as("one waits at a time").hasSize(1);
-        lane.timed.remove().run();
+        assertThat(executor.timed).as("one waits at a time").hasSize(1);
+        executor.timed.remove().run();
         assertThat(raft.commitNotices).isZero();
         notice.observe(raft);
-        lane.timed.remove().run();
+        executor.timed.remove().run();
         assertThat(raft.commitNotices).isEqualTo(1);
     }
 
@@ -51,7 +51,7 @@ class CommitNoticeTest {
     }
 
     /** Keeps what is to run later until a test takes it. */
-    private static final class HeldLane implements SerialExecutor {
+    private static final class HeldExecutor implements SerialExecutor {
         private final ArrayDeque<Runnable> timed = new ArrayDeque<>();
 
         @Override

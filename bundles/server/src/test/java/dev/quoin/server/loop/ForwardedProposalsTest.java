@@ -19,7 +19,7 @@ class ForwardedProposalsTest {
     private final ForwardedProposals forwarded = new ForwardedProposals(raft, backlog);
 
     @Test
-    void whatComesDuringAHandOverIsProposedAfterItInOrder() {
+    void whatComesDuringALeadershipTransferIsProposedAfterItInOrder() {
         forwarded.step(proposal("a"));
         raft.dropping = true;
         forwarded.step(proposal("b", "c"));
@@ -34,7 +34,7 @@ class ForwardedProposalsTest {
     }
 
     @Test
-    void aHandOverThatWasGivenUpIsNoticedByTheNextTick() {
+    void aLeadershipTransferThatWasGivenUpIsNoticedByTheNextTick() {
         raft.dropping = true;
         forwarded.step(proposal("a"));
         raft.dropping = false;

@@ -20,7 +20,7 @@ class HangingDiskTest {
 
     private final CountDownLatch reached = new CountDownLatch(1);
     private final CountDownLatch released = new CountDownLatch(1);
-    private final ThreadExecutors lanes = new ThreadExecutors(Duration.ofMillis(50));
+    private final ThreadExecutors executors = new ThreadExecutors(Duration.ofMillis(50));
 
     /** A log whose disk does not answer. */
     private final ForgetfulLog log = new ForgetfulLog() {
@@ -32,7 +32,8 @@ class HangingDiskTest {
 
     @Test
     void closingWaitsForABoundedTimeAndLeavesTheLogOpen() throws Exception {
-        LogWriter writer = new LogWriter(log, snapshot -> {}, new DiskStall(new SystemClock(), 1_000), false, lanes);
+        LogWriter writer =
+                new LogWriter(log, snapshot -> {}, new DiskStall(new SystemClock(), 1_000), false, executors);
         CountDownLatch persisted = new CountDownLatch(1);
         writer.start(new NobodyListens());
         writer.saveThen(new HardState(1, 1, 1), List.of(), persisted::countDown);
@@ -46,8 +47,9 @@ class HangingDiskTest {
     }
 
     @Test
-    void theLogStaysOpenWhileAnotherLaneHangsInIt() throws Exception {
-        LogWriter writer = new LogWriter(log, snapshot -> {}, new DiskStall(new SystemClock(), 1_000), false, lanes);
+    void theLogStaysOpenWhileAnotherExecutorHangsInIt() throws Exception {
+        LogWriter writer =
+                new LogWriter(log, snapshot -> {}, new DiskStall(new SystemClock(), 1_000), false, executors);
         writer.start(new NobodyListens());
         writer.close(false, null);
         assertThat(log.closed()).isFalse();
@@ -63,8 +65,9 @@ class HangingDiskTest {
                 return 1;
             }
         };
-        LogWriter writer = new LogWriter(slow, snapshot -> {}, new DiskStall(new SystemClock(), 1_000), false, lanes);
-        SerialExecutor snapshots = lanes.lane("deleting", () -> {});
+        LogWriter writer =
+                new LogWriter(slow, snapshot -> {}, new DiskStall(new SystemClock(), 1_000), false, executors);
+        SerialExecutor snapshots = executors.serial("deleting", () -> {});
         snapshots.start(e -> {});
         FutureTask<Integer> deleting = new FutureTask<>(() -> writer.release(1, 1));
         snapshots.submit(deleting);
@@ -78,16 +81,16 @@ class HangingDiskTest {
     }
 
     @Test
-    void aLaneSaysWhetherItHasEnded() throws Exception {
-        SerialExecutor lane = lanes.lane("hanging", () -> {});
-        lane.start(e -> {});
-        lane.submit(this::hang);
+    void anExecutorSaysWhetherItHasEnded() throws Exception {
+        SerialExecutor executor = executors.serial("hanging", () -> {});
+        executor.start(e -> {});
+        executor.submit(this::hang);
         reached.await();
-        lane.close();
-        assertThat(lane.ended()).isFalse();
+        executor.close();
+        assertThat(executor.ended()).isFalse();
         released.countDown();
-        while (!lane.ended()) {
-            lane.close();
+        while (!executor.ended()) {
+            executor.close();
         }
     }
 

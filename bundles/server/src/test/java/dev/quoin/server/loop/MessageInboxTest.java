@@ -22,13 +22,13 @@ class MessageInboxTest {
     /** All of them share the array. */
     private static final Entry MEBIBYTE = new Entry(EntryType.NORMAL, 5, 1, new byte[1 << 20]);
 
-    private final BusyLane lane = new BusyLane();
-    private final MessageInbox inbox = new MessageInbox(lane);
+    private final BusyExecutor executor = new BusyExecutor();
+    private final MessageInbox inbox = new MessageInbox(executor);
 
     @Test
     void whatIsSentAgainAnywayIsPassedOverWhereTooManyWait() {
         assertThat(taken(BEAT, WAITING_MAX + 1)).isEqualTo(WAITING_MAX);
-        lane.waiting.remove().run();
+        executor.waiting.remove().run();
         assertThat(taken(BEAT, 2)).as("there is room for one again").isEqualTo(1);
     }
 
@@ -41,7 +41,7 @@ class MessageInboxTest {
     @Test
     void bytesAreBoundedToo() {
         assertThat(taken(append(1), MEBIBYTES_MAX + 1)).isEqualTo(MEBIBYTES_MAX);
-        lane.waiting.remove().run();
+        executor.waiting.remove().run();
         assertThat(taken(append(1), 2)).as("there is room for one again").isEqualTo(1);
     }
 
@@ -77,7 +77,7 @@ class MessageInboxTest {
     }
 
     /** Runs nothing until a test does. */
-    private static final class BusyLane implements SerialExecutor {
+    private static final class BusyExecutor implements SerialExecutor {
         private final Queue<Runnable> waiting = new ArrayDeque<>();
 
         @Override

@@ -47,9 +47,9 @@ class StalledLogTest {
     private volatile Duration syncTakes = Duration.ZERO;
 
     private final DiskStall stall = new DiskStall(clock, STALL_MILLIS);
-    private final ThreadExecutors lanes = new ThreadExecutors();
-    private final LogWriter log = new LogWriter(new SlowLog(), snapshot -> {}, stall, false, lanes);
-    private final RaftLoop loop = new RaftLoop(raft, 1, log, new ApplyLoop(lanes), sent::addAll, lanes);
+    private final ThreadExecutors executors = new ThreadExecutors();
+    private final LogWriter log = new LogWriter(new SlowLog(), snapshot -> {}, stall, false, executors);
+    private final RaftLoop loop = new RaftLoop(raft, 1, log, new ApplyLoop(executors), sent::addAll, executors);
 
     /** A log that waits for the test. */
     private final class SlowLog extends ForgetfulLog {
@@ -101,7 +101,7 @@ class StalledLogTest {
     }
 
     @Test
-    void aLeaderWhoseLogHangsCanStillHandOver() throws Exception {
+    void aLeaderWhoseLogHangsCanStillTransferLeadership() throws Exception {
         raft.state = new SoftState(1, RaftRole.LEADER);
         raft.matches.put(1L, 5L);
         raft.matches.put(2L, 6L);

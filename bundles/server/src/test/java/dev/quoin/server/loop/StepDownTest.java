@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Member 1, which leads with a stalled disk, and to whom it hands over. Entries up to 10 are committed. */
+/** Member 1, which leads with a stalled disk, and to whom it transfers leadership. Entries up to 10 are committed. */
 class StepDownTest {
 
     private static final long COMMITTED = 10;
@@ -40,7 +40,7 @@ class StepDownTest {
     }
 
     @Test
-    void handsOverToTheVoterThatHasMostOfTheLog() {
+    void transfersLeadershipToTheVoterThatHasMostOfTheLog() {
         add(2, ProgressState.REPLICATE, HANGING, true, false);
         add(3, ProgressState.REPLICATE, HANGING + 1, true, false);
         add(4, ProgressState.REPLICATE, HANGING + 2, true, true);
@@ -123,7 +123,7 @@ class StepDownTest {
                 0,
                 ConfState.of(List.copyOf(members.keySet()), List.of()),
                 members);
-        return stepDown.handOver(raft, 1);
+        return stepDown.transferLeadership(raft, 1);
     }
 
     private void add(long id, ProgressState state, long match, boolean active, boolean learner) {

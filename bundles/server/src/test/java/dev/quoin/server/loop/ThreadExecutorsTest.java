@@ -34,14 +34,14 @@ class ThreadExecutorsTest {
     }
 
     @Test
-    void aLaneRunsTheLastTimedTaskWhenItsTimeHasComeAndNothingElseDoes() throws Exception {
+    void anExecutorRunsTheLastTimedTaskWhenItsTimeHasComeAndNothingElseDoes() throws Exception {
         LinkedBlockingQueue<Run> runs = new LinkedBlockingQueue<>();
-        try (SerialExecutor lane = new ThreadExecutors().lane("lane", () -> {})) {
-            lane.start(e -> {});
+        try (SerialExecutor executor = new ThreadExecutors().serial("executor", () -> {})) {
+            executor.start(e -> {});
             long asked = System.nanoTime();
-            lane.submit(() -> {
-                lane.later(1, () -> runs.add(new Run(0, 0)));
-                lane.later(INTERVAL_MILLIS, () -> runs.add(new Run(asked, System.nanoTime())));
+            executor.submit(() -> {
+                executor.later(1, () -> runs.add(new Run(0, 0)));
+                executor.later(INTERVAL_MILLIS, () -> runs.add(new Run(asked, System.nanoTime())));
             });
             Run run = next(runs);
             assertThat(run.begun()).as("the first was replaced").isEqualTo(asked);

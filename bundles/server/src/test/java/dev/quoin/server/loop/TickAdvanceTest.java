@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Test;
 class TickAdvanceTest {
 
     private final ScriptedLoop scripted = new ScriptedLoop();
-    private final ManualExecutors lanes = new ManualExecutors(new ManualClock());
+    private final ManualExecutors executors = new ManualExecutors(new ManualClock());
     private final AtomicInteger reachable = new AtomicInteger();
 
     @BeforeEach
     void start() {
-        Ticker ticker = new Ticker(lanes);
+        Ticker ticker = new Ticker(executors);
         ticker.now(new TickAdvance(reachable::get, scripted.loop, ticker, 10));
     }
 
@@ -55,7 +55,7 @@ class TickAdvanceTest {
     }
 
     private int ticksAfter(Duration time) throws InterruptedException {
-        lanes.pass(time);
+        executors.pass(time);
         scripted.settle();
         return scripted.raft.ticks.get();
     }

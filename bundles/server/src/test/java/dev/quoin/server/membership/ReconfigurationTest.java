@@ -120,7 +120,7 @@ class ReconfigurationTest {
     }
 
     @Test
-    void handsOverToTheVoterThatHasBeenReachableLongest() {
+    void transfersLeadershipToTheVoterThatHasBeenReachableLongest() {
         members.voters(1, 2, 3).add(4, true, "m4");
         Connections connections = new Connections(1, peers, clock);
         assertThat(connections.longestReachable(members.membership.members())).isEmpty();

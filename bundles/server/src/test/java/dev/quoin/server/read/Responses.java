@@ -17,20 +17,21 @@ public final class Responses {
     private Responses() {}
 
     /** The response as a reply gets it that has memory. */
-    public static <T extends MessageLite> T whole(Answer answer, Class<T> type) {
+    public static <T extends MessageLite> T whole(LazyResponse answer, Class<T> type) {
         FutureReply<T> reply = new FutureReply<>();
         new Delivery<>(answer, type, reply, HERE, Delivery.Observer.NONE).run();
         return reply.join();
     }
 
     /** The response as a reply gets it that has none; also one that is small enough to need none. */
-    public static <T extends MessageLite> T inPieces(Answer answer, Class<T> type, Parser<T> parser) throws Exception {
+    public static <T extends MessageLite> T inPieces(LazyResponse answer, Class<T> type, Parser<T> parser)
+            throws Exception {
         List<Listing> listings = new ArrayList<>();
         answer.listings(listings);
-        Allowance allowance = new Allowance(new FutureReply<T>());
+        ReadBudget budget = new ReadBudget(new FutureReply<T>());
         for (Listing listing : listings) {
-            while (!listing.measure(allowance)) {
-                allowance.beginSlice();
+            while (!listing.measure(budget)) {
+                budget.beginSlice();
             }
             listing.forget();
         }

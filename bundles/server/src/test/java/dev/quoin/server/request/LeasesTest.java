@@ -34,7 +34,7 @@ class LeasesTest {
     private static final long QUOTA_BYTES = 1 << 20;
 
     private final ManualClock clock = new ManualClock();
-    private final ManualExecutors lanes = new ManualExecutors(clock);
+    private final ManualExecutors executors = new ManualExecutors(clock);
     private final ScriptedLoop scripted = new ScriptedLoop();
     private final FakeMembers members = new FakeMembers();
     private final Proposing proposing = new Proposing(scripted, members.membership, clock, new CountedMeters());
@@ -48,7 +48,7 @@ class LeasesTest {
         state = new KeyValueState(clock);
         state.keyValues.lessor().promote(0);
         state.keyValues.lessor().grant(state.store.begin(), LEASE, 60);
-        Ticker ticker = new Ticker(lanes);
+        Ticker ticker = new Ticker(executors);
         LeaderCalls leader =
                 new LeaderCalls(scripted.loop, members.membership, proposing.peers, ticker, clock, 7_000, 1_000);
         ReadIndexes reads = new ReadIndexes(scripted.loop, applied, ids, clock, 7_000, new CountedMeters());
@@ -66,7 +66,7 @@ class LeasesTest {
                         new Quota(QUOTA_BYTES, () -> false, state.store::sizeOnDisk),
                         new NoSpaceAlarm(ScriptedLoop.ID, new Alarms(() -> false), proposing.proposals)),
                 ids,
-                new Workers(lanes));
+                new Workers(executors));
         scripted.leads(ScriptedLoop.ID);
     }
 
@@ -78,12 +78,12 @@ class LeasesTest {
 
     @Test
     void readsTheKeysOfALeaseWhereNoWriteWaitsForThem() throws Exception {
-        lanes.busyPools();
+        executors.busyPools();
         assertThat(Objects.requireNonNull(timeToLive(false).response()).getTTL())
                 .isEqualTo(60);
         Answer<LeaseTimeToLiveResponse> withKeys = timeToLive(true);
         assertThat(withKeys.answered()).isFalse();
-        lanes.freePools();
+        executors.freePools();
         assertThat(Objects.requireNonNull(withKeys.response()).getTTL()).isEqualTo(60);
     }
 

@@ -19,11 +19,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The hand-over at member 1 of 1, 2 and 3; 4 learns. 2 has been reachable for longest. */
+/** The leadership transfer at member 1 of 1, 2 and 3; 4 learns. 2 has been reachable for longest. */
 class TransfersTest {
 
     private final ManualClock clock = new ManualClock();
-    private final ManualExecutors lanes = new ManualExecutors(clock);
+    private final ManualExecutors executors = new ManualExecutors(clock);
     private final Membership membership = new FakeMembers().voters(1, 2, 3).add(4, true, "m4").membership;
     private final ScriptedLoop scripted = new ScriptedLoop();
     private final FakePeers peers = new FakePeers();
@@ -31,7 +31,7 @@ class TransfersTest {
             scripted.loop,
             membership,
             new Connections(ScriptedLoop.ID, peers, clock),
-            new Ticker(lanes),
+            new Ticker(executors),
             clock,
             100,
             7_000);
@@ -50,29 +50,29 @@ class TransfersTest {
     }
 
     @Test
-    void handsOverToAVoterAndWaitsUntilItLeads() throws Exception {
-        handOver(2);
+    void transfersLeadershipToAVoterAndWaitsUntilItLeads() throws Exception {
+        transferTo(2);
         scripted.leads(ScriptedLoop.ID);
-        handOver(9);
-        handOver(4);
+        transferTo(9);
+        transferTo(4);
         assertThat(handedOver).containsExactly("NOT_LEADER", "BAD_LEADER_TRANSFEREE", "BAD_LEADER_TRANSFEREE");
-        handOver(2);
+        transferTo(2);
         scripted.settle();
         assertThat(scripted.raft.transfers).containsExactly(2L);
-        lanes.pass(Duration.ofSeconds(1));
+        executors.pass(Duration.ofSeconds(1));
         assertThat(handedOver).hasSize(3);
         scripted.leads(2);
-        lanes.pass(Duration.ofMillis(100));
+        executors.pass(Duration.ofMillis(100));
         assertThat(handedOver).endsWith("null");
     }
 
     @Test
     void givesUpOnAVoterThatDoesNotTakeOver() throws Exception {
         scripted.leads(ScriptedLoop.ID);
-        handOver(2);
-        lanes.pass(Duration.ofMillis(7_100));
+        transferTo(2);
+        executors.pass(Duration.ofMillis(7_100));
         assertThat(handedOver).containsExactly("TIMEOUT_LEADER_TRANSFER");
-        handOver(ScriptedLoop.ID);
+        transferTo(ScriptedLoop.ID);
         assertThat(handedOver).endsWith("null");
     }
 
@@ -81,20 +81,20 @@ class TransfersTest {
         scripted.leads(ScriptedLoop.ID);
         AtomicBoolean done = new AtomicBoolean();
         transfers.away(() -> done.set(true));
-        lanes.pass(Duration.ofMillis(100));
+        executors.pass(Duration.ofMillis(100));
         peers.active(2, 0);
-        lanes.pass(Duration.ofMillis(100));
+        executors.pass(Duration.ofMillis(100));
         scripted.settle();
         assertThat(scripted.raft.transfers).containsExactly(2L, 3L);
         assertThat(done).isFalse();
         peers.active(3, 0);
-        lanes.pass(Duration.ofMillis(100));
+        executors.pass(Duration.ofMillis(100));
         assertThat(done).isTrue();
         assertThat(scripted.raft.transfers).hasSize(2);
     }
 
     @Test
-    void hasNothingToHandOverWhereItDoesNotLead() throws Exception {
+    void hasNothingToTransferWhereItDoesNotLead() throws Exception {
         AtomicBoolean done = new AtomicBoolean();
         transfers.away(() -> done.set(true));
         assertThat(done).isTrue();
@@ -102,7 +102,7 @@ class TransfersTest {
         assertThat(scripted.raft.transfers).isEmpty();
     }
 
-    private void handOver(long id) {
+    private void transferTo(long id) {
         transfers.to(id, failure -> handedOver.add(String.valueOf(failure)));
     }
 }

@@ -31,9 +31,9 @@ public record Flag(
 
     public enum Status {
         /** Takes effect. */
-        WORK,
+        SUPPORTED,
         /** Accepted with a warning: not acted on. */
-        VOID
+        IGNORED
     }
 
     /** {@code ETCD_} and the name in upper case with {@code _}. */

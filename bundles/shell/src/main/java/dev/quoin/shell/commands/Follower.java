@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Begins an operation and shows it to its end. Where the bundle behind the socket is itself replaced, the connection ends and
- * the operation does not: it is asked for again. A member that was started anew knows nothing of it, and the end of another
+ * the operation does not: it is asked for again. A member that was restarted knows nothing of it, and the end of another
  * operation there is not taken for its end.
  */
 public final class Follower {

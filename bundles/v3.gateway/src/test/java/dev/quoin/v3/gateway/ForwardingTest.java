@@ -1,26 +1,28 @@
 package dev.quoin.v3.gateway;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.Map;
-import io.grpc.StatusException;
-import org.junit.jupiter.api.Test;
-import java.util.HashMap;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.concurrent.TimeUnit;
-import dev.quoin.rpc.grpc.caller.CallerOptions;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.quoin.api.endpoint.HttpRequest;
+import dev.quoin.rpc.grpc.caller.CallerOptions;
 import io.grpc.Metadata;
+import io.grpc.StatusException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ForwardingTest {
     private static final String[] WEB_SOCKET = {"upgrade", "websocket", "connection", "Upgrade", "host", "member:2379"};
 
     @Test
     void passesOnOnlyTheMetadataThatEtcdReads() {
-        Metadata metadata = Forwarding.metadata(request("grpc-metadata-hasleader", "true", "grpc-metadata-other", "x", "authorization", "Bearer t"));
+        Metadata metadata = Forwarding.metadata(
+                request("grpc-metadata-hasleader", "true", "grpc-metadata-other", "x", "authorization", "Bearer t"));
         assertThat(metadata.keys()).containsExactlyInAnyOrder("hasleader", "authorization");
         assertThat(token(request("authorization", "Bearer t"))).isEqualTo("t");
     }
@@ -32,18 +34,25 @@ class ForwardingTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'', true", "https://member:2379, true", "https://other:2379, false", "https://other.member:2379, false"})
+    @CsvSource({"'', true", "https://member:2379, true", "https://other:2379, false", "https://other.member:2379, false"
+    })
     void cookiesAndCertificatesCountOnlyForThisServersOwnPages(String origin, boolean counts) throws StatusException {
         HttpRequest request = webSocket("origin", origin, "cookie", "a=b; token=t");
         assertThat(token(request)).isEqualTo(counts ? "t" : null);
-        assertThat("alice".equals(Forwarding.options(request).getOption(CallerOptions.COMMON_NAME))).isEqualTo(counts);
+        assertThat("alice".equals(Forwarding.options(request).getOption(CallerOptions.COMMON_NAME)))
+                .isEqualTo(counts);
     }
 
     @Test
     void aTimeoutBecomesADeadline() throws StatusException {
-        assertThat(Forwarding.options(request("grpc-timeout", "3H")).getDeadline().timeRemaining(TimeUnit.MINUTES)).isBetween(170L, 180L);
-        assertThat(Forwarding.options(request("grpc-timeout", "0S")).getDeadline()).isNull();
-        assertThatThrownBy(() -> Forwarding.options(request("grpc-timeout", "3s"))).hasMessageContaining("invalid grpc-timeout");
+        assertThat(Forwarding.options(request("grpc-timeout", "3H"))
+                        .getDeadline()
+                        .timeRemaining(TimeUnit.MINUTES))
+                .isBetween(170L, 180L);
+        assertThat(Forwarding.options(request("grpc-timeout", "0S")).getDeadline())
+                .isNull();
+        assertThatThrownBy(() -> Forwarding.options(request("grpc-timeout", "3s")))
+                .hasMessageContaining("invalid grpc-timeout");
     }
 
     private static String token(HttpRequest request) {

@@ -101,7 +101,7 @@ final class Cluster implements Closeable {
         added.start(initialCluster(), "existing", options);
     }
 
-    /** Adds a member that has lost its disk anew, as another one at the same URLs, and starts it. */
+    /** Adds a member that has lost its disk again, as another one at the same URLs, and starts it. */
     void addAgain(MemberProcess lost, MemberProcess through, boolean asLearner) throws IOException {
         announce(lost, through, asLearner);
         startAnnounced(lost);

@@ -426,7 +426,7 @@ class ConsoleTest {
         browser.awaitText("body", "Disconnected: this member does not answer.");
     }
 
-    /** Opens a page anew, after logging in as another user if need be. */
+    /** Opens a page again, after logging in as another user if need be. */
     private void visit(String name, String page) throws Exception {
         if (!name.equals(user)) {
             if (user.isEmpty()) {

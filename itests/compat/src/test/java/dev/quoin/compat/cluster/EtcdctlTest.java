@@ -144,7 +144,7 @@ class EtcdctlTest {
     }
 
     @Test
-    void saysTheSameOfAHandOver() throws IOException {
+    void saysTheSameOfALeadershipTransfer() throws IOException {
         Map<Kind, String> texts = new TreeMap<>();
         for (Kind kind : Kind.values()) {
             Cluster cluster = clusters.get(kind);
@@ -153,7 +153,7 @@ class EtcdctlTest {
             String id = Long.toHexString(Cluster.entry(heir, heir).orElseThrow().getID());
             Etcdctl.Output wrong = cluster.askUnder(leader, () -> cluster.etcdctl(heir, "move-leader", id));
             List<Etcdctl.Output> right = new ArrayList<>();
-            Await.until("a hand-over that no election forestalls", () -> {
+            Await.until("a leadership transfer that no election forestalls", () -> {
                 cluster.moveLeaderTo(leader);
                 right.add(0, cluster.etcdctl(leader, "move-leader", id));
                 return right.get(0).status() == 0;

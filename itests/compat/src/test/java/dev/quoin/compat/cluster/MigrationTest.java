@@ -147,7 +147,7 @@ class MigrationTest {
 
     /**
      * Goes the way with etcd members too, unless it cost no more than the operator's own moves may; what these cost is compared
-     * by {@link HandOverTest}, and with {@code -Dfull} here as well.
+     * by {@link LeadershipTransferTest}, and with {@code -Dfull} here as well.
      */
     private static void requireNoDearer(Way way) throws IOException {
         Toll toll = way.go(Kind.QUOIN);

@@ -135,7 +135,7 @@ final class Workload implements AutoCloseable {
         calls.incrementAndGet(client);
     }
 
-    /** Waits until every client has chosen anew among the members. */
+    /** Waits until every client has chosen again among the members. */
     void awaitChoice() throws IOException {
         for (int i = 0; i < CLIENTS; i++) {
             int client = i;

@@ -50,8 +50,11 @@ class ReleasedDataTest {
         run("tar", "-xzf", RELEASED.resolve("format2-" + engine + ".tar.gz").toString());
         try (EtcdProcess member = start(Distribution.program("etcd"), Map.of("ETCD_ENABLE_V2", "true"))) {
             assertThat(etcdctl(member, root, "endpoint", "hashkv")).contains(", " + hash);
-            assertThat(etcdctl(member, root, "get", "/large", "--print-value-only").length()).isGreaterThan(8_000_000);
-            assertThat(etcdctl(member, "--user=reader:fig", "get", "/k", "--prefix", "--keys-only")).startsWith("/k");
+            assertThat(etcdctl(member, root, "get", "/large", "--print-value-only")
+                            .length())
+                    .isGreaterThan(8_000_000);
+            assertThat(etcdctl(member, "--user=reader:fig", "get", "/k", "--prefix", "--keys-only"))
+                    .startsWith("/k");
             member.awaitAnswer("/v2/keys/dir/pear", "\"key\":\"/dir/pear\"");
             assertThat(etcdctl(member, root, "put", "new", "value")).isEqualTo("OK\n");
         }

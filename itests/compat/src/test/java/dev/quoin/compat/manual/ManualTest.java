@@ -1,22 +1,25 @@
 package dev.quoin.compat.manual;
 
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quoin.compat.Distribution;
 import dev.quoin.env.fixture.Ports;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of three pages with the distribution's own tools, on loopback and free ports. */
 class ManualTest {
     /** Sets the ports of a member that is started without flags. */
-    private static final String FREE_PORTS = "ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:2379 ETCD_ADVERTISE_CLIENT_URLS=http://127.0.0.1:2379"
-            + " ETCD_LISTEN_PEER_URLS=http://127.0.0.1:2380 ETCD_INITIAL_ADVERTISE_PEER_URLS=http://127.0.0.1:2380 ";
+    private static final String FREE_PORTS =
+            "ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:2379 ETCD_ADVERTISE_CLIENT_URLS=http://127.0.0.1:2379"
+                    + " ETCD_LISTEN_PEER_URLS=http://127.0.0.1:2380 ETCD_INITIAL_ADVERTISE_PEER_URLS=http://127.0.0.1:2380 ";
 
-    private static final String AWAIT_HEALTH = "until curl -sf http://127.0.0.1:2379/health; do kill -0 $!; sleep 0.2; done";
+    private static final String AWAIT_HEALTH =
+            "until curl -sf http://127.0.0.1:2379/health; do kill -0 $!; sleep 0.2; done";
     private static final String STOP = "kill $!; wait $! || :";
 
     @TempDir
@@ -25,9 +28,15 @@ class ManualTest {
     @Test
     void gettingStarted() throws Exception {
         Page page = new Page("getting-started.md");
-        String output = run(FREE_PORTS + page.take("bin/etcd") + " &", AWAIT_HEALTH, page.take("etcdctl put"), page.take("bin/quoin status"));
+        String output = run(
+                FREE_PORTS + page.take("bin/etcd") + " &",
+                AWAIT_HEALTH,
+                page.take("etcdctl put"),
+                page.take("bin/quoin status"));
         assertThat(output).contains("greeting\nhello\n", "mvstore");
-        assertThat(page.unused()).as("the build and LocalClusterTest run these").containsExactly("mvn package", "bin/etcd-local-cluster");
+        assertThat(page.unused())
+                .as("the build and LocalClusterTest run these")
+                .containsExactly("mvn package", "bin/etcd-local-cluster");
     }
 
     @Test
@@ -86,7 +95,10 @@ class ManualTest {
                 .replace("/var/lib/", "./")
                 .replace("=/backup/", "=./backup-");
         Path log = directory.resolve("output");
-        ProcessBuilder builder = new ProcessBuilder("bash", "-eu", "-c", script).directory(directory.toFile()).redirectErrorStream(true).redirectOutput(log.toFile());
+        ProcessBuilder builder = new ProcessBuilder("bash", "-eu", "-c", script)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile());
         builder.environment().merge("PATH", bin.toString(), (path, first) -> first + ":" + path);
         builder.environment().putAll(Map.of("ETCD_LOG_LEVEL", "error", "QUOIN_SHARE_CLASSES", "use", "no_proxy", "*"));
         Process shell = builder.start();

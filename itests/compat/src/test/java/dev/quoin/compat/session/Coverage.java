@@ -11,7 +11,7 @@ final class Coverage {
     private static final String HEADING = """
             # What the compatibility session covers
 
-            Written by `CoverageTest` from the scripts in `src/test/resources/session`; `-Drewrite` writes it anew. A step is
+            Written by `CoverageTest` from the scripts in `src/test/resources/session`; `-Drewrite` rewrites it. A step is
             named by its script and its place in it.
 
             """;

@@ -10,11 +10,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three members under load, of which the leader is updated: its ports close for a moment, or it begins anew behind them. */
+/** Three members under load, of which the leader is updated: its ports close for a moment, or it begins again behind them. */
 final class LeaderPortsTest {
     private static final int ROUNDS = Extent.of(1, 20);
 
-    /** Long: leadership moves because it is handed over, and not because a heartbeat is late. */
+    /** Long: leadership moves because it is transferred, and not because a heartbeat is late. */
     private static final int ELECTION_MILLIS = 5_000;
 
     @TempDir
@@ -33,7 +33,7 @@ final class LeaderPortsTest {
     }
 
     @Test
-    void aLeaderHandsOverBeforeItsPortsCloseAndNoClientWaitsForWhatWasLost() throws IOException {
+    void aLeaderTransfersLeadershipBeforeItsPortsCloseAndNoClientWaitsForWhatWasLost() throws IOException {
         try (Load load = new Load(cluster.members().toArray(LiveMember[]::new))) {
             load.awaitMore(500);
             // The first ones wait for classes to be loaded.
@@ -51,7 +51,7 @@ final class LeaderPortsTest {
     }
 
     @Test
-    void aLeaderHandsOverBeforeItBeginsAnew() throws IOException {
+    void aLeaderTransfersLeadershipBeforeItBeginsAgain() throws IOException {
         try (Load load = new Load(cluster.members().toArray(LiveMember[]::new))) {
             load.awaitMore(50);
             updateLeader(load, "wal", "9.0.0");
@@ -59,7 +59,7 @@ final class LeaderPortsTest {
         }
     }
 
-    /** Updates a bundle of the leader, in whose log the hand-over must have come to its end by then. */
+    /** Updates a bundle of the leader, in whose log the leadership transfer must have come to its end by then. */
     private static void updateLeader(Load load, String name, String version) throws IOException {
         LiveMember leader = cluster.leader();
         long transfers = transfers(leader);

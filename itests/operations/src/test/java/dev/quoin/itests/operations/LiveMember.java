@@ -97,7 +97,7 @@ public final class LiveMember implements AutoCloseable {
         process.kill();
     }
 
-    /** Stops the process and starts it anew on the same directory. */
+    /** Stops the process and starts it again on the same directory. */
     void restart() throws IOException {
         relaunch(Map.of());
         awaitReady();

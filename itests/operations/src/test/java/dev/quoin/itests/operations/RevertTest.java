@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class RevertTest {
     private static final String VERSION = "9.0.0";
 
-    /** One that is replaced while the member serves, and one for which the member begins anew. */
+    /** One that is replaced while the member serves, and one for which the member begins again. */
     private static final List<String> BUNDLES = List.of("v3", "wal");
 
     @TempDir

@@ -136,7 +136,7 @@ final class Client implements AutoCloseable {
         return new Watched(channel, prefix);
     }
 
-    /** The term of Raft: it rises whenever a member is started anew. */
+    /** The term of Raft: it rises whenever a member is restarted. */
     long term() {
         return kv().range(RangeRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8("term"))

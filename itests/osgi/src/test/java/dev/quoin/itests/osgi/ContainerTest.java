@@ -19,7 +19,7 @@ final class ContainerTest {
     private final int port = Ports.free();
 
     @Test
-    void servesAndKeepsItsDataWhenTheContainerIsStartedAnew() throws Exception {
+    void servesAndKeepsItsDataWhenTheContainerIsStartedAgain() throws Exception {
         try (QuoinFramework framework = QuoinFramework.started(data, port, "quoin");
                 Client client = new Client(port)) {
             client.putWhenServed("key/1", "1");
@@ -38,7 +38,7 @@ final class ContainerTest {
     }
 
     @Test
-    void takesUpSettingsWithoutStartingTheMemberAnew() throws Exception {
+    void takesUpSettingsWithoutStartingTheMemberAgain() throws Exception {
         try (QuoinFramework framework = QuoinFramework.started(data, port, "quoin");
                 Client client = new Client(port)) {
             client.putWhenServed("key", "value");

@@ -170,7 +170,7 @@ final class GogoTest {
         QuoinFramework framework = QuoinFramework.started(data, port, "quoin");
         install(framework, FELIX + "gogo.runtime", FELIX + "gogo.command");
         install(framework, "slf4j-nop", "slf4j-api", FELIX + "healthcheck.api");
-        // Optional packages that come later are seen by who is resolved anew.
+        // Optional packages that come later are seen by who is resolved again.
         framework.bundle("shell").update();
         return framework;
     }

@@ -64,7 +64,7 @@ final class KarafContainer implements AutoCloseable {
     }
 
     /** Starts the same Karaf in a new process. */
-    KarafContainer startedAnew() throws IOException {
+    KarafContainer startedAgain() throws IOException {
         close();
         return new KarafContainer(home, shellPort);
     }

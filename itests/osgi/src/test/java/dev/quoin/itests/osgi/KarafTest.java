@@ -92,7 +92,7 @@ final class KarafTest {
 
     @Test
     @Order(4)
-    void takesUpItsFilesWithoutStartingTheMemberAnew() throws Exception {
+    void takesUpItsFilesWithoutStartingTheMemberAgain() throws Exception {
         LiveSettings.Place etc = new LiveSettings.Place() {
             @Override
             public void member(Map<String, String> more) throws Exception {
@@ -136,13 +136,13 @@ final class KarafTest {
 
     @Test
     @Order(6)
-    void keepsItsDataAndItsLastGoodSettingsWhenKarafIsStartedAnew() throws Exception {
+    void keepsItsDataAndItsLastGoodSettingsWhenKarafIsStartedAgain() throws Exception {
         String named = "max-wal: unknown key; did you mean max-wals?";
         karaf.configure(MemberSettings.MEMBER, Map.of("max-wal", "3", "quota-backend-bytes", "1"));
         SettingsTest.awaitReady(port, named);
         assertThat(karaf.log()).contains(named);
         long term = client.term();
-        karaf = karaf.startedAnew();
+        karaf = karaf.startedAgain();
         client.putWhenServed("key/4", "4");
         assertThat(client.term()).isGreaterThan(term);
         assertThat(client.range("key/")).isEqualTo(Map.of("key/1", "1", "key/2", "2", "key/3", "3", "key/4", "4"));

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** Settings for which etcd has to be started anew, changed while a member serves: it is not started anew. */
+/** Settings for which etcd has to be restarted, changed while a member serves: it is not started again. */
 final class LiveSettings {
 
     /** Where a container's operator changes settings; they are taken up some time after the call. */
@@ -96,7 +96,7 @@ final class LiveSettings {
         });
     }
 
-    /** TLS, with a certificate made on the spot: the port is opened anew, the member goes on. */
+    /** TLS, with a certificate made on the spot: the port is reopened, the member goes on. */
     static void tlsIsTurnedOn(Client client, int port, Path data, Place place) throws Exception {
         long term = client.term();
         Path certificate = data.resolve("fixtures/client/cert.pem");

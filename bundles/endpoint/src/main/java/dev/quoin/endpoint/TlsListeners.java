@@ -1,0 +1,154 @@
+package dev.quoin.endpoint;
+
+import dev.quoin.api.endpoint.MemberUrl;
+import dev.quoin.endpoint.connection.TlsAdmission;
+import dev.quoin.endpoint.tls.CipherSuites;
+import dev.quoin.endpoint.tls.ReloadingTls;
+import dev.quoin.endpoint.tls.SelfSigned;
+import dev.quoin.endpoint.tls.TlsFiles;
+import dev.quoin.endpoint.tls.TlsFilesException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** TLS for the listeners that ask for it. */
+final class TlsListeners {
+    private static final Logger LOG = LoggerFactory.getLogger(TlsListeners.class);
+
+    private static final List<String> HTTP = List.of("h2", "http/1.1");
+
+    private final @Nullable ReloadingTls client;
+    private final @Nullable ReloadingTls clientHttp;
+    private final @Nullable ReloadingTls metrics;
+    private final @Nullable ReloadingTls peer;
+
+    private TlsListeners(EndpointSettings settings, TlsFiles clientFiles, TlsFiles peerFiles) throws TlsFilesException {
+        boolean split = !settings.clientHttp().isEmpty();
+        // etcd compares a certificate with the source address on the peer and metrics listeners, not on those for
+        // clients.
+        TlsFiles anyOrigin = clientFiles.withAnyOrigin(true);
+        client = open(anyOrigin, settings.client(), split ? List.of("h2") : HTTP);
+        clientHttp = open(anyOrigin, settings.clientHttp(), HTTP);
+        metrics = open(clientFiles, settings.metrics(), HTTP);
+        peer = open(peerFiles, settings.peer(), List.of("http/1.1"));
+    }
+
+    static TlsListeners open(EndpointSettings settings) throws EndpointException {
+        List<MemberUrl> clients = new ArrayList<>(settings.client());
+        clients.addAll(settings.clientHttp());
+        try {
+            // Also where no URL is secure, as in etcd.
+            CipherSuites.check(settings.clientTls().cipherSuites());
+            TlsFiles client = files(settings.clientTls(), settings.clientAutoTls(), clients, settings, "client");
+            TlsFiles peer = peerFiles(settings);
+            checkNames(settings.peerTls());
+            requireCertificate(clients, client, "--cert-file, --key-file", "client");
+            requireCertificate(settings.metrics(), client, "--cert-file, --key-file", "metrics");
+            requireCertificate(settings.peer(), peer, "--peer-cert-file, --peer-key-file", "peer");
+            warnOfPlainUrls(clients, client, "client", "--client-cert-auth");
+            warnOfPlainUrls(settings.peer(), peer, "peer", "--peer-client-cert-auth");
+            peer.checkKeyPair();
+            settings.dialTls().checkKeyPair();
+            return new TlsListeners(settings, client, peer);
+        } catch (TlsFilesException e) {
+            throw new EndpointException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    @Nullable
+    TlsAdmission client(MemberUrl url, EventLoops loops) {
+        return admission(url, client, loops, "client");
+    }
+
+    @Nullable
+    TlsAdmission clientHttp(MemberUrl url, EventLoops loops) {
+        return admission(url, clientHttp, loops, "client");
+    }
+
+    @Nullable
+    TlsAdmission metrics(MemberUrl url, EventLoops loops) {
+        return admission(url, metrics, loops, "client");
+    }
+
+    @Nullable
+    TlsAdmission peer(MemberUrl url, EventLoops loops) {
+        return admission(url, peer, loops, "peer");
+    }
+
+    private static @Nullable TlsAdmission admission(
+            MemberUrl url, @Nullable ReloadingTls tls, EventLoops loops, String listener) {
+        return !url.secure() || tls == null ? null : new TlsAdmission(tls, loops.lookups(), listener);
+    }
+
+    private static @Nullable ReloadingTls open(TlsFiles files, List<MemberUrl> urls, List<String> protocols)
+            throws TlsFilesException {
+        boolean wanted = urls.stream().anyMatch(MemberUrl::secure);
+        return wanted ? ReloadingTls.open(files, protocols) : null;
+    }
+
+    /** The certificate that is shown to other members, made where it is to be made. */
+    static TlsFiles peerFiles(EndpointSettings settings) throws TlsFilesException {
+        return files(settings.peerTls(), settings.peerAutoTls(), settings.peer(), settings, "peer");
+    }
+
+    private static void checkNames(TlsFiles files) throws EndpointException {
+        List<String> names = files.allowedCommonNames();
+        List<String> hosts = files.allowedHostNames();
+        if (!files.absent() && !names.isEmpty() && !hosts.isEmpty()) {
+            throw new EndpointException("AllowedCN and AllowedHostname are mutually exclusive (cn=\""
+                    + String.join(",", names) + "\", hostname=\"" + String.join(",", hosts) + "\")");
+        }
+    }
+
+    private static TlsFiles files(
+            TlsFiles given, boolean auto, List<MemberUrl> urls, EndpointSettings settings, String kind)
+            throws TlsFilesException {
+        if (!auto) {
+            return given;
+        }
+        if (!given.absent()) {
+            LOG.warn("ignoring {} auto TLS since certs given", kind);
+            return given;
+        }
+        Path directory = settings.dataDir().resolve("fixtures").resolve(kind);
+        List<String> hosts = urls.stream().map(MemberUrl::host).distinct().toList();
+        TlsFiles made = SelfSigned.in(directory, hosts, settings.selfSignedYears(), Instant.now());
+        return given.with(made.certificate(), made.key());
+    }
+
+    private static void requireCertificate(List<MemberUrl> urls, TlsFiles files, String flags, String kind)
+            throws EndpointException {
+        for (MemberUrl url : urls) {
+            if (url.secure() && files.absent() && kind.equals("metrics")) {
+                throw new EndpointException(
+                        "client TLS key/cert (" + flags + ") must be provided for metrics secure url " + url);
+            }
+            if (url.secure() && files.absent()) {
+                throw new EndpointException("TLS key/cert (" + flags + ") must be provided for " + kind + " url " + url
+                        + " with HTTPS scheme");
+            }
+        }
+    }
+
+    private static void warnOfPlainUrls(List<MemberUrl> urls, TlsFiles files, String kind, String authFlag) {
+        for (MemberUrl url : urls) {
+            if (url.secure() || (kind.equals("peer") && url.isFile())) {
+                continue;
+            }
+            if (!files.absent()) {
+                LOG.atWarn()
+                        .addKeyValue(kind + "-url", url)
+                        .log("scheme is HTTP while key and cert files are present; ignoring key and cert files");
+            }
+            if (files.clientCertificate()) {
+                LOG.atWarn()
+                        .addKeyValue(kind + "-url", url)
+                        .log("scheme is HTTP while {} is enabled; ignoring client cert auth for this URL", authFlag);
+            }
+        }
+    }
+}

@@ -1,0 +1,218 @@
+package dev.quoin.server.access;
+
+import com.google.protobuf.Message;
+import dev.quoin.api.auth.AuditLog;
+import dev.quoin.api.auth.AuthState;
+import dev.quoin.api.auth.AuthStore;
+import dev.quoin.api.metrics.Counter;
+import dev.quoin.api.metrics.Meters;
+import dev.quoin.api.server.Caller;
+import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.api.server.Reply;
+import dev.quoin.server.auth.Authorizer;
+import dev.quoin.server.auth.Requirement;
+import dev.quoin.server.loop.MemberExecutors;
+import dev.quoin.server.request.ReadIndexes;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a request through if the {@link Authorizer} permits it. Any thread; never blocks.
+ *
+ * <p>A permitted request goes on at once, on the caller's thread. A refusal may only mean that this member lags or has not seen
+ * the token yet, so the gate first verifies a signed token, catches up with the leader, and asks again. A read is checked once
+ * more before its response leaves if permissions have changed meanwhile; a write is checked again when it is applied.
+ */
+public final class AuthorizationFilter implements AutoCloseable {
+    private static final int VERIFICATIONS_WAITING_MAX = 10_000;
+
+    private final Authorizer authorizer;
+    private final AuthStore store;
+    private final ReadIndexes reads;
+    private final LongSupplier appliedIndex;
+    private final MemberExecutors.Pool verifier;
+    private final AtomicBoolean reloading = new AtomicBoolean();
+    private final Counter refusals;
+    private volatile boolean closed;
+
+    public AuthorizationFilter(
+            Authorizer authorizer,
+            ReadIndexes reads,
+            LongSupplier appliedIndex,
+            MemberExecutors executors,
+            Meters meters) {
+        this.authorizer = authorizer;
+        this.store = authorizer.store();
+        this.reads = reads;
+        this.appliedIndex = appliedIndex;
+        this.verifier = executors.pool("quoin-jwt", 1, VERIFICATIONS_WAITING_MAX);
+        this.refusals = meters.counter(
+                "quoin_auth_refused_requests_total",
+                "The total number of requests refused for lack of valid credentials or permissions.");
+        meters.gauge(
+                "etcd_debugging_auth_revision",
+                "The current revision of auth store.",
+                () -> store.state().revision());
+    }
+
+    /** Passes a reply to {@code serve} if the call is permitted, and fails the reply otherwise. */
+    <T> void admit(Call call, Reply<T> reply, Consumer<Reply<T>> serve) {
+        AuthState state = store.state();
+        Caller caller = call.caller();
+        if (!state.enabled() && tokenIsAhead(caller)) {
+            // Authentication may have been enabled by entries that this member has yet to apply.
+            reads.whenLinearizable(failure -> decide(call, reply, serve));
+        } else if (authorizer.refusal(state, caller, call.requirement()) == null) {
+            serve.accept(checked(call, state, reply));
+        } else if (!unverified(caller)) {
+            catchUp(call, reply, serve);
+        } else if (!verifier.execute(() -> verify(call, reply, serve))) {
+            reply.failed(new MemberException(closed ? EtcdError.STOPPED : EtcdError.TOO_MANY_REQUESTS));
+        }
+    }
+
+    /** Why the caller is refused on this member's present state, or null. */
+    @Nullable
+    MemberException refusal(Caller caller, Requirement requirement) {
+        return authorizer.refusal(store.state(), caller, requirement);
+    }
+
+    /** Records a refusal that was decided after the call was admitted. */
+    MemberException refused(Call call, MemberException refusal) {
+        countRefusal();
+        audit(authorizer.identity(call.caller()).user(), call.method(), call.request(), refusal.text());
+        return refusal;
+    }
+
+    void countRefusal() {
+        refusals.increment();
+    }
+
+    void audit(String user, String method, @Nullable Message request, String error) {
+        AuditLog log = store.auditLog();
+        if (log != null) {
+            log.add(user, method, request == null ? "" : AuditTargets.of(request), error);
+        }
+    }
+
+    /** Looks for new signing keys in the background; to be called every second or so. */
+    public void reloadKeys() {
+        if (reloading.compareAndSet(false, true)) {
+            Runnable reload = () -> {
+                reloading.set(false);
+                store.reloadKeys();
+            };
+            if (!verifier.execute(reload)) {
+                reloading.set(false);
+            }
+        }
+    }
+
+    private boolean tokenIsAhead(Caller caller) {
+        return !caller.token().isEmpty() && store.issuedAt(Authorizer.token(caller)) > appliedIndex.getAsLong();
+    }
+
+    private boolean unverified(Caller caller) {
+        return store.signsTokens() && !caller.token().isEmpty() && store.identify(Authorizer.token(caller)) == null;
+    }
+
+    private <T> void verify(Call call, Reply<T> reply, Consumer<Reply<T>> serve) {
+        if (closed) {
+            reply.failed(new MemberException(EtcdError.STOPPED));
+            return;
+        }
+        store.verify(Authorizer.token(call.caller()));
+        if (unverified(call.caller()) || refusal(call.caller(), call.requirement()) == null) {
+            decide(call, reply, serve);
+        } else {
+            catchUp(call, reply, serve);
+        }
+    }
+
+    private <T> void catchUp(Call call, Reply<T> reply, Consumer<Reply<T>> serve) {
+        if (!call.kind().linearizable() && !tokenIsAhead(call.caller())) {
+            decide(call, reply, serve);
+            return;
+        }
+        reads.whenLinearizable(failure -> {
+            if (failure != null && call.kind().linearizable()) {
+                reply.failed(failure);
+            } else {
+                decide(call, reply, serve);
+            }
+        });
+    }
+
+    private <T> void decide(Call call, Reply<T> reply, Consumer<Reply<T>> serve) {
+        AuthState state = store.state();
+        MemberException refusal = authorizer.refusal(state, call.caller(), call.requirement());
+        if (refusal == null) {
+            serve.accept(checked(call, state, reply));
+        } else {
+            reply.failed(refused(call, refusal));
+        }
+    }
+
+    private <T> Reply<T> checked(Call call, AuthState admitted, Reply<T> reply) {
+        if (call.kind().reads()) {
+            return new Rechecked<>(call, admitted, reply);
+        }
+        return store.auditLog() == null ? reply : new Audited<>(call, reply);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        verifier.close();
+    }
+
+    /** The read may have seen data that was written after the caller lost its permission. */
+    private final class Rechecked<T> extends FilteredReply<T> {
+        private final Call call;
+        private final AuthState admitted;
+
+        Rechecked(Call call, AuthState admitted, Reply<T> reply) {
+            super(reply);
+            this.call = call;
+            this.admitted = admitted;
+        }
+
+        @Override
+        @Nullable
+        MemberException succeeded(@Nullable T response) {
+            AuthState now = store.state();
+            MemberException refusal =
+                    now == admitted ? null : authorizer.refusal(now, call.caller(), call.requirement());
+            return refusal == null ? null : refused(call, refusal);
+        }
+    }
+
+    private final class Audited<T> extends FilteredReply<T> {
+        private final Call call;
+
+        /** Taken first, because the request may end the caller's own token. */
+        private final String user;
+
+        Audited(Call call, Reply<T> reply) {
+            super(reply);
+            this.call = call;
+            this.user = authorizer.identity(call.caller()).user();
+        }
+
+        @Override
+        @Nullable
+        MemberException succeeded(@Nullable T response) {
+            audit(user, call.method(), call.request(), "");
+            return null;
+        }
+
+        @Override
+        MemberException failure(MemberException failure) {
+            audit(user, call.method(), call.request(), failure.text());
+            return failure;
+        }
+    }
+}

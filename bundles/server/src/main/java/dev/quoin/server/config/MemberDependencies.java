@@ -1,0 +1,84 @@
+package dev.quoin.server.config;
+
+import dev.quoin.api.auth.AuthStores;
+import dev.quoin.api.backend.ActiveBackend;
+import dev.quoin.api.env.Clock;
+import dev.quoin.api.env.Disk;
+import dev.quoin.api.metrics.Meters;
+import dev.quoin.api.mvcc.MvccStores;
+import dev.quoin.api.peer.PeerTransports;
+import dev.quoin.api.raft.Rafts;
+import dev.quoin.api.snapshot.DatabaseImages;
+import dev.quoin.api.snapshot.SnapshotFiles;
+import dev.quoin.api.v2store.V2Stores;
+import dev.quoin.api.wal.WriteAheadLogs;
+import dev.quoin.server.loop.MemberExecutors;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parts that a member is made of, each from a bundle of its own.
+ *
+ * @param peers the way to other members; null where it is not installed, which a cluster of one can do without
+ * @param executors what runs by itself
+ * @param random draws election timeouts; used by one thread
+ * @param auth users and tokens; null where the bundle is not installed
+ */
+public record MemberDependencies(
+        Rafts rafts,
+        WriteAheadLogs logs,
+        SnapshotFiles snapshots,
+        DatabaseImages images,
+        ActiveBackend backend,
+        MvccStores keyValues,
+        V2Stores v2stores,
+        Disk disk,
+        Clock clock,
+        Meters meters,
+        @Nullable PeerTransports peers,
+        MemberExecutors executors,
+        RandomGenerator random,
+        @Nullable AuthStores auth,
+        DiscoverySource discovery) {
+
+    /** Without discovery. */
+    public MemberDependencies(
+            Rafts rafts,
+            WriteAheadLogs logs,
+            SnapshotFiles snapshots,
+            DatabaseImages images,
+            ActiveBackend backend,
+            MvccStores keyValues,
+            V2Stores v2stores,
+            Disk disk,
+            Clock clock,
+            Meters meters,
+            @Nullable PeerTransports peers,
+            MemberExecutors executors,
+            RandomGenerator random,
+            @Nullable AuthStores auth) {
+        this(
+                rafts,
+                logs,
+                snapshots,
+                images,
+                backend,
+                keyValues,
+                v2stores,
+                disk,
+                clock,
+                meters,
+                peers,
+                executors,
+                random,
+                auth,
+                new DiscoverySource());
+    }
+
+    /** The same with another way to open key-value states. */
+    public MemberDependencies with(MvccStores others) {
+        return new MemberDependencies(
+                rafts, logs, snapshots, images, backend, others, v2stores, disk, clock, meters, peers, executors,
+                random, auth, discovery);
+    }
+}

@@ -1,0 +1,110 @@
+package dev.quoin.server.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
+import dev.quoin.api.auth.AuthOptions;
+import dev.quoin.api.auth.AuthStore;
+import dev.quoin.api.metrics.Meters;
+import dev.quoin.api.server.Caller;
+import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.api.server.Reply;
+import dev.quoin.auth.BucketAuthStores;
+import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import dev.quoin.server.access.Call.Kind;
+import dev.quoin.server.auth.Authorizer;
+import dev.quoin.server.auth.Requirement;
+import dev.quoin.server.fixture.FutureReply;
+import dev.quoin.server.fixture.ManualClock;
+import dev.quoin.server.fixture.MapStore;
+import dev.quoin.server.loop.ThreadExecutors;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the gate does when permissions change while a read is under way. */
+class AuthorizationFilterTest {
+    private final MapStore store = new MapStore();
+    private final FutureReply<String> client = new FutureReply<>();
+    private AuthStore auth;
+    private AuthorizationFilter gate;
+
+    @BeforeEach
+    void open() throws Exception {
+        auth = new BucketAuthStores(new ManualClock()).open(store, AuthOptions.DEFAULTS);
+        gate = new AuthorizationFilter(
+                new Authorizer(auth, () -> null, true, level -> true),
+                null,
+                () -> 0,
+                new ThreadExecutors(),
+                Meters.NONE);
+        for (String name : List.of("root", "alice")) {
+            apply("auth_user_add { name: '" + name + "' options { no_password: true } }");
+            apply("auth_user_grant_role { user: '" + name + "' role: 'root' }");
+        }
+    }
+
+    @AfterEach
+    void close() {
+        gate.close();
+        auth.close();
+    }
+
+    @Test
+    void aReadIsRefusedIfItsPermissionIsRevokedMeanwhile() throws Exception {
+        apply("auth_enable {}");
+        Reply<String> read = beginRead(new Caller("", "alice"));
+        apply("auth_user_revoke_role { name: 'alice' role: 'root' }");
+        read.done("secret");
+        assertThatThrownBy(client::join).hasMessageContaining("permission denied");
+    }
+
+    @Test
+    void aReadIsRefusedIfAuthenticationIsEnabledMeanwhile() throws Exception {
+        Reply<String> read = beginRead(Caller.ANONYMOUS);
+        apply("auth_enable {}");
+        read.done("secret");
+        assertThatThrownBy(client::join).hasMessageContaining("user name is empty");
+    }
+
+    @Test
+    void aReadSurvivesAChangeThatDoesNotConcernIt() throws Exception {
+        apply("auth_enable {}");
+        Reply<String> read = beginRead(new Caller("", "alice"));
+        apply("auth_role_add { name: 'other' }");
+        read.done("value");
+        assertThat(client).isCompletedWithValue("value");
+    }
+
+    /** A default method that was left to the interface would never reach the member. */
+    @ParameterizedTest
+    @ValueSource(
+            classes = {
+                AuthorizedKeyValues.class,
+                AuthorizedLeases.class,
+                AuthorizedWatches.class,
+                AuthorizedCluster.class,
+                AuthorizedMaintenance.class
+            })
+    void everyMethodOfARequestInterfaceIsDecorated(Class<?> decorator) {
+        assertThat(decorator.getMethods()).noneMatch(java.lang.reflect.Method::isDefault);
+    }
+
+    private Reply<String> beginRead(Caller caller) {
+        List<Reply<String>> admitted = new ArrayList<>();
+        Requirement read = access -> access.read(ByteString.copyFromUtf8("k"), ByteString.EMPTY);
+        gate.admit(new Call(caller, "Range", null, Kind.LOCAL_READ, read), client, admitted::add);
+        assertThat(admitted).hasSize(1);
+        return admitted.get(0);
+    }
+
+    private void apply(String entry) throws Exception {
+        auth.apply(store.begin(), TextFormat.parse(entry, InternalRaftRequest.class), 1, CompatibilityLevel.V3_5);
+    }
+}

@@ -1,0 +1,103 @@
+package dev.quoin.itests.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What each release offered is still offered. The files in {@code testdata/released} are never rewritten. */
+final class ReleaseTest {
+    private static final Path RELEASED = Path.of("testdata/released");
+    private static final Set<String> TEST_KITS = Set.of("junit", "exam");
+
+    @ParameterizedTest
+    @CsvSource({
+        "4673fa6e, api",
+        "4673fa6e, rpc",
+        "4673fa6e, junit",
+        "a66e5eef, api",
+        "a66e5eef, rpc",
+        "a66e5eef, client",
+        "a66e5eef, junit",
+        "a66e5eef, exam"
+    })
+    void exportedTypesOnlyGrow(String release, String folder) throws IOException {
+        NavigableSet<String> released;
+        try (InputStream in = new GZIPInputStream(
+                Files.newInputStream(RELEASED.resolve(release).resolve(folder + ".txt.gz")))) {
+            released = new TreeSet<>(new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList());
+        }
+        BuiltBundle bundle = bundle(folder);
+        Set<String> exported = TEST_KITS.contains(folder)
+                ? Set.of("dev.quoin." + folder)
+                : bundle.header("Export-Package").keySet();
+        assertThat(released).isNotEmpty();
+        assertThat(Signatures.breaks(released, Signatures.of(bundle.classes(), exported::contains)))
+                .isEmpty();
+    }
+
+    /** A provider imports a package with the range {@code [1.0,1.1)}. */
+    @ParameterizedTest
+    @ValueSource(strings = {"4673fa6e", "a66e5eef"})
+    void exportedPackagesKeepTheirMinorVersion(String release) throws IOException {
+        List<String> now = new ArrayList<>();
+        for (String folder : List.of("api", "rpc", "client")) {
+            bundle(folder)
+                    .header("Export-Package")
+                    .forEach((name, attributes) ->
+                            now.add(name + " " + attributes.getVersion().replaceAll("\\.\\d+$", "")));
+        }
+        assertThat(now).containsAll(Files.readAllLines(RELEASED.resolve(release).resolve("packages.txt")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"4673fa6e", "a66e5eef"})
+    void flagsAndFeaturesKeepTheirNames(String release) throws IOException {
+        assertThat(names(
+                        "bundles/settings/src/main/resources/dev/quoin/settings/flags/flags.txt",
+                        "(?m)^([\\w.-]+) \\|"))
+                .containsAll(Files.readAllLines(RELEASED.resolve(release).resolve("flags.txt")));
+        assertThat(names("features/src/main/feature/feature.xml", "<feature name=\"([^\"]+)\""))
+                .containsAll(Files.readAllLines(RELEASED.resolve(release).resolve("features.txt")));
+    }
+
+    @Test
+    void findsARemovedMemberAndANewAbstractMethod() {
+        NavigableSet<String> released = new TreeSet<>(List.of("A: public abstract void a();", "A: public void b();"));
+        NavigableSet<String> now = new TreeSet<>(
+                List.of("A: public default void a();", "A: public abstract void c();", "B: public abstract void d();"));
+        assertThat(Signatures.breaks(released, now))
+                .containsExactly("gone: A: public void b();", "new and abstract: A: public abstract void c();");
+    }
+
+    private static List<String> names(String file, String pattern) throws IOException {
+        return Pattern.compile(pattern)
+                .matcher(Files.readString(BuiltBundle.ROOT.resolve(file)))
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+    }
+
+    private static BuiltBundle bundle(String folder) throws IOException {
+        return BuiltBundle.all().stream()
+                .filter(bundle -> bundle.folder().equals(folder))
+                .findFirst()
+                .orElseThrow();
+    }
+}

@@ -1,0 +1,84 @@
+package dev.quoin.compat.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.compat.Seeds;
+import dev.quoin.compat.Server.Kind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A leader that is stopped with SIGTERM makes another member the leader, and does not leave the others to find out. */
+class LeadershipTransferTest {
+
+    /** What etcd's Raft says when it is told to campaign at once. */
+    private static final Pattern TOLD =
+            Pattern.compile("\"msg\":\"[0-9a-f]+ (\\[term \\d+\\] received MsgTimeoutNow) from");
+
+    private static final int MOVES = Seeds.full() ? 20 : 8;
+    private static final long BETWEEN_MOVES = 100;
+
+    /** Longer than a member takes to say that it cannot. */
+    private static final long CALL_MILLIS_MAX = 20_000;
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path directory;
+
+    @Test
+    void aLeaderTransfersLeadershipOnSigterm() throws IOException {
+        Map<Kind, String> ends = new TreeMap<>();
+        for (Kind kind : Kind.values()) {
+            Path here = Files.createTempDirectory(directory, kind.toString());
+            try (Cluster cluster = Cluster.start(here, List.of(kind, Kind.ETCD, Kind.ETCD))) {
+                MemberProcess leader = cluster.members().get(0);
+                cluster.moveLeaderTo(leader);
+                long term = cluster.term();
+                String told = "[term " + term + "] received MsgTimeoutNow";
+                leader.stop();
+                List<MemberProcess> others = cluster.members().subList(1, 3);
+                Await.until("another leader", () -> cluster.leader() != leader);
+                long count = 0;
+                for (MemberProcess other : others) {
+                    count += other.lines(TOLD).stream().filter(told::equals).count();
+                }
+                ends.put(kind, "told " + count + ", terms " + (cluster.term() - term));
+            }
+        }
+        assertThat(ends.get(Kind.QUOIN)).isEqualTo(ends.get(Kind.ETCD)).isEqualTo("told 1, terms 1");
+    }
+
+    /** Of the calls that are under way when the leadership moves, no more end with an error than etcd's do. */
+    @Test
+    void aMoveOfTheLeadershipCostsClientsNoMoreThanWithEtcd() throws IOException {
+        Map<Kind, Long> refused = new TreeMap<>();
+        for (Kind kind : Kind.values()) {
+            Path here = Files.createTempDirectory(directory, "moves-" + kind);
+            try (Cluster cluster = Cluster.start(here, List.of(kind, kind, kind))) {
+                refused.put(kind, refusedWhileMoving(cluster));
+            }
+        }
+        assertThat(refused.get(Kind.QUOIN)).isLessThanOrEqualTo(refused.get(Kind.ETCD));
+    }
+
+    private static long refusedWhileMoving(Cluster cluster) throws IOException {
+        List<Integer> ports =
+                cluster.members().stream().map(MemberProcess::clientPort).toList();
+        try (Workload workload = Workload.start("moves", cluster.revision(), 1, CALL_MILLIS_MAX, () -> ports)) {
+            for (int i = 0; i < MOVES; i++) {
+                workload.awaitAcknowledged(BETWEEN_MOVES);
+                cluster.moveLeaderTo(cluster.members().get(i % cluster.members().size()));
+            }
+            workload.awaitChoice();
+            workload.finish();
+            System.out.printf("%s %s%n", workload, workload.reasons());
+            return workload.refused();
+        }
+    }
+}
