@@ -80,6 +80,8 @@
 
     <!-- Most tests are over before the JVM's second compiler helps: without it they take half of the processor time. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
+    <!-- Tests with this tag run with -Dfull, or when -Dtest names them. -->
+    <excludedGroups>long</excludedGroups>
     <test.heap>-Xmx512m</test.heap>
 
     <!-- After package, so that a plain build makes only the Javadoc that goes into the archive. -->
@@ -650,6 +652,7 @@ Import-Package: !org.jspecify.annotations,*
       </activation>
       <properties>
         <maven.test.skip>false</maven.test.skip>
+        <excludedGroups/>
       </properties>
     </profile>
     <profile>
@@ -662,6 +665,7 @@ Import-Package: !org.jspecify.annotations,*
       <properties>
         <maven.test.skip>false</maven.test.skip>
         <test.compiler>-XX:+TieredCompilation</test.compiler>
+        <excludedGroups/>
       </properties>
     </profile>
     <!-- Warnings that the compiler of Java 17 does not have. -->

@@ -14,7 +14,6 @@
 
   <!-- Not installed in a framework: a plain jar that carries the distribution and needs JUnit alone. -->
   <properties>
-    <long.tests>%regex[.*(FaultsTest|StartTest).*]</long.tests>
     <quoin.home>${project.basedir}/../../distribution/target/quoin</quoin.home>
     <jetcd.version>0.8.7</jetcd.version>
   </properties>
@@ -70,15 +69,6 @@
         <artifactId>maven-javadoc-plugin</artifactId>
       </plugin>
       <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Faults and start times take minutes: with -Dfull. -->
-          <excludes>
-            <exclude>${long.tests}</exclude>
-          </excludes>
-        </configuration>
-      </plugin>
-      <plugin>
         <artifactId>maven-assembly-plugin</artifactId>
         <executions>
           <execution>
@@ -111,18 +101,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>full</id>
-      <activation>
-        <property>
-          <name>full</name>
-        </property>
-      </activation>
-      <properties>
-        <long.tests>none</long.tests>
-      </properties>
-    </profile>
-  </profiles>
 </project>

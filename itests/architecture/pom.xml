@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>itests.architecture</artifactId>
-  <description>The walls between bundles, as their manifests and classes show them</description>
+  <description>The boundaries between bundles, as their manifests and classes show them</description>
 
   <properties>
     <!-- -Drewrite rewrites the golden files. -->

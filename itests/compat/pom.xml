@@ -18,8 +18,6 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- -Dfull runs the larger counts. -->
     <full>no</full>
-    <!-- Scenarios that start many members each: with -Dfull, or by -Dtest=Name. -->
-    <long.tests>%regex[.*/(Rebuild|CorruptMember|RaisedVersion|PeerListeners|LeadershipTransfer|Learner|LostQuorum|Migration|RefilledLog|RemovedMember|StalledDisk|StoreTransfer|LeaseForwarding|ConnectionLimits|RequestWarnings|SocketReuse|ClientTls|RequestSize|SwapKill|Defragment|LostLog|RepairedLog|Image|ClusterMemory)Test.*]</long.tests>
     <jetcd.version>0.8.7</jetcd.version>
     <!-- The collector's pauses in the client count for a server's: with so much room for new objects there is one in some ten
          seconds instead of one in each, and none to make the heap larger. -->
@@ -171,10 +169,6 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <excludes>
-            <exclude>${long.tests}</exclude>
-            <exclude>**/*$*</exclude>
-          </excludes>
           <!-- A member lives for seconds here, in which its compiler and collector would cost more than they save. -->
           <environmentVariables>
             <QUOIN_JAVA_OPTS>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</QUOIN_JAVA_OPTS>
@@ -196,18 +190,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>full</id>
-      <activation>
-        <property>
-          <name>full</name>
-        </property>
-      </activation>
-      <properties>
-        <long.tests>none</long.tests>
-      </properties>
-    </profile>
-  </profiles>
 </project>

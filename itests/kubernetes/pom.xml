@@ -16,8 +16,6 @@
     <bnd.skip>true</bnd.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- Scenarios run with -Dfull. -->
-    <scenarios>**/*ScenarioTest.*</scenarios>
     <quoin.home>${project.basedir}/../../distribution/target/quoin</quoin.home>
     <!-- Where itests/compat/peers/build installs etcd's releases. -->
     <peers>${project.basedir}/../compat/target/peers</peers>
@@ -67,10 +65,6 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <excludes>
-            <exclude>${scenarios}</exclude>
-            <exclude>**/*$*</exclude>
-          </excludes>
           <argLine>-XX:TieredStopAtLevel=1 ${test.heap} -XX:+UseSerialGC -Dio.netty.jfr.enabled=false
             -Dsun.net.inetaddr.ttl=0 -Dsun.net.inetaddr.negative.ttl=0</argLine>
           <systemPropertyVariables>
@@ -99,9 +93,6 @@
           <name>full</name>
         </property>
       </activation>
-      <properties>
-        <scenarios>none</scenarios>
-      </properties>
       <build>
         <plugins>
           <plugin>

@@ -18,7 +18,6 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- -Dfull runs the larger counts. -->
     <full>no</full>
-    <long.tests>%regex[.*(LeaderPortsTest|RevertTest|ClusterUpdateTest|CollectionTest|PausesTest|NettyUpdateTest|/UpdateTest).*]</long.tests>
     <quoin.home>${project.basedir}/../../distribution/target/quoin</quoin.home>
   </properties>
 
@@ -136,10 +135,6 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Updates of every kind, in one member and in three, and what is left of many, take minutes: with -Dfull. -->
-          <excludes>
-            <exclude>${long.tests}</exclude>
-          </excludes>
           <!-- A member lives for seconds here, in which its compiler and collector would cost more than they save. -->
           <environmentVariables>
             <QUOIN_JAVA_OPTS>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</QUOIN_JAVA_OPTS>
@@ -161,18 +156,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>full</id>
-      <activation>
-        <property>
-          <name>full</name>
-        </property>
-      </activation>
-      <properties>
-        <long.tests>none</long.tests>
-      </properties>
-    </profile>
-  </profiles>
 </project>

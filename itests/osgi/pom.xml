@@ -13,9 +13,7 @@
   <description>The bundles of the features in a running framework: started in any order, stopped, started again</description>
 
   <properties>
-    <whole.containers>%regex[.*(CustomDistributionTest|LeakTest|KarafTest|GuideTest|ContainerTest).*]</whole.containers>
     <without.equinox>true</without.equinox>
-    <without.short.karaf>false</without.short.karaf>
     <quoin.home>${project.basedir}/../../distribution/target/quoin</quoin.home>
     <bnd.skip>true</bnd.skip>
     <maven.install.skip>true</maven.install.skip>
@@ -208,10 +206,6 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Whole containers take minutes: with -Dfull, or by -Dtest=KarafTest. -->
-          <excludes>
-            <exclude>${whole.containers}</exclude>
-          </excludes>
           <!-- As bin/etcd starts the JVM. -->
           <argLine>${container.jvm} --add-opens java.base/sun.nio.ch=ALL-UNNAMED</argLine>
           <systemPropertyVariables>
@@ -228,18 +222,6 @@
           </systemPropertyVariables>
         </configuration>
         <executions>
-          <!-- The first of KarafTest's steps; -Dfull runs them all. -->
-          <execution>
-            <id>karaf</id>
-            <phase>test</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <skip>${without.short.karaf}</skip>
-              <test>KarafTest#servesOnceTheArchiveIsDeployedWithoutANetwork</test>
-            </configuration>
-          </execution>
           <!-- With -Dfull, what every container has to do, in Equinox too; QuoinOptionTest always starts a member there. -->
           <execution>
             <id>equinox</id>
@@ -281,9 +263,7 @@
         </property>
       </activation>
       <properties>
-        <whole.containers>none</whole.containers>
         <without.equinox>false</without.equinox>
-        <without.short.karaf>true</without.short.karaf>
       </properties>
     </profile>
     <profile>
@@ -295,7 +275,6 @@
       </activation>
       <properties>
         <without.equinox>true</without.equinox>
-        <without.short.karaf>true</without.short.karaf>
       </properties>
     </profile>
     <!-- mvn -Dequinox verify: all tests in the other framework. -->

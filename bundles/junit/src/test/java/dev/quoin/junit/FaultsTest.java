@@ -8,9 +8,11 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What may befall a member. */
+@Tag("long")
 class FaultsTest {
     private static final long WAIT_NANOS = 60_000_000_000L;
     private static final long PAUSE_NANOS = 10_000_000;

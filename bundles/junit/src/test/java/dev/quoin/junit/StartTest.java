@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How members start, and how long that takes: printed, since a busy machine may be slow. */
+@Tag("long")
 class StartTest {
     private static final int ROUNDS = 3;
 

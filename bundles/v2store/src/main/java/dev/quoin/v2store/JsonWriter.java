@@ -1,5 +1,6 @@
 package dev.quoin.v2store;
 
+import dev.quoin.gocompat.json.GoJson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -8,8 +9,6 @@ import java.nio.charset.StandardCharsets;
 
 /** Writes JSON with the escapes that Go uses, so that the bytes are those which etcd would write. */
 final class JsonWriter {
-
-    private static final String HEX = "0123456789abcdef";
 
     /** Text is written in pieces of about this length, so that not even one value is held whole. */
     private static final int PIECE_CHARS = 16 << 10;
@@ -100,57 +99,19 @@ final class JsonWriter {
 
     private void quoted(String text) throws IOException {
         out.append('"');
-        int next = 0;
-        while (next < text.length()) {
-            int i = next;
-            char c = text.charAt(i);
-            if (out.length() >= PIECE_CHARS && !Character.isHighSurrogate(out.charAt(out.length() - 1))) {
+        int from = 0;
+        while (from < text.length()) {
+            if (out.length() >= PIECE_CHARS) {
                 flush();
             }
-            next = plainEnd(text, i);
-            if (next > i) {
-                out.append(text.substring(i, next));
-                continue;
+            int to = Math.min(text.length(), from + PIECE_CHARS / 8);
+            // A piece is encoded by itself, so it must not end within a surrogate pair.
+            if (to < text.length() && Character.isHighSurrogate(text.charAt(to - 1))) {
+                to--;
             }
-            next++;
-            switch (c) {
-                case '"', '\\' -> out.append('\\').append(c);
-                case '\n' -> out.append("\\n");
-                case '\r' -> out.append("\\r");
-                case '\t' -> out.append("\\t");
-                case '<', '>', '&', '\u2028', '\u2029' -> escape(c);
-                default -> {
-                    if (c < ' ') {
-                        escape(c);
-                    } else if (Character.isLowSurrogate(c)
-                            && (i == 0 || !Character.isHighSurrogate(text.charAt(i - 1)))) {
-                        // A byte that is not UTF-8.
-                        escape((char) 0xfffd);
-                    } else {
-                        out.append(c);
-                    }
-                }
-            }
+            GoJson.escape(out, text, from, to, true);
+            from = to;
         }
         out.append('"');
-    }
-
-    /** Where a run of characters ends that need no escape, or a piece of it. */
-    private static int plainEnd(String text, int from) {
-        int end = from + Math.min(text.length() - from, PIECE_CHARS / 4);
-        for (int i = from; i < end; i++) {
-            char c = text.charAt(i);
-            if (c < ' ' || c >= 0x2028 || c == '"' || c == '\\' || c == '<' || c == '>' || c == '&') {
-                return i;
-            }
-        }
-        return end;
-    }
-
-    private void escape(char c) {
-        out.append("\\u");
-        for (int shift = 12; shift >= 0; shift -= 4) {
-            out.append(HEX.charAt((c >>> shift) & 0xf));
-        }
     }
 }

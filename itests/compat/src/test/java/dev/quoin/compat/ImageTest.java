@@ -15,10 +15,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Builds the container image, unpacks it, and runs it as a container engine would: read-only, as its own user. */
+@Tag("long")
 final class ImageTest {
     private static final Path BUILD = Path.of("../../distribution/image/build").toAbsolutePath();
 

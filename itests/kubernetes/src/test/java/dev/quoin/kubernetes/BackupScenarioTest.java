@@ -19,12 +19,14 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Backups and restores of Quoin and etcd clusters, by the operator that the chart installs. */
+@Tag("long")
 final class BackupScenarioTest {
     @RegisterExtension
     static final Kubernetes KUBERNETES = new Kubernetes();

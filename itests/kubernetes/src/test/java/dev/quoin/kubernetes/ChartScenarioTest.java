@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What helm makes of the chart, and what promtool says of its queries. It needs no node. */
+@Tag("long")
 final class ChartScenarioTest {
     private static final ObjectMapper YAML = new YAMLMapper();
 

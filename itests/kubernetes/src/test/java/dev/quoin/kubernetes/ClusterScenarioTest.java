@@ -18,11 +18,13 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The life of a cluster under the distribution's Deployment and role, in a namespace that enforces "restricted". */
+@Tag("long")
 final class ClusterScenarioTest {
     @RegisterExtension
     static final Kubernetes KUBERNETES = new Kubernetes();

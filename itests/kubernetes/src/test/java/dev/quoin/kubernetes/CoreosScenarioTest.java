@@ -9,10 +9,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The steps and manifests of a user of coreos's operator: cluster-wide, with etcd 3.3, which has no learners. */
+@Tag("long")
 final class CoreosScenarioTest {
     @RegisterExtension
     static final Kubernetes KUBERNETES = new Kubernetes();

@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The chart, installed by the real helm, with a standby replica. */
+@Tag("long")
 final class HelmScenarioTest {
     @RegisterExtension
     static final Kubernetes KUBERNETES = new Kubernetes();

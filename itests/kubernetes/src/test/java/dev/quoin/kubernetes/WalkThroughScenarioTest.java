@@ -7,10 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The {@code sh} blocks of the manual's three pages, as they are, in one shell. */
+@Tag("long")
 final class WalkThroughScenarioTest {
     @RegisterExtension
     static final Kubernetes KUBERNETES = new Kubernetes();

@@ -7,8 +7,8 @@ import dev.quoin.raft.RaftCores;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -47,7 +47,7 @@ class MutationTest {
 
     @ParameterizedTest
     @EnumSource
-    @DisabledIfSystemProperty(named = "full", matches = "no", disabledReason = "searches for minutes: with -Dfull")
+    @Tag("long")
     void isCaughtSoon(Mutation mutation) throws Exception {
         Rafts mutated = MutatedRafts.with(mutation);
         List<Long> caught = new ArrayList<>();

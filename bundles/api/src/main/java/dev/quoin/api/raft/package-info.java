@@ -16,7 +16,7 @@
  * Ongaro, <em>Consensus: Bridging Theory and Practice</em>.
  */
 @Export
-@Version("1.0.0")
+@Version("1.0.1")
 @NullMarked
 package dev.quoin.api.raft;
 

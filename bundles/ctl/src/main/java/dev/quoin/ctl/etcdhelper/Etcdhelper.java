@@ -11,6 +11,7 @@ import dev.quoin.client.Keys;
 import dev.quoin.ctl.Clients;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.Commands;
+import dev.quoin.gocompat.json.GoJson;
 import dev.quoin.gocompat.pem.Certificates;
 import dev.quoin.kubernetes.Decoder;
 import dev.quoin.kubernetes.DecodingException;
@@ -202,6 +203,6 @@ public final class Etcdhelper implements Callable<Integer> {
 
     /** Go escapes these three, which only strings can contain. */
     private static String text(Gson gson, JsonObject json) {
-        return gson.toJson(json).replace("<", "\\u003c").replace(">", "\\u003e").replace("&", "\\u0026");
+        return GoJson.escapeHtml(gson.toJson(json));
     }
 }

@@ -1,12 +1,12 @@
 package dev.quoin.endpoint.tls;
 
 import dev.quoin.gocompat.pem.Certificates;
+import dev.quoin.gocompat.pem.Pem;
+import dev.quoin.gocompat.pem.PemBlock;
+import dev.quoin.gocompat.pem.PrivateKeys;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
@@ -16,49 +16,27 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
 
-/** The blocks of a PEM file (RFC 7468); text around them is ignored. */
+/** A PEM file of a listener, with etcd's error messages. */
 final class PemFile {
-    /** No certificate bundle comes near it; what is larger is not ours to read. */
-    private static final long BYTES_MAX = 16 << 20;
-
-    private static final Pattern BLOCK =
-            Pattern.compile("-----BEGIN ([A-Z0-9 ]++)-----([A-Za-z0-9+/=\\s]++)-----END \\1-----");
-
-    @SuppressWarnings("ArrayRecordComponent") // a block is read once and never compared
-    private record Block(String label, byte[] content) {}
 
     private final Path path;
     private final byte[] raw;
-    private final List<Block> blocks = new ArrayList<>();
+    private final List<PemBlock> blocks;
 
     private PemFile(Path path, byte[] raw) {
         this.path = path;
         this.raw = raw;
+        this.blocks = PemBlock.all(raw);
     }
 
     static PemFile read(Path path) throws TlsFilesException {
         try {
-            if (Files.size(path) > BYTES_MAX) {
-                throw new TlsFilesException(path + " is larger than " + BYTES_MAX + " bytes");
-            }
-            PemFile file = new PemFile(path, Files.readAllBytes(path));
-            Matcher matcher = BLOCK.matcher(new String(file.raw, StandardCharsets.ISO_8859_1));
-            while (matcher.find()) {
-                file.blocks.add(
-                        new Block(matcher.group(1), Base64.getMimeDecoder().decode(matcher.group(2))));
-            }
-            return file;
-        } catch (NoSuchFileException e) {
-            throw new TlsFilesException("open " + path + ": no such file or directory");
-        } catch (AccessDeniedException e) {
-            throw new TlsFilesException("open " + path + ": permission denied");
-        } catch (IOException | IllegalArgumentException e) {
-            throw new TlsFilesException("cannot read " + path, e);
+            return new PemFile(path, Pem.read(path));
+        } catch (IOException e) {
+            throw new TlsFilesException(String.valueOf(e.getMessage()));
         }
     }
 
@@ -66,12 +44,12 @@ final class PemFile {
     List<X509Certificate> certificates() throws TlsFilesException {
         List<X509Certificate> certificates = new ArrayList<>();
         try {
-            for (Block block : blocks) {
-                if (block.label.equals("CERTIFICATE") || block.label.equals("X509 CERTIFICATE")) {
-                    certificates.add(Certificates.parse(block.content));
+            for (PemBlock block : blocks) {
+                if (block.isCertificate()) {
+                    certificates.add(Certificates.parse(block.der()));
                 }
             }
-        } catch (CertificateException e) {
+        } catch (CertificateException | IllegalArgumentException e) {
             throw new TlsFilesException("x509: malformed certificate in " + path, e);
         }
         return certificates;
@@ -79,17 +57,13 @@ final class PemFile {
 
     /** The first private key. */
     PrivateKey privateKey() throws TlsFilesException {
-        byte[] curve = new byte[0];
-        for (Block block : blocks) {
-            if (block.label.equals("EC PARAMETERS")) {
-                curve = block.content;
-            } else if (block.label.endsWith("PRIVATE KEY") && !block.label.startsWith("ENCRYPTED")) {
-                try {
-                    return PrivateKeys.read(block.content, curve);
-                } catch (GeneralSecurityException | IllegalArgumentException e) {
-                    throw new TlsFilesException("tls: failed to parse private key in " + path, e);
-                }
+        try {
+            Optional<PrivateKey> key = PrivateKeys.first(blocks);
+            if (key.isPresent()) {
+                return key.get();
             }
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            throw new TlsFilesException("tls: failed to parse private key in " + path, e);
         }
         if (new String(raw, StandardCharsets.ISO_8859_1).contains("ENCRYPTED")) {
             throw new TlsFilesException("tls: failed to parse private key in " + path
@@ -100,10 +74,10 @@ final class PemFile {
 
     /** The revocation list, PEM or bare DER. */
     X509CRL revocationList() throws TlsFilesException {
-        byte[] content = blocks.isEmpty() ? raw : blocks.get(0).content;
         try {
+            byte[] content = blocks.isEmpty() ? raw : blocks.get(0).der();
             return (X509CRL) CertificateFactory.getInstance("X.509").generateCRL(new ByteArrayInputStream(content));
-        } catch (CRLException | CertificateException e) {
+        } catch (CRLException | CertificateException | IllegalArgumentException e) {
             throw new TlsFilesException("x509: malformed revocation list in " + path, e);
         }
     }

@@ -1,5 +1,6 @@
 package dev.quoin.endpoint.tls;
 
+import dev.quoin.gocompat.asn1.Der;
 import dev.quoin.gocompat.x509.CertificateNames;
 import java.io.IOException;
 import java.math.BigInteger;

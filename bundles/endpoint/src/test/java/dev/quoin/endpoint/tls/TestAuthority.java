@@ -2,6 +2,7 @@ package dev.quoin.endpoint.tls;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.quoin.gocompat.asn1.Der;
 import dev.quoin.gocompat.x509.CertificateNames;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,5 +1,6 @@
 package dev.quoin.etcdctl.cli;
 
+import dev.quoin.gocompat.json.GoJson;
 import java.math.BigDecimal;
 import java.util.HexFormat;
 import java.util.List;
@@ -121,20 +122,6 @@ public final class GoText {
         if (value instanceof List<?> list) {
             return list.stream().map(GoText::json).collect(Collectors.joining(",", "[", "]"));
         }
-        if (!(value instanceof String text)) {
-            return String.valueOf(value);
-        }
-        StringBuilder out = new StringBuilder("\"");
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if ("\n\r\t\\\"".indexOf(c) >= 0) {
-                out.append('\\').append(LETTERS.charAt(CONTROLS.indexOf(c)));
-            } else if (c < ' ' || "<>&\u2028\u2029".indexOf(c) >= 0) {
-                out.append("\\u").append(HexFormat.of().toHexDigits(c));
-            } else {
-                out.append(c);
-            }
-        }
-        return out.append('"').toString();
+        return value instanceof String text ? GoJson.quote(text) : String.valueOf(value);
     }
 }

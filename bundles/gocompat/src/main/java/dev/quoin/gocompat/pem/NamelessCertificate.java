@@ -1,5 +1,7 @@
 package dev.quoin.gocompat.pem;
 
+import dev.quoin.gocompat.asn1.Der;
+import dev.quoin.gocompat.asn1.DerValue;
 import java.math.BigInteger;
 import java.security.InvalidKeyException;
 import java.security.NoSuchAlgorithmException;
@@ -24,7 +26,7 @@ import javax.security.auth.x500.X500Principal;
  */
 @SuppressWarnings("serial") // a Certificate is serialized as its encoding
 final class NamelessCertificate extends X509Certificate {
-    private static final Der PLACEHOLDER = Der.of(new X500Principal("CN=none").getEncoded());
+    private static final DerValue PLACEHOLDER = DerValue.of(new X500Principal("CN=none").getEncoded());
 
     private final byte[] encoded;
     private final byte[] signed;
@@ -33,9 +35,9 @@ final class NamelessCertificate extends X509Certificate {
     private final X509Certificate named;
 
     NamelessCertificate(byte[] der) throws CertificateException {
-        Der whole = Der.of(der);
-        List<Der> parts = whole.elements();
-        List<Der> fields = parts.get(0).elements();
+        DerValue whole = DerValue.of(der);
+        List<DerValue> parts = whole.elements();
+        List<DerValue> fields = parts.get(0).elements();
         encoded = whole.encoded();
         signed = parts.get(0).encoded();
         // version (optional), serialNumber, signature, issuer, validity, subject
@@ -45,8 +47,8 @@ final class NamelessCertificate extends X509Certificate {
         if (!issuer.getName().isEmpty() && !subject.getName().isEmpty()) {
             throw new CertificateException("the certificate has both names");
         }
-        parts.set(0, Der.sequence(fields));
-        named = Certificates.parseStrictly(Der.sequence(parts).encoded());
+        parts.set(0, DerValue.sequence(fields));
+        named = Certificates.parseStrictly(DerValue.sequence(parts).encoded());
     }
 
     @Override

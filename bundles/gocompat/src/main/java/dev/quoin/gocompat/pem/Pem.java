@@ -1,7 +1,5 @@
 package dev.quoin.gocompat.pem;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
@@ -9,26 +7,15 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.security.spec.InvalidKeySpecException;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
-import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
-/** Reads certificates and private keys from PEM files. The JDK reads only PKCS #8 keys, so the other forms are wrapped. */
+/** Reads certificates and private keys from PEM files.  */
 public final class Pem {
     private static final int BYTES_MAX = 16 << 20;
-    private static final Pattern BLOCK =
-            Pattern.compile("-----BEGIN ([A-Z0-9 ]++)-----([A-Za-z0-9+/=\\s]++)-----END \\1-----");
-    private static final Der RSA_ALGORITHM = hex("300d06092a864886f70d0101010500");
-    private static final Der EC_KEY = hex("06072a8648ce3d0201");
 
     private Pem() {}
 
@@ -48,10 +35,10 @@ public final class Pem {
 
     private static List<X509Certificate> certificates(Path file, boolean strict) throws IOException {
         List<X509Certificate> certificates = new ArrayList<>();
-        for (Matcher block = blocks(file); block.find(); ) {
+        for (PemBlock block : PemBlock.all(read(file))) {
             try {
-                if (block.group(1).matches("(X509 )?CERTIFICATE")) {
-                    certificates.add(Certificates.parse(der(block)));
+                if (block.isCertificate()) {
+                    certificates.add(Certificates.parse(block.der()));
                 }
             } catch (CertificateException | IllegalArgumentException e) {
                 if (strict) {
@@ -64,49 +51,16 @@ public final class Pem {
 
     /** The first key, in the form of PKCS #8, PKCS #1 or SEC 1. As in Go, the content tells which, and not the label. */
     public static PrivateKey privateKey(Path file) throws IOException {
-        Matcher block = blocks(file);
         try {
-            while (block.find()) {
-                if (block.group(1).endsWith("PRIVATE KEY") && !block.group(1).startsWith("ENCRYPTED")) {
-                    return decode(pkcs8(Der.of(der(block))));
-                }
-            }
-        } catch (GeneralSecurityException | RuntimeException e) {
+            return PrivateKeys.first(PemBlock.all(read(file)))
+                    .orElseThrow(() -> new IOException("no unencrypted PEM private key in " + file));
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new IOException("invalid private key in " + file, e);
         }
-        throw new IOException("no unencrypted PEM private key in " + file);
     }
 
-    private static Der pkcs8(Der key) throws InvalidKeySpecException {
-        List<Der> fields = key.elements();
-        int second = fields.size() < 2 ? 0 : fields.get(1).tag();
-        if (second == Der.SEQUENCE) {
-            return key;
-        }
-        Der algorithm = RSA_ALGORITHM;
-        if (second != Der.INTEGER) {
-            Der curve = fields.stream()
-                    .filter(field -> field.tag() == Der.FIELD_0)
-                    .findFirst()
-                    .orElseThrow(() -> new InvalidKeySpecException("neither PKCS #8, PKCS #1 nor SEC 1"));
-            algorithm = Der.sequence(List.of(EC_KEY, Der.of(curve.content())));
-        }
-        return Der.sequence(List.of(hex("020100"), algorithm, new Der(Der.OCTET_STRING, key.encoded())));
-    }
-
-    private static PrivateKey decode(Der pkcs8) throws GeneralSecurityException {
-        InvalidKeySpecException failure = new InvalidKeySpecException("not an EC, RSA or EdDSA key");
-        for (String algorithm : List.of("EC", "RSA", "EdDSA")) {
-            try {
-                return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8.encoded()));
-            } catch (InvalidKeySpecException e) {
-                failure.addSuppressed(e);
-            }
-        }
-        throw failure;
-    }
-
-    private static Matcher blocks(Path file) throws IOException {
+    /** A file's bytes, or an error in Go's words. */
+    public static byte[] read(Path file) throws IOException {
         byte[] text;
         try (InputStream in = Files.newInputStream(file)) {
             text = in.readNBytes(BYTES_MAX + 1);
@@ -120,14 +74,6 @@ public final class Pem {
         if (text.length > BYTES_MAX) {
             throw new IOException(file + " is larger than " + BYTES_MAX + " bytes");
         }
-        return BLOCK.matcher(new String(text, ISO_8859_1));
-    }
-
-    private static byte[] der(Matcher block) {
-        return Base64.getMimeDecoder().decode(block.group(2));
-    }
-
-    private static Der hex(String digits) {
-        return Der.of(HexFormat.of().parseHex(digits));
+        return text;
     }
 }

@@ -1,5 +1,6 @@
 package dev.quoin.gocompat.x509;
 
+import dev.quoin.gocompat.asn1.DerValue;
 import io.netty.util.NetUtil;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;

@@ -1,5 +1,6 @@
 package dev.quoin.gocompat.x509;
 
+import dev.quoin.gocompat.asn1.DerValue;
 import java.net.URI;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;

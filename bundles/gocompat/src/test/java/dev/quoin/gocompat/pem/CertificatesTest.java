@@ -3,6 +3,7 @@ package dev.quoin.gocompat.pem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.gocompat.asn1.DerValue;
 import java.io.ByteArrayInputStream;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -53,7 +54,7 @@ class CertificatesTest {
     private static byte[] withoutSubject(KeyPair key) throws Exception {
         var signer = new JcaContentSignerBuilder("SHA256withECDSA").build(key.getPrivate());
         Date now = Date.from(Instant.now());
-        List<Der> parts = Der.of(new JcaX509v3CertificateBuilder(
+        List<DerValue> parts = DerValue.of(new JcaX509v3CertificateBuilder(
                                 new X500Name("CN=ca"), BigInteger.ONE, now, now, new X500Name("CN=x"), key.getPublic())
                         .addExtension(
                                 Extension.subjectAlternativeName,
@@ -62,15 +63,15 @@ class CertificatesTest {
                         .build(signer)
                         .getEncoded())
                 .elements();
-        List<Der> fields = parts.get(0).elements();
-        fields.set(5, Der.sequence(List.of()));
-        parts.set(0, Der.sequence(fields));
+        List<DerValue> fields = parts.get(0).elements();
+        fields.set(5, DerValue.sequence(List.of()));
+        parts.set(0, DerValue.sequence(fields));
         signer.getOutputStream().write(parts.get(0).encoded());
         byte[] signature = signer.getSignature();
         byte[] bits = new byte[signature.length + 1];
         System.arraycopy(signature, 0, bits, 1, signature.length);
-        parts.set(2, new Der(0x03, bits));
-        return Der.sequence(parts).encoded();
+        parts.set(2, new DerValue(0x03, bits));
+        return DerValue.sequence(parts).encoded();
     }
 
     @Test

@@ -9,6 +9,7 @@ import com.google.gson.Strictness;
 import com.google.gson.annotations.SerializedName;
 import com.google.gson.stream.JsonWriter;
 import dev.quoin.api.raft.ConfState;
+import dev.quoin.gocompat.json.GoJson;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.math.BigInteger;
@@ -189,8 +190,7 @@ public final class MembershipJson {
         } catch (IOException e) {
             throw new IllegalStateException("a string writer does not fail", e);
         }
-        // Go escapes these three, and only strings can contain them. Gson's HTML mode would also escape = and '.
-        return text.toString().replace("<", "\\u003c").replace(">", "\\u003e").replace("&", "\\u0026");
+        return GoJson.escapeHtml(text.toString());
     }
 
     private static void writeMember(JsonWriter json, ClusterMember member) throws IOException {

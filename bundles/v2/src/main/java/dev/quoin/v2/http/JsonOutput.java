@@ -1,5 +1,6 @@
 package dev.quoin.v2.http;
 
+import dev.quoin.gocompat.json.GoJson;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -7,7 +8,6 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.ChronoField;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +21,6 @@ public final class JsonOutput {
             .appendLiteral('Z')
             .toFormatter(Locale.ROOT)
             .withZone(ZoneOffset.UTC);
-
-    private static final char LINE_SEPARATOR = 0x2028;
-    private static final char PARAGRAPH_SEPARATOR = 0x2029;
-    private static final char REPLACEMENT = 0xfffd;
 
     private final StringBuilder out = new StringBuilder(256);
     private boolean afterValue;
@@ -86,16 +82,8 @@ public final class JsonOutput {
 
     public JsonOutput text(String value) {
         separate();
+        GoJson.escape(out.append('"'), value, 0, value.length(), true);
         out.append('"');
-        int plain = 0;
-        for (int i = 0; i < value.length(); i++) {
-            if (escapes(value, i)) {
-                out.append(value, plain, i);
-                escape(value.charAt(i));
-                plain = i + 1;
-            }
-        }
-        (plain == 0 ? out.append(value) : out.append(value, plain, value.length())).append('"');
         afterValue = true;
         return this;
     }
@@ -121,27 +109,6 @@ public final class JsonOutput {
     private void separate() {
         if (afterValue) {
             out.append(',');
-        }
-    }
-
-    /** An unpaired low surrogate stands for a byte that is not UTF-8. */
-    private static boolean escapes(String value, int at) {
-        char c = value.charAt(at);
-        if (c < 0x80) {
-            return c < ' ' || c == '"' || c == '\\' || c == '<' || c == '>' || c == '&';
-        }
-        return c == LINE_SEPARATOR
-                || c == PARAGRAPH_SEPARATOR
-                || (Character.isLowSurrogate(c) && (at == 0 || !Character.isHighSurrogate(value.charAt(at - 1))));
-    }
-
-    private void escape(char c) {
-        switch (c) {
-            case '"', '\\' -> out.append('\\').append(c);
-            case '\n' -> out.append("\\n");
-            case '\r' -> out.append("\\r");
-            case '\t' -> out.append("\\t");
-            default -> out.append("\\u").append(HexFormat.of().toHexDigits(Character.isSurrogate(c) ? REPLACEMENT : c));
         }
     }
 }

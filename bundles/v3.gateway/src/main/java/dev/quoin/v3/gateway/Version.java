@@ -1,6 +1,6 @@
 package dev.quoin.v3.gateway;
 
-import static dev.quoin.v3.gateway.json.MessagePrinter.quote;
+import static dev.quoin.gocompat.json.GoJson.quote;
 
 import dev.quoin.v3.gateway.json.Dialect;
 import io.grpc.Status;

@@ -18,10 +18,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -311,7 +311,7 @@ class EtcdctlTest {
 
     @Test
     @Order(Integer.MAX_VALUE)
-    @DisabledIfSystemProperty(named = "full", matches = "no", disabledReason = "takes two minutes: with -Dfull")
+    @Tag("long")
     void goesThroughTheCheckOfThroughput() throws IOException {
         check("perf");
     }

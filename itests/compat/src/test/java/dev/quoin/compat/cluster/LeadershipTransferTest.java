@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A leader that is stopped with SIGTERM makes another member the leader, and does not leave the others to find out. */
+@Tag("long")
 class LeadershipTransferTest {
 
     /** What etcd's Raft says when it is told to campaign at once. */

@@ -11,11 +11,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A learner is refused what etcd refuses it, until it has caught up and votes. */
+@Tag("long")
 class LearnerTest {
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)

@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A lease lives with the leader; whoever is asked about it asks the leader, of whichever kind the two are. */
+@Tag("long")
 class LeaseForwardingTest {
 
     private static final Pattern ID = Pattern.compile("lease ([0-9a-f]+) granted");

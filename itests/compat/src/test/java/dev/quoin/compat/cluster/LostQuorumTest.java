@@ -25,11 +25,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the last member of three says, that it serves again with the others, and that it can be made a cluster of its own. */
+@Tag("long")
 class LostQuorumTest {
 
     private static final ByteString KEY = ByteString.copyFromUtf8("key");

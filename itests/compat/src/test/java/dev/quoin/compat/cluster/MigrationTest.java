@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * watchers see every revision once and in order, all members hold the same after every step, and there are no more elections
  * and refused calls than when etcd members replace one another in the same way.
  */
+@Tag("long")
 class MigrationTest {
 
     /** More entries than there are before the first member joins: with its first snapshot etcd cuts the log's first entry. */

@@ -15,10 +15,12 @@ import java.util.stream.Stream;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members of both kinds find one another whatever the flags say of how they listen to one another, and strangers do not. */
+@Tag("long")
 class PeerListenersTest {
 
     private static final List<Kind> KINDS = List.of(Kind.QUOIN, Kind.ETCD);

@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The last section of {@code distribution/docs/migrating-from-etcd.md}: the step after which etcd 3.4 is kept out. */
+@Tag("long")
 class RaisedVersionTest {
 
     private static final String RAISED = "--compatibility-level=3.5";

@@ -12,11 +12,13 @@ import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member whose disk damaged entries that it had acknowledged, and that its backend does not hold. */
+@Tag("long")
 class RefilledLogTest {
 
     private static final int KEYS = 30;

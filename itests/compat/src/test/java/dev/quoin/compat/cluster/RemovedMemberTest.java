@@ -7,11 +7,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How the process of a member ends that the cluster has removed, beside etcd's own in the same cluster. */
+@Tag("long")
 class RemovedMemberTest {
 
     /** etcd's last words before it lets go of what it has open. */

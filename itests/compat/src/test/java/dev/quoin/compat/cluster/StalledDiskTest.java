@@ -9,11 +9,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A leader whose disk takes longer for a sync than an election; strace holds the calls of the real process. */
+@Tag("long")
 class StalledDiskTest {
 
     private static final int SYNC_MICROS = 3_000_000;

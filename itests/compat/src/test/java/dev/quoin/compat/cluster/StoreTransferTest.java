@@ -10,11 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the log has left behind gets the leader's store as it lies on disk, or a bbolt file where it is another kind. */
+@Tag("long")
 class StoreTransferTest {
 
     private static final Pattern FORM = Pattern.compile("\"form\":\"([^\"]+)\"");

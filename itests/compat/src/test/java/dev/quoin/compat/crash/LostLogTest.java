@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a member does whose log does not hold all that there was: not yet, or no longer. */
+@Tag("long")
 class LostLogTest {
 
     private static final int VALUE_BYTES = 1 << 20;

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What one of the two has written is what the other goes on from. */
@@ -52,7 +52,7 @@ class FilesTest {
     }
 
     @Test
-    @EnabledIf("dev.quoin.compat.Seeds#full")
+    @Tag("long")
     void takesOverTheDirectoryOfAnEtcd() throws IOException {
         State before = writeWith(Server.Kind.ETCD);
         copyTree(written, taken);
@@ -73,7 +73,7 @@ class FilesTest {
     }
 
     @Test
-    @EnabledIf("dev.quoin.compat.Seeds#full")
+    @Tag("long")
     void startsOnARestoredSnapshotOfAnEtcd() throws IOException {
         State before = restoreSnapshotOf(Server.Kind.ETCD);
         assertThat(goOnWith(Server.Kind.QUOIN)).isEqualTo(before);

@@ -22,15 +22,15 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A real kube-apiserver stores in Quoin, and {@code etcdhelper dump} is compared with {@code kubectl get}. The environment
  * variables {@code KUBE_APISERVER} and {@code KUBECTL} name the programs if they are not on the path.
  */
-@EnabledIf("dev.quoin.compat.Seeds#full")
+@Tag("long")
 class KubernetesTest {
     private static final String OBJECTS = """
             apiVersion: apps/v1

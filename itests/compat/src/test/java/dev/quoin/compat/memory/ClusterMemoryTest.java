@@ -19,10 +19,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A leader also holds what its followers' clients write, and a snapshot of a large state takes long. */
+@Tag("long")
 class ClusterMemoryTest {
     private static final int MEMBERS = 3;
     private static final int ROUNDS = 12;

@@ -19,12 +19,14 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** {@code --max-request-bytes}, and what an engine takes. */
+@Tag("long")
 class RequestSizeTest {
 
     private static final ByteString KEY = ByteString.copyFromUtf8("k");

@@ -6,12 +6,14 @@ import dev.quoin.compat.Server;
 import dev.quoin.compat.Server.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What is logged of requests that fail or take long. */
+@Tag("long")
 class RequestWarningsTest {
 
     @TempDir

@@ -12,10 +12,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Flags of etcd 3.5. */
+@Tag("long")
 class SocketReuseTest {
 
     private static final String LEVEL = "--compatibility-level=3.5";

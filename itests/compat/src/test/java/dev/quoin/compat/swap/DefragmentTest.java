@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A compacted store is defragmented under load: its space is freed and no request fails. With {@code -Dfull} it holds 1 GB,
  * and the copy time and the longest write are printed beside etcd's; {@code -DcopyRate=BYTES} tries another rate limit.
  */
+@Tag("long")
 class DefragmentTest {
 
     private static final int KEYS = 10_000;

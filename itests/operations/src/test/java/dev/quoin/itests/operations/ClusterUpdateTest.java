@@ -7,10 +7,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three members under load, updated one after the other. */
+@Tag("long")
 final class ClusterUpdateTest {
     private static final String VERSION = "9.0.0";
 

@@ -6,10 +6,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Many updates leave neither classes nor threads behind. */
+@Tag("long")
 final class CollectionTest {
     private static final int UPDATES = Extent.of(5, 50);
     /** What the last update's predecessor may still hold: a cache or two of the JDK's that the next use replaces. */

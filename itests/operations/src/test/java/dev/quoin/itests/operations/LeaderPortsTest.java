@@ -7,10 +7,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three members under load, of which the leader is updated: its ports close for a moment, or it begins again behind them. */
+@Tag("long")
 final class LeaderPortsTest {
     private static final int ROUNDS = Extent.of(1, 20);
 

@@ -6,10 +6,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The library under every connection is updated under load: drained, refreshed and opened again in the same process. */
+@Tag("long")
 final class NettyUpdateTest {
     private static final String VERSION = "9.0.0";
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The leader of three members is updated under load, bundle by bundle, and no client with the ordinary retry sees an error.
  * How long that took and for how long nobody could write is in {@code target/pauses.md}.
  */
+@Tag("long")
 final class PausesTest {
     private static final String VERSION = "9.0.0";
 

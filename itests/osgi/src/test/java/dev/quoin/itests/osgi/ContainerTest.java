@@ -6,10 +6,12 @@ import dev.quoin.env.fixture.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What somebody else's container has to do with our bundles; run in Felix and in Equinox. */
+@Tag("long")
 final class ContainerTest {
     private static final Path LOG = Path.of(System.getProperty("dev.quoin.log.outputs"));
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Distributions of one's own: by the command of an unpacked one, and by a project of somebody's. */
 @Tag("felix")
+@Tag("long")
 final class CustomDistributionTest {
     private static final int LINES_MAX = 30;
 

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The page that tells how to write a part, followed to the letter in an empty folder. */
 @Tag("felix")
+@Tag("long")
 final class GuideTest {
     private static final String MARK = "= = = step";
 

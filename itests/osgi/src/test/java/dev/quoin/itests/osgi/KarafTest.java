@@ -67,6 +67,7 @@ final class KarafTest {
 
     @Test
     @Order(2)
+    @Tag("long")
     void hasTheCommandsInItsOwnShell() throws Exception {
         assertThat(karaf.shell("quoin:status")).containsPattern("state +serving");
         assertThat(karaf.shell("quoin:bundle --help")).contains("Usage: quoin bundle", "install");
@@ -80,6 +81,7 @@ final class KarafTest {
 
     @Test
     @Order(3)
+    @Tag("long")
     void swapsPartsWhileItServes() throws Exception {
         long term = client.term();
         assertThat(karaf.shell("quoin:backend switch mvstore")).contains("mvstore");
@@ -92,6 +94,7 @@ final class KarafTest {
 
     @Test
     @Order(4)
+    @Tag("long")
     void takesUpItsFilesWithoutStartingTheMemberAgain() throws Exception {
         LiveSettings.Place etc = new LiveSettings.Place() {
             @Override
@@ -123,6 +126,7 @@ final class KarafTest {
 
     @Test
     @Order(5)
+    @Tag("long")
     void isThereAgainAfterItWasUninstalledAndInstalled() throws Exception {
         karaf.shell("feature:uninstall quoin");
         // Not one of the keys that are compared: the first may still be put.
@@ -136,6 +140,7 @@ final class KarafTest {
 
     @Test
     @Order(6)
+    @Tag("long")
     void keepsItsDataAndItsLastGoodSettingsWhenKarafIsStartedAgain() throws Exception {
         String named = "max-wal: unknown key; did you mean max-wals?";
         karaf.configure(MemberSettings.MEMBER, Map.of("max-wal", "3", "quota-backend-bytes", "1"));
@@ -156,6 +161,7 @@ final class KarafTest {
 
     @Test
     @Order(7)
+    @Tag("long")
     void namesTheEngineThatWasUninstalledWhileInUse() throws Exception {
         karaf.shell("feature:install quoin-api-v3 quoin-storage-xodus quoin-commands; feature:uninstall quoin");
         String[] named = {"storage engine mvstore is not installed", "feature:install quoin-storage-mvstore"};
@@ -174,6 +180,7 @@ final class KarafTest {
     /** By the steps of the warning: first to where clean would delete it, then back. */
     @Test
     @Order(8)
+    @Tag("long")
     void warnsOfAStoreInDataUntilItIsMoved() throws Exception {
         move("quoin-data", "data/quoin");
         assertThat(karaf.shell("quoin:status")).contains("is deleted by 'bin/karaf clean'");
@@ -200,6 +207,7 @@ final class KarafTest {
 
     @Test
     @Order(20)
+    @Tag("long")
     void runsTheGrpcProxyAndTheGatewayWithoutAMember(@TempDir Path directory) throws Exception {
         EtcdProcess.assumeInstalled();
         karaf.shell("feature:uninstall quoin-api-v3 quoin-storage-xodus quoin-storage-mvstore quoin-commands");

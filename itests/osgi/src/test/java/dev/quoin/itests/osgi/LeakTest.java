@@ -7,10 +7,12 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is stopped or replaced leaves no thread and no class behind. */
+@Tag("long")
 final class LeakTest {
     /** In the order in which their services depend on each other. */
     private static final List<String> REPLACED =

@@ -4,13 +4,13 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import dev.quoin.gocompat.json.GoJson;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -41,28 +41,6 @@ public final class MessagePrinter {
         this.suffix = suffix;
         text.append(prefix);
         object(message);
-    }
-
-    /** A JSON string, with the characters that matter in HTML escaped as Go does. */
-    public static String quote(String value) {
-        return quote(value, true);
-    }
-
-    /** A JSON string. Go's {@code protojson} does not escape for HTML. */
-    public static String quote(String value, boolean escapeHtml) {
-        StringBuilder quoted = new StringBuilder(value.length() + 2).append('"');
-        for (int i = 0; i < value.length(); i++) {
-            char c = value.charAt(i);
-            int escape = "\"\\\n\r\t".indexOf(c);
-            if (escape >= 0) {
-                quoted.append('\\').append("\"\\nrt".charAt(escape));
-            } else if (c < ' ' || (escapeHtml && "<>&".indexOf(c) >= 0) || c == 0x2028 || c == 0x2029) {
-                quoted.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
-            } else {
-                quoted.append(c);
-            }
-        }
-        return quoted.append('"').toString();
     }
 
     /** Whether {@link #next} has returned the last piece. */
@@ -118,7 +96,7 @@ public final class MessagePrinter {
     private void value(FieldDescriptor field, Object value) {
         switch (field.getType()) {
             case MESSAGE -> object((Message) value);
-            case STRING -> text.append(quote((String) value));
+            case STRING -> text.append(GoJson.quote((String) value));
             case BYTES -> quoted(Base64.getEncoder().encodeToString(((ByteString) value).toByteArray()));
             case INT64 -> quoted(value.toString());
             case UINT64 -> quoted(Long.toUnsignedString((Long) value));

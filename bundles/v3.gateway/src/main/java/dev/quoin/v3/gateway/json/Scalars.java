@@ -5,6 +5,7 @@ import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.quoin.gocompat.json.GoJson;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -109,7 +110,7 @@ final class Scalars {
         throw new JsonException(
                 dialect == Dialect.GOGO
                         ? "unknown value " + tokens.raw() + " for enum " + goName
-                        : "unknown value " + MessagePrinter.quote(tokens.raw()) + " for enum " + type.getFullName());
+                        : "unknown value " + GoJson.quote(tokens.raw()) + " for enum " + type.getFullName());
     }
 
     private ByteString bytes(FieldDescriptor field) throws JsonException {

@@ -1,27 +1,45 @@
-package dev.quoin.endpoint.tls;
+package dev.quoin.gocompat.pem;
 
-import dev.quoin.gocompat.x509.DerValue;
+import dev.quoin.gocompat.asn1.Der;
+import dev.quoin.gocompat.asn1.DerValue;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.List;
+import java.util.Optional;
 
 /** The three encodings of private keys that OpenSSL and Go write; the JDK reads only PKCS #8, so the others are wrapped. */
-final class PrivateKeys {
+public final class PrivateKeys {
     private static final String EC = "1.2.840.10045.2.1";
     private static final String RSA = "1.2.840.113549.1.1.1";
-    private static final int CURVE_TAG = 0xa0;
 
     private PrivateKeys() {}
+
+    /**
+     * The first unencrypted key of a file.
+     *
+     * @throws IllegalArgumentException if its base64 or its ASN.1 is malformed
+     */
+    public static Optional<PrivateKey> first(List<PemBlock> blocks) throws GeneralSecurityException {
+        byte[] curve = new byte[0];
+        for (PemBlock block : blocks) {
+            if (block.label().equals("EC PARAMETERS")) {
+                curve = block.der();
+            } else if (block.label().endsWith("PRIVATE KEY") && !block.isEncrypted()) {
+                return Optional.of(read(block.der(), curve));
+            }
+        }
+        return Optional.empty();
+    }
 
     /**
      * Reads a key by its structure, whatever the label of its block says, as Go does.
      *
      * @param curve the encoded identifier from a block of its own, used where an EC key does not name its curve
      */
-    static PrivateKey read(byte[] key, byte[] curve) throws GeneralSecurityException {
+    private static PrivateKey read(byte[] key, byte[] curve) throws GeneralSecurityException {
         List<DerValue> fields = DerValue.of(key).elements();
         return switch (fields.size() < 2 ? 0 : fields.get(1).tag()) {
             case Der.SEQUENCE -> fromPkcs8(key);
@@ -51,7 +69,7 @@ final class PrivateKeys {
     /** ECPrivateKey ::= SEQUENCE { version, privateKey, parameters [0] OPTIONAL, publicKey [1] OPTIONAL }. */
     private static byte[] curveOf(List<DerValue> fields, byte[] otherwise) {
         return fields.stream()
-                .filter(field -> field.tag() == CURVE_TAG)
+                .filter(field -> field.tag() == Der.FIELD_0)
                 .map(DerValue::content)
                 .findFirst()
                 .orElse(otherwise);

@@ -1,4 +1,4 @@
-package dev.quoin.gocompat.x509;
+package dev.quoin.gocompat.asn1;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -9,7 +9,7 @@ import java.util.List;
 /** A value that was read in the distinguished encoding of ASN.1. Malformed bytes give {@link IllegalArgumentException}. */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record DerValue(int tag, byte[] content) {
-    private static final int UTF8_STRING = 0x0c;
+
     private static final int BMP_STRING = 0x1e;
 
     /** The first value in these bytes. */
@@ -32,12 +32,20 @@ public record DerValue(int tag, byte[] content) {
         return elements;
     }
 
+    public static DerValue sequence(List<DerValue> elements) {
+        return of(Der.sequence(elements.stream().map(DerValue::encoded).toArray(byte[][]::new)));
+    }
+
+    public byte[] encoded() {
+        return Der.value(tag, content);
+    }
+
     /** The content as one of the string types. */
     public String text() {
         return new String(
                 content,
                 switch (tag) {
-                    case UTF8_STRING -> StandardCharsets.UTF_8;
+                    case Der.UTF8_STRING -> StandardCharsets.UTF_8;
                     case BMP_STRING -> StandardCharsets.UTF_16BE;
                     default -> StandardCharsets.ISO_8859_1;
                 });

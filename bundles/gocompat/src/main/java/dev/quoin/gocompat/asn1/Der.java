@@ -1,4 +1,4 @@
-package dev.quoin.endpoint.tls;
+package dev.quoin.gocompat.asn1;
 
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
@@ -6,20 +6,23 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** Writes the distinguished encoding of ASN.1 (X.690): tag, length, content. */
-final class Der {
-    static final int SEQUENCE = 0x30;
-    static final int SET = 0x31;
-    static final int INTEGER = 0x02;
-    static final int BIT_STRING = 0x03;
-    static final int OCTET_STRING = 0x04;
-    static final int OBJECT_IDENTIFIER = 0x06;
-    static final int UTF8_STRING = 0x0c;
-    static final int UTC_TIME = 0x17;
-    static final int GENERALIZED_TIME = 0x18;
+public final class Der {
+    public static final int SEQUENCE = 0x30;
+    public static final int SET = 0x31;
+    public static final int INTEGER = 0x02;
+    public static final int BIT_STRING = 0x03;
+    public static final int OCTET_STRING = 0x04;
+    public static final int OBJECT_IDENTIFIER = 0x06;
+    public static final int UTF8_STRING = 0x0c;
+    public static final int UTC_TIME = 0x17;
+    public static final int GENERALIZED_TIME = 0x18;
+
+    /** The first field with an explicit tag. */
+    public static final int FIELD_0 = 0xa0;
 
     private Der() {}
 
-    static byte[] value(int tag, byte[]... contents) {
+    public static byte[] value(int tag, byte[]... contents) {
         ByteArrayOutputStream content = new ByteArrayOutputStream();
         for (byte[] part : contents) {
             content.writeBytes(part);
@@ -38,41 +41,41 @@ final class Der {
         return out.toByteArray();
     }
 
-    static byte[] sequence(byte[]... contents) {
+    public static byte[] sequence(byte[]... contents) {
         return value(SEQUENCE, contents);
     }
 
-    static byte[] integer(BigInteger number) {
+    public static byte[] integer(BigInteger number) {
         return value(INTEGER, number.toByteArray());
     }
 
-    static byte[] integer(long number) {
+    public static byte[] integer(long number) {
         return integer(BigInteger.valueOf(number));
     }
 
-    static byte[] octets(byte[] content) {
+    public static byte[] octets(byte[] content) {
         return value(OCTET_STRING, content);
     }
 
     /** A bit string whose last byte has {@code unused} unused bits. */
-    static byte[] bits(int unused, byte[] content) {
+    public static byte[] bits(int unused, byte[] content) {
         return value(BIT_STRING, new byte[] {(byte) unused}, content);
     }
 
-    static byte[] booleanTrue() {
+    public static byte[] booleanTrue() {
         return new byte[] {0x01, 0x01, (byte) 0xff};
     }
 
-    static byte[] nullValue() {
+    public static byte[] nullValue() {
         return new byte[] {0x05, 0x00};
     }
 
-    static byte[] text(String text) {
+    public static byte[] text(String text) {
         return value(UTF8_STRING, text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** An object identifier, such as {@code 1.2.840.10045.2.1}. */
-    static byte[] identifier(String dotted) {
+    public static byte[] identifier(String dotted) {
         String[] arcs = dotted.split("\\.", -1);
         ByteArrayOutputStream content = new ByteArrayOutputStream();
         content.write(Integer.parseInt(arcs[0]) * 40 + Integer.parseInt(arcs[1]));

@@ -1,0 +1,39 @@
+package dev.quoin.gocompat.pem;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** A block of a PEM file (RFC 7468). */
+public record PemBlock(String label, String base64) {
+    private static final Pattern BLOCK =
+            Pattern.compile("-----BEGIN ([A-Z0-9 ]++)-----([A-Za-z0-9+/=\\s]++)-----END \\1-----");
+
+    /** Ignores the text around the blocks, and blocks with headers, as OpenSSL's older encrypted keys have. Takes linear time. */
+    public static List<PemBlock> all(byte[] file) {
+        return BLOCK.matcher(new String(file, StandardCharsets.ISO_8859_1))
+                .results()
+                .map(block -> new PemBlock(block.group(1), block.group(2)))
+                .toList();
+    }
+
+    /** Throws {@link IllegalArgumentException} if the base64 is malformed. */
+    public byte[] der() {
+        return Base64.getMimeDecoder().decode(base64);
+    }
+
+    public boolean isCertificate() {
+        return label.equals("CERTIFICATE") || label.equals("X509 CERTIFICATE");
+    }
+
+    public boolean isEncrypted() {
+        return label.startsWith("ENCRYPTED");
+    }
+
+    /** Without the content, which may be a key. */
+    @Override
+    public String toString() {
+        return label;
+    }
+}
