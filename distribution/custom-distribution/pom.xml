@@ -27,6 +27,8 @@
     <quoin.version>0.1.0-SNAPSHOT</quoin.version>
     <!-- Names of features, separated by commas; see features/feature.xml of a distribution. -->
     <quoin.features>quoin</quoin.features>
+    <!-- all, none, or names of programs in bin, separated by commas. -->
+    <quoin.tools>all</quoin.tools>
     <quoin.work>${project.build.directory}/quoin</quoin.work>
   </properties>
 
@@ -113,6 +115,7 @@
                   <arguments>
                     <argument>--from=${quoin.work}/quoin-${quoin.version}</argument>
                     <argument>--features=${quoin.features}</argument>
+                    <argument>--tools=${quoin.tools}</argument>
                     <argument>--bundle=${quoin.work}/bundles</argument>
                     <argument>--output=${project.build.directory}/${project.build.finalName}.tar.gz</argument>
                   </arguments>

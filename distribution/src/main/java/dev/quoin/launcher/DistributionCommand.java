@@ -1,5 +1,6 @@
 package dev.quoin.launcher;
 
+import dev.quoin.launcher.packaging.Tools;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.launcher.framework.FeatureList;
@@ -16,18 +17,20 @@ import java.util.Map;
 /** {@code bin/quoin-distribution}: writes a distribution of fewer features, or with bundles of one's own. */
 public final class DistributionCommand {
     private static final String USAGE = """
-            Usage: quoin-distribution [--features NAME,...] [--bundle JAR|DIRECTORY]... --output NAME.tar.gz
+            Usage: quoin-distribution [--features NAME,...] [--tools NAME,...] [--bundle JAR|DIRECTORY]... --output NAME.tar.gz
 
             Writes an archive of this distribution with only the bundles of the features chosen.
 
               --features   names from features/*.xml; without it QUOIN_FEATURES, else etc/features.cfg
+              --tools      all (the default), none, or some of etcdctl, etcdutl, etcdhelper, quoin,
+                           etcd-local-cluster and etcd-operator
               --bundle     a bundle to add, or a directory of bundles; they become the feature "own"
               --output     the archive; what is in it stands below a directory of its name
               --from       the distribution to take from, unpacked; without it this one
             """;
 
     private Path from;
-    private String features;
+    private String features; private String tools = "all";
     private final List<Path> added = new ArrayList<>();
     private Path output = Path.of("");
 
@@ -87,7 +90,7 @@ public final class DistributionCommand {
     private void take(String name, String value) throws Refusal {
         switch (name) {
             case "--features" -> features = value;
-            case "--bundle" -> added.add(Path.of(value));
+            case "--tools" -> tools = value; case "--bundle" -> added.add(Path.of(value));
             case "--output" -> output = Path.of(value);
             case "--from" -> from = Path.of(value);
             default -> throw new Refusal(Form.USAGE, "unknown option " + name);
@@ -99,7 +102,7 @@ public final class DistributionCommand {
             throw new Refusal(Form.USAGE, "no --output");
         }
         List<String> chosen = FeatureList.chosen(from, features);
-        int bundles = new CustomDistribution(from, chosen, ownBundles(out)).write(output);
+        int bundles = new CustomDistribution(from, chosen, ownBundles(out), new Tools(tools)).write(output);
         try {
             out.println("wrote " + output + ": " + bundles + " bundles, " + Files.size(output) + " bytes");
         } catch (IOException e) {

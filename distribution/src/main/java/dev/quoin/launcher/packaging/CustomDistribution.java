@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * A distribution made of another one: only the bundles of some of its features, and bundles of somebody's own, which become
- * the feature {@value #OWN}. Everything but {@code system/} is taken over as it is.
+ * the feature {@value #OWN}. Everything but {@code system/} and the tools that were not chosen is taken over as it is.
  */
 public final class CustomDistribution {
     /** The feature of the bundles that were added. */
@@ -43,13 +43,13 @@ public final class CustomDistribution {
 
     private final Path home;
     private final List<String> features;
-    private final List<OwnBundle> added;
+    private final List<OwnBundle> added; private final Tools tools;
 
     /**
      * @param home the distribution to take from
      * @param features names of features
      */
-    public CustomDistribution(Path home, List<String> features, List<OwnBundle> added) {
+    public CustomDistribution(Path home, List<String> features, List<OwnBundle> added, Tools tools) { this.tools = tools;
         this.home = home;
         this.features = features;
         this.added = added;
@@ -97,7 +97,7 @@ public final class CustomDistribution {
                         + "\n");
         BundleCheck.check(files.values());
         try {
-            takeOver(files);
+            takeOver(files); files.keySet().removeIf(tools::leavesOut);
             write(archive, root, files, texts);
         } catch (IOException e) {
             throw new Refusal(Form.RAW, "cannot write " + archive + ": " + e.getMessage());

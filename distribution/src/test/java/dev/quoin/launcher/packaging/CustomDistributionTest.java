@@ -64,6 +64,26 @@ class CustomDistributionTest {
     }
 
     @Test
+    void holdsTheChosenToolsAndWithoutAChoiceAll() throws IOException {
+        String[] operator = {"mine/bin/etcd-operator", "mine/lib/operator.jar", "mine/lib/operator/a.jar"};
+        for (String name : operator) {
+            file(name.substring("mine/".length()), "");
+        }
+        file("bin/etcdctl", "");
+        assertThat(run("--output=" + archive())).isZero();
+        assertThat(read(archive())).containsKeys(operator);
+
+        assertThat(run("--tools=etcdctl,quoin", "--output=" + archive())).isZero();
+        assertThat(read(archive())).containsKeys("mine/bin/etcd", "mine/bin/etcdctl").doesNotContainKeys(operator);
+
+        assertThat(run("--tools=none", "--output=" + archive())).isZero();
+        assertThat(read(archive())).containsKey("mine/lib/launcher.jar").doesNotContainKey("mine/bin/etcdctl");
+
+        assertThat(run("--tools=kubectl", "--output=" + archive())).isEqualTo(2);
+        assertThat(text(errors)).contains("no tool \"kubectl\" among");
+    }
+
+    @Test
     void addsBundlesAsAFeatureOfTheirOwn() throws IOException {
         Path jar = bundle("com.example.hello;singleton:=true", "1.2.3");
         assertThat(run(

@@ -1,5 +1,7 @@
 package dev.quoin.server.request;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import dev.quoin.api.metrics.Counter;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.peer.PeerResponse;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * leader's. Other members ask the leader over its peer port.
  */
 public final class Promotions {
+    private static final Logger LOG = LoggerFactory.getLogger(Promotions.class);
 
     private static final double READY = 0.9;
     private static final int OK = 200;
@@ -162,7 +165,7 @@ public final class Promotions {
         try {
             List<ClusterMember> members = MembershipJson.parseMembers(body);
             return () -> completion.complete(members, null);
-        } catch (IOException e) {
+        } catch (IOException e) { LOG.atWarn().setCause(e).log("the leader answered a promotion with an invalid list of members");
             return null;
         }
     }

@@ -53,9 +53,7 @@ public enum Kind {
         return this == BOOL || this == BOOLS;
     }
 
-    public boolean isList() {
-        return this == STRINGS || this == NAMES;
-    }
+    
 
     private static Long duration(String text) throws FlagValueException {
         try {

@@ -25,7 +25,9 @@ final class ClassesTest {
     private static final Set<String> EMBEDDED = Set.of(
             "dev.quoin.kubernetes",
             "dev.quoin.calls",
+            "dev.quoin.gocompat.asn1",
             "dev.quoin.gocompat.flags",
+            "dev.quoin.gocompat.json",
             "dev.quoin.gocompat.net",
             "dev.quoin.gocompat.pem",
             "dev.quoin.gocompat.tunnel",

@@ -1,5 +1,6 @@
 package dev.quoin.compat.memory;
 
+import org.junit.jupiter.api.Tag;
 import static dev.quoin.compat.memory.Connection.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whatever keys a member accepts it lists, starts on and deletes. With {@code -Dfull} there are 5,000,000 small ones. */
+@Tag("long")
 class KeyLimitTest {
     private static final int PUTS_PER_TXN = 128;
 

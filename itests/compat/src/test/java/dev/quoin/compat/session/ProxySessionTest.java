@@ -1,5 +1,6 @@
 package dev.quoin.compat.session;
 
+import dev.quoin.compat.Seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.compat.Release;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 final class ProxySessionTest {
     static List<String> scripts() {
-        String fallback = System.getProperty("full") == null ? "kv,watch" : "kv,txn,watch,lease,lock";
+        String fallback = Seeds.full() ? "kv,txn,watch,lease,lock" : "kv,watch";
         return List.of(System.getProperty("scripts", fallback).split(","));
     }
 

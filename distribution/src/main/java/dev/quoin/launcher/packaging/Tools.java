@@ -1,0 +1,47 @@
+package dev.quoin.launcher.packaging;
+
+import java.util.ArrayList;
+import java.util.TreeSet;
+import java.util.Set;
+import java.util.List;
+import java.util.Map;
+import dev.quoin.launcher.flags.Refusal;
+import dev.quoin.launcher.flags.Refusal.Form;
+
+/** The programs beside {@code bin/etcd} that a custom distribution has. */
+public final class Tools {
+    /** What each has in {@code lib} for itself alone. The class archive's training needs the other jars. */
+    private static final Map<String, List<String>> LIBRARIES = Map.of(
+            "etcdctl", List.of("lib/etcdctl.jar"),
+            "etcd-operator", List.of("lib/operator.jar", "lib/operator"),
+            "etcdutl", List.of(),
+            "etcdhelper", List.of(),
+            "etcd-local-cluster", List.of(),
+            "quoin", List.of());
+
+    private final List<String> leftOut = new ArrayList<>();
+
+    /** Reads {@code all}, {@code none}, or names with commas between them. */
+    public Tools(String choice) throws Refusal {
+        Set<String> others = new TreeSet<>(choice.equals("all") ? Set.of() : LIBRARIES.keySet());
+        if (!choice.equals("all") && !choice.equals("none")) {
+            for (String name : choice.strip().split("\\s*,\\s*", -1)) {
+                if (!LIBRARIES.containsKey(name)) {
+                    throw new Refusal(Form.USAGE, "no tool \"" + name + "\" among " + new TreeSet<>(LIBRARIES.keySet()));
+                }
+                others.remove(name);
+            }
+        }
+        LIBRARIES.forEach((name, libraries) -> {
+            if (others.contains(name)) {
+                leftOut.add("bin/" + name);
+                leftOut.addAll(libraries);
+            }
+        });
+    }
+
+    /** Whether a file, named from the distribution's root, belongs to a tool that was not chosen. */
+    boolean leavesOut(String file) {
+        return leftOut.stream().anyMatch(path -> file.equals(path) || file.startsWith(path + "/"));
+    }
+}
