@@ -53,17 +53,17 @@
     <module>bundles/proxy</module>
     <module>bundles/operations</module>
     <module>bundles/shell</module>
-    <module>bundles/ctl</module>
-    <module>bundles/etcdctl</module>
+    <module>distribution/tools/ctl</module>
+    <module>distribution/tools/etcdctl</module>
     <module>bundles/metrics</module>
-    <module>bundles/operator</module>
+    <module>distribution/tools/operator</module>
     <module>features</module>
     <module>distribution</module>
     <module>distribution/custom-distribution</module>
     <module>distribution/bom</module>
-    <module>bundles/junit/jupiter-default</module>
-    <module>bundles/junit</module>
-    <module>bundles/exam</module>
+    <module>distribution/kits/junit/jupiter-default</module>
+    <module>distribution/kits/junit</module>
+    <module>distribution/kits/exam</module>
     <module>distribution/examples/leader-election</module>
   </modules>
 

@@ -164,11 +164,11 @@
                   <filtering>true</filtering>
                 </resource>
                 <resource>
-                  <directory>../bundles/operator/target/lib</directory>
+                  <directory>tools/operator/target/lib</directory>
                   <targetPath>lib/operator</targetPath>
                 </resource>
                 <resource>
-                  <directory>../bundles/operator/src/main/kubernetes</directory>
+                  <directory>tools/operator/src/main/kubernetes</directory>
                   <targetPath>kubernetes</targetPath>
                   <excludes>
                     <exclude>*.yaml</exclude>
@@ -176,7 +176,7 @@
                   </excludes>
                 </resource>
                 <resource>
-                  <directory>../bundles/operator/src/main/kubernetes</directory>
+                  <directory>tools/operator/src/main/kubernetes</directory>
                   <targetPath>kubernetes</targetPath>
                   <includes>
                     <include>*.yaml</include>
@@ -185,14 +185,14 @@
                   <filtering>true</filtering>
                 </resource>
                 <resource>
-                  <directory>../bundles/operator/src/main/kubernetes/rbac</directory>
+                  <directory>tools/operator/src/main/kubernetes/rbac</directory>
                   <targetPath>kubernetes/helm/etcd-operator</targetPath>
                   <includes>
                     <include>cluster-role-template.yaml</include>
                   </includes>
                 </resource>
                 <resource>
-                  <directory>../bundles/operator/src/main/kubernetes/crds</directory>
+                  <directory>tools/operator/src/main/kubernetes/crds</directory>
                   <targetPath>kubernetes/helm/etcd-operator/crds</targetPath>
                 </resource>
               </resources>

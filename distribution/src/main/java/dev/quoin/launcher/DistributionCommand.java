@@ -1,11 +1,11 @@
 package dev.quoin.launcher;
 
-import dev.quoin.launcher.packaging.Tools;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.launcher.framework.FeatureList;
 import dev.quoin.launcher.packaging.CustomDistribution;
 import dev.quoin.launcher.packaging.OwnBundle;
+import dev.quoin.launcher.packaging.Tools;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -30,7 +30,8 @@ public final class DistributionCommand {
             """;
 
     private Path from;
-    private String features; private String tools = "all";
+    private String features;
+    private String tools = "all";
     private final List<Path> added = new ArrayList<>();
     private Path output = Path.of("");
 
@@ -90,7 +91,8 @@ public final class DistributionCommand {
     private void take(String name, String value) throws Refusal {
         switch (name) {
             case "--features" -> features = value;
-            case "--tools" -> tools = value; case "--bundle" -> added.add(Path.of(value));
+            case "--tools" -> tools = value;
+            case "--bundle" -> added.add(Path.of(value));
             case "--output" -> output = Path.of(value);
             case "--from" -> from = Path.of(value);
             default -> throw new Refusal(Form.USAGE, "unknown option " + name);

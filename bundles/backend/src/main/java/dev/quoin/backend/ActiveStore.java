@@ -26,7 +26,6 @@ import org.slf4j.LoggerFactory;
 
 /** The active backend without its wiring. */
 final class ActiveStore implements ActiveBackend {
-    
 
     private static final Logger log = LoggerFactory.getLogger(ActiveStore.class);
 
@@ -247,7 +246,8 @@ final class ActiveStore implements ActiveBackend {
     private static @Nullable Marker readable(StoreDirectory directory) {
         try {
             return directory.marker();
-        } catch (BackendException e) { log.atDebug().setCause(e).log("cannot read which storage engine the data directory uses");
+        } catch (BackendException e) {
+            log.atDebug().setCause(e).log("cannot read which storage engine the data directory uses");
             return null;
         }
     }

@@ -43,13 +43,15 @@ public final class CustomDistribution {
 
     private final Path home;
     private final List<String> features;
-    private final List<OwnBundle> added; private final Tools tools;
+    private final List<OwnBundle> added;
+    private final Tools tools;
 
     /**
      * @param home the distribution to take from
      * @param features names of features
      */
-    public CustomDistribution(Path home, List<String> features, List<OwnBundle> added, Tools tools) { this.tools = tools;
+    public CustomDistribution(Path home, List<String> features, List<OwnBundle> added, Tools tools) {
+        this.tools = tools;
         this.home = home;
         this.features = features;
         this.added = added;
@@ -97,7 +99,8 @@ public final class CustomDistribution {
                         + "\n");
         BundleCheck.check(files.values());
         try {
-            takeOver(files); files.keySet().removeIf(tools::leavesOut);
+            takeOver(files);
+            files.keySet().removeIf(tools::leavesOut);
             write(archive, root, files, texts);
         } catch (IOException e) {
             throw new Refusal(Form.RAW, "cannot write " + archive + ": " + e.getMessage());

@@ -1,12 +1,12 @@
 package dev.quoin.launcher.packaging;
 
-import java.util.ArrayList;
-import java.util.TreeSet;
-import java.util.Set;
-import java.util.List;
-import java.util.Map;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** The programs beside {@code bin/etcd} that a custom distribution has. */
 public final class Tools {
@@ -27,7 +27,8 @@ public final class Tools {
         if (!choice.equals("all") && !choice.equals("none")) {
             for (String name : choice.strip().split("\\s*,\\s*", -1)) {
                 if (!LIBRARIES.containsKey(name)) {
-                    throw new Refusal(Form.USAGE, "no tool \"" + name + "\" among " + new TreeSet<>(LIBRARIES.keySet()));
+                    throw new Refusal(
+                            Form.USAGE, "no tool \"" + name + "\" among " + new TreeSet<>(LIBRARIES.keySet()));
                 }
                 others.remove(name);
             }

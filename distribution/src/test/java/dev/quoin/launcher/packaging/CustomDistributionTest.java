@@ -74,7 +74,9 @@ class CustomDistributionTest {
         assertThat(read(archive())).containsKeys(operator);
 
         assertThat(run("--tools=etcdctl,quoin", "--output=" + archive())).isZero();
-        assertThat(read(archive())).containsKeys("mine/bin/etcd", "mine/bin/etcdctl").doesNotContainKeys(operator);
+        assertThat(read(archive()))
+                .containsKeys("mine/bin/etcd", "mine/bin/etcdctl")
+                .doesNotContainKeys(operator);
 
         assertThat(run("--tools=none", "--output=" + archive())).isZero();
         assertThat(read(archive())).containsKey("mine/lib/launcher.jar").doesNotContainKey("mine/bin/etcdctl");

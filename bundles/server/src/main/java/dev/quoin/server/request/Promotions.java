@@ -1,7 +1,5 @@
 package dev.quoin.server.request;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import dev.quoin.api.metrics.Counter;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.peer.PeerResponse;
@@ -22,6 +20,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes learners voters. Only the leader knows whether a learner is ready: whether its log reaches nine tenths of the
@@ -165,7 +165,8 @@ public final class Promotions {
         try {
             List<ClusterMember> members = MembershipJson.parseMembers(body);
             return () -> completion.complete(members, null);
-        } catch (IOException e) { LOG.atWarn().setCause(e).log("the leader answered a promotion with an invalid list of members");
+        } catch (IOException e) {
+            LOG.atWarn().setCause(e).log("the leader answered a promotion with an invalid list of members");
             return null;
         }
     }

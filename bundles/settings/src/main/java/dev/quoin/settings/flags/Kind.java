@@ -53,8 +53,6 @@ public enum Kind {
         return this == BOOL || this == BOOLS;
     }
 
-    
-
     private static Long duration(String text) throws FlagValueException {
         try {
             return GoDuration.millis(text);

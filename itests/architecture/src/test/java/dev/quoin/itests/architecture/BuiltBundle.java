@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -16,9 +17,9 @@ import java.util.jar.Manifest;
 import java.util.stream.Stream;
 
 /**
- * A bundle as it was built last.
+ * A bundle, tool or test kit as it was built last.
  *
- * @param folder its folder's name below {@code bundles/}
+ * @param folder its folder's name
  */
 record BuiltBundle(String folder, Path directory, Manifest manifest) {
     static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
@@ -26,18 +27,29 @@ record BuiltBundle(String folder, Path directory, Manifest manifest) {
     /** Every bundle that was built, by name. */
     static List<BuiltBundle> all() throws IOException {
         List<BuiltBundle> bundles = new ArrayList<>();
-        try (Stream<Path> folders = Files.list(ROOT.resolve("bundles"))) {
-            for (Path folder : folders.sorted().toList()) {
-                Path manifest = folder.resolve("target/classes/META-INF/MANIFEST.MF");
-                if (!Files.exists(manifest)) {
-                    continue;
-                }
-                try (InputStream in = Files.newInputStream(manifest)) {
+        for (Path folder : folders()) {
+            if (Files.exists(manifestOf(folder))) {
+                try (InputStream in = Files.newInputStream(manifestOf(folder))) {
                     bundles.add(new BuiltBundle(folder.getFileName().toString(), folder, new Manifest(in)));
                 }
             }
         }
         return bundles;
+    }
+
+    private static List<Path> folders() throws IOException {
+        List<Path> modules = new ArrayList<>();
+        for (String parent : List.of("bundles", "distribution/tools", "distribution/kits")) {
+            try (Stream<Path> folders = Files.list(ROOT.resolve(parent))) {
+                folders.filter(folder -> Files.exists(folder.resolve("src"))).forEach(modules::add);
+            }
+        }
+        modules.sort(Comparator.comparing(Path::getFileName));
+        return modules;
+    }
+
+    private static Path manifestOf(Path folder) {
+        return folder.resolve("target/classes/META-INF/MANIFEST.MF");
     }
 
     /** Whether golden files are to be rewritten; {@code -Drewrite} alone arrives as {@code true}. */
@@ -47,13 +59,10 @@ record BuiltBundle(String folder, Path directory, Manifest manifest) {
 
     /** Folders of bundles that were not built: build them before this module. */
     static List<String> missing() throws IOException {
-        try (Stream<Path> folders = Files.list(ROOT.resolve("bundles"))) {
-            return folders.filter(folder -> Files.exists(folder.resolve("src")))
-                    .filter(folder -> !Files.exists(folder.resolve("target/classes/META-INF/MANIFEST.MF")))
-                    .map(folder -> folder.getFileName().toString())
-                    .sorted()
-                    .toList();
-        }
+        return folders().stream()
+                .filter(folder -> !Files.exists(manifestOf(folder)))
+                .map(folder -> folder.getFileName().toString())
+                .toList();
     }
 
     Path classes() {

@@ -117,7 +117,7 @@ sealed interface Door {
 
         private byte[] expanding(int length) {
             return expanding.isEmpty()
-                    ? request(line, "a:\r\n".repeat(length / 4), "")
+                    ? request(line, "a:\r\n".repeat(length / 4), body.replace("BIG", "xxxx"))
                     : request(
                             line,
                             "",

@@ -1,6 +1,5 @@
 package dev.quoin.compat.memory;
 
-import org.junit.jupiter.api.Tag;
 import static dev.quoin.compat.memory.Connection.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,6 +22,7 @@ import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,9 +1,9 @@
 package dev.quoin.compat.session;
 
-import dev.quoin.compat.Seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.compat.Release;
+import dev.quoin.compat.Seeds;
 import dev.quoin.compat.Server;
 import dev.quoin.compat.proxy.Program;
 import java.nio.file.Files;

@@ -7,7 +7,7 @@
     <groupId>dev.quoin</groupId>
     <artifactId>quoin</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>etcdctl</artifactId>
 

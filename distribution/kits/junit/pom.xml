@@ -7,14 +7,14 @@
     <groupId>dev.quoin</groupId>
     <artifactId>quoin</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>quoin-junit</artifactId>
   <description>Real members and clusters inside a JUnit 5 test's JVM</description>
 
   <!-- Not installed in a framework: a plain jar that carries the distribution and needs JUnit alone. -->
   <properties>
-    <quoin.home>${project.basedir}/../../distribution/target/quoin</quoin.home>
+    <quoin.home>${project.basedir}/../../target/quoin</quoin.home>
     <jetcd.version>0.8.7</jetcd.version>
   </properties>
 

@@ -7,13 +7,13 @@
     <groupId>dev.quoin</groupId>
     <artifactId>quoin</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>quoin-exam</artifactId>
   <description>Quoin as one Pax Exam option, in Felix, Equinox or Karaf</description>
 
   <properties>
-    <quoin.home>${project.basedir}/../../distribution/target/quoin</quoin.home>
+    <quoin.home>${project.basedir}/../../target/quoin</quoin.home>
   </properties>
 
   <dependencies>
