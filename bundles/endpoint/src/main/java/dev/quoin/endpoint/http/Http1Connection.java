@@ -28,6 +28,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,9 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
     /** The same for an upload of any length; as in Go. */
     private static final int UPLOAD_LINGER_MILLIS = 500;
 
+    /** How long reading may stop for pipelined requests. The response before them may be a watch, which never ends. */
+    private static final int PIPELINE_WAIT_MILLIS = 5_000;
+
     @SuppressWarnings("ArrayRecordComponent") // handed through, never compared
     private record Part(
             byte[] bytes, boolean last, @Nullable Throwable failure) {}
@@ -77,7 +81,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
     private long waitingBytes;
     /** Whether the decoder is between a head and the end of its body. */
     private boolean inBody;
-    /** Whether the last response has been sent. */
+    /** Whether no further request will be served. */
     private boolean closing;
 
     private boolean advancing;
@@ -103,7 +107,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
     void received(int bytes) {
         if (webSocket != null) {
             webSocket.received(bytes);
-        } else if (!inBody && !closing && bytes > 0) {
+        } else if (!inBody && (!closing || turn != null) && bytes > 0) {
             if (turn == null && partial.bytes() == 0) {
                 timer.restart();
             }
@@ -144,7 +148,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
         timer.cancel();
         unserved.close();
         if (turn != null) {
-            turn.request.close(false);
+            turn.close(false);
             turn = null;
         }
     }
@@ -203,6 +207,9 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
         boolean full = waiting.size() >= WAITING_MAX || waitingBytes >= WAITING_BYTES_MAX;
         boolean paused = webSocket != null ? webSocket.paused() : (turn != null && turn.request.paused());
         channel.config().setAutoRead(closing || !(full || paused));
+        if (full && turn != null) {
+            turn.limitPipelineWait();
+        }
     }
 
     private void take(Object message) {
@@ -241,6 +248,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
         private final HttpRequest head;
         private final IncomingRequest request;
         private boolean keepAlive;
+        private @Nullable Future<?> pipelineTimeout;
 
         Turn(HttpRequest head) {
             this.head = head;
@@ -309,7 +317,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
         @Override
         public void responded() {
             turn = null;
-            request.close(true);
+            close(true);
             if (keepAlive) {
                 timer.restart();
             } else {
@@ -333,6 +341,31 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
         @Override
         public void resumeReading() {
             advance();
+        }
+
+        /** A connection that is not read would not notice that its client has left. Clients repeat what a close leaves unanswered. */
+        void limitPipelineWait() {
+            if (pipelineTimeout == null) {
+                pipelineTimeout =
+                        ctx.executor().schedule(this::dropPipeline, PIPELINE_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+            }
+        }
+
+        private void dropPipeline() {
+            if (webSocket == null) {
+                keepAlive = false;
+                closing = true;
+                waiting.clear();
+                waitingBytes = 0;
+                advance();
+            }
+        }
+
+        void close(boolean responded) {
+            if (pipelineTimeout != null) {
+                pipelineTimeout.cancel(false);
+            }
+            request.close(responded);
         }
 
         private void linger() {

@@ -74,6 +74,19 @@ final class HttpLimitsTest {
     }
 
     @Test
+    void readingGoesOnBehindAnEndlessResponseSoThatADisconnectIsNoticed() {
+        Client client = new Client().send("GET /poll HTTP/1.1\r\n\r\n".repeat(20));
+        HttpResponder.HttpBody watch = polls.remove().stream(200, Map.of());
+        assertThat(client.pass(4).channel.config().isAutoRead()).isFalse();
+        assertThat(client.pass(2).channel.config().isAutoRead()).isTrue();
+        assertThat(client.open()).isTrue();
+        watch.end();
+        assertThat(client.readAll()).startsWith("HTTP/1.1 200 ");
+        assertThat(client.open()).isFalse();
+        assertThat(polls).isEmpty();
+    }
+
+    @Test
     void onlyTheHeadMayEndItsLinesWithABareLineFeed() {
         String head = "PUT /bytes?n=1 HTTP/1.1\nHost: a\nTransfer-Encoding: chunked\n\n";
         assertThat(new Client().send(head + "1\r\nx\r\n0\r\n\r\n").readAll()).startsWith("HTTP/1.1 200 ");
