@@ -16,7 +16,8 @@ class ManualTest {
     /** Sets the ports of a member that is started without flags. */
     private static final String FREE_PORTS =
             "ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:2379 ETCD_ADVERTISE_CLIENT_URLS=http://127.0.0.1:2379"
-                    + " ETCD_LISTEN_PEER_URLS=http://127.0.0.1:2380 ETCD_INITIAL_ADVERTISE_PEER_URLS=http://127.0.0.1:2380 ";
+                    + " ETCD_LISTEN_PEER_URLS=http://127.0.0.1:2380 ETCD_INITIAL_ADVERTISE_PEER_URLS=http://127.0.0.1:2380"
+                    + " ETCD_INITIAL_CLUSTER=default=http://127.0.0.1:2380 ";
 
     private static final String AWAIT_HEALTH =
             "until curl -sf http://127.0.0.1:2379/health; do kill -0 $!; sleep 0.2; done";
