@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -145,9 +146,23 @@ final class ClusterController {
         }
         Map<String, PersistentVolumeClaim> claims = objects.owned(objects.labeled(PersistentVolumeClaim.class));
         claims.values().removeIf(HasMetadata::isMarkedForDeletion);
+        if (predatesSecurityDefaults(cluster, pods, claims)) {
+            objects.annotate(cluster, Map.of(Labels.SECURITY_DEFAULTS, "false"));
+            return AFTER_STEP;
+        }
         try (EtcdAdmin etcd = connect(cluster, spec, objects, pods)) {
             return step(new Observation(cluster, spec, pods, claims, etcd.survey()), objects, etcd, status, now);
         }
+    }
+
+    /** Another user might not be able to run the image or write to the storage of a cluster that works today. */
+    private static boolean predatesSecurityDefaults(
+            EtcdCluster cluster, Map<String, Pod> pods, Map<String, PersistentVolumeClaim> claims) {
+        return !Labels.annotation(cluster, Labels.SECURITY_DEFAULTS).matches("true|false")
+                && !(pods.isEmpty() && claims.isEmpty())
+                && Stream.<HasMetadata>concat(pods.values().stream(), claims.values().stream())
+                        .noneMatch(member -> Labels.annotation(member, Labels.SECURITY_DEFAULTS)
+                                .equals("true"));
     }
 
     private EtcdAdmin connect(EtcdCluster cluster, ClusterSpec spec, ClusterObjects objects, Map<String, Pod> pods)

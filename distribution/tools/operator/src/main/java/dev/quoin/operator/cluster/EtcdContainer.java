@@ -41,7 +41,7 @@ final class EtcdContainer {
     }
 
     /** Takes the flags that tell this member from others. */
-    Container build(List<String> identity, List<VolumeMount> mounts) {
+    Container build(List<String> identity, List<VolumeMount> mounts, SecurityContexts security) {
         List<EnvVar> variables = new ArrayList<>(userVariables);
         // Quoin behaves as the etcd version in the spec. etcd logs that it does not know the variable.
         if (version.matches("3\\.[3-7]\\..*") && !userSets(LEVEL_VARIABLE)) {
@@ -56,7 +56,7 @@ final class EtcdContainer {
                 .withEnv(variables)
                 .withVolumeMounts(mounts)
                 .withResources(spec.pod().resources())
-                .withSecurityContext(new SecurityContexts(spec.pod()).container())
+                .withSecurityContext(security.container())
                 .withTerminationMessagePolicy("FallbackToLogsOnError")
                 .withReadinessProbe(readiness(metricsPort));
         addPort(container, "server", PEER_PORT);

@@ -29,8 +29,11 @@ public final class Labels {
     /** On a pod that was created on an existing claim. */
     static final String RESTARTED = EtcdCluster.GROUP + "/restarted";
 
-    /** On a claim whose data is written as the user of {@link SecurityContexts}. Without it, as the image's own user. */
-    static final String DEFAULT_USER = EtcdCluster.GROUP + "/default-user";
+    /**
+     * Whether {@link SecurityContexts} applies its defaults. A cluster has them unless this is "false". A pod or claim
+     * records what it was created with; those of earlier operators record nothing, and had none.
+     */
+    static final String SECURITY_DEFAULTS = EtcdCluster.GROUP + "/security-defaults";
 
     static final String DEFRAGMENTED = EtcdCluster.GROUP + "/defragmented";
 

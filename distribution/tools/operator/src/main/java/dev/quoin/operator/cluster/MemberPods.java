@@ -76,17 +76,20 @@ public final class MemberPods {
     private final EtcdCluster cluster;
     private final ClusterSpec spec;
     private final PodPolicy policy;
-    private final SecurityContexts security;
+    private final boolean securityDefaults;
 
     /** What a member runs. A member that restarts on its claim keeps what it was created with. */
-    private record Build(String image, String version, String template, boolean imageUser) {
+    private record Build(String image, String version, String template, boolean securityDefaults) {
         Map<String, String> annotations() {
-            Map<String, String> all =
-                    new HashMap<>(Map.of(Labels.IMAGE, image, Labels.VERSION, version, Labels.TEMPLATE, template));
-            if (!imageUser) {
-                all.put(Labels.DEFAULT_USER, "true");
-            }
-            return all;
+            return Map.of(
+                    Labels.IMAGE,
+                    image,
+                    Labels.VERSION,
+                    version,
+                    Labels.TEMPLATE,
+                    template,
+                    Labels.SECURITY_DEFAULTS,
+                    Boolean.toString(securityDefaults));
         }
     }
 
@@ -94,7 +97,8 @@ public final class MemberPods {
         this.cluster = cluster;
         this.spec = spec;
         this.policy = spec.pod();
-        this.security = new SecurityContexts(policy);
+        this.securityDefaults =
+                !Labels.annotation(cluster, Labels.SECURITY_DEFAULTS).equals("false");
     }
 
     /** A new member's name, which is also that of its pod and claim. */
@@ -152,14 +156,14 @@ public final class MemberPods {
     Pod restarted(PersistentVolumeClaim claim, Collection<String> members) {
         String name = claim.getMetadata().getName();
         String image = Labels.annotation(claim, Labels.IMAGE);
-        boolean imageUser = Labels.annotation(claim, Labels.DEFAULT_USER).isEmpty();
+        boolean defaults = Labels.annotation(claim, Labels.SECURITY_DEFAULTS).equals("true");
         Build build = image.isEmpty()
-                ? new Build(spec.image(), spec.version(), template(), imageUser)
+                ? new Build(spec.image(), spec.version(), template(), defaults)
                 : new Build(
                         image,
                         Labels.annotation(claim, Labels.VERSION),
                         Labels.annotation(claim, Labels.TEMPLATE),
-                        imageUser);
+                        defaults);
         Pod pod = pod(name, build, existing(name, members), true);
         pod.getMetadata().getAnnotations().put(Labels.RESTARTED, "true");
         return pod;
@@ -189,12 +193,14 @@ public final class MemberPods {
     }
 
     private Build current() {
-        return new Build(spec.image(), spec.version(), template(), false);
+        return new Build(spec.image(), spec.version(), template(), securityDefaults);
     }
 
+    /** Without the security defaults it is that of earlier releases, whose members must not count as outdated. */
     private String template() {
         try {
-            String json = SORTED.writeValueAsString(List.of(policy, spec.tls()));
+            String json = SORTED.writeValueAsString(List.of(policy, spec.tls()))
+                    + (securityDefaults ? Labels.SECURITY_DEFAULTS : "");
             return UUID.nameUUIDFromBytes(json.getBytes(UTF_8)).toString();
         } catch (JsonProcessingException e) {
             throw new IllegalStateException(e);
@@ -221,6 +227,7 @@ public final class MemberPods {
     private Pod pod(String name, Build build, List<String> bootstrap, boolean claim) {
         Map<String, String> annotations = new HashMap<>(Objects.requireNonNullElse(policy.annotations(), Map.of()));
         annotations.putAll(build.annotations());
+        SecurityContexts security = new SecurityContexts(policy, build.securityDefaults());
         List<Volume> volumes = new ArrayList<>();
         List<VolumeMount> mounts = new ArrayList<>();
         VolumeBuilder data = new VolumeBuilder().withName(DATA_VOLUME);
@@ -249,8 +256,9 @@ public final class MemberPods {
                         .withAnnotations(annotations)
                         .build())
                 .withNewSpec()
-                .withInitContainers(checkDns(name))
-                .withContainers(new EtcdContainer(spec, build.image(), build.version()).build(identity, mounts))
+                .withInitContainers(checkDns(name, security))
+                .withContainers(
+                        new EtcdContainer(spec, build.image(), build.version()).build(identity, mounts, security))
                 .withVolumes(volumes)
                 // An emptyDir outlives a restart of the container, but not a failed pod.
                 .withRestartPolicy("Always")
@@ -259,7 +267,7 @@ public final class MemberPods {
                 .withAutomountServiceAccountToken(false)
                 // A service named "etcd" or "quoin" would add variables that the server takes for settings.
                 .withEnableServiceLinks(false)
-                .withSecurityContext(security.pod(claim, build.imageUser()))
+                .withSecurityContext(security.pod(claim))
                 .withAffinity(affinity())
                 .withNodeSelector(policy.nodeSelector())
                 .withTolerations(policy.tolerations())
@@ -288,7 +296,7 @@ public final class MemberPods {
     }
 
     /** Only on request, since it needs a second image. A member waits for its name, or is restarted until it exists. */
-    private List<Container> checkDns(String name) {
+    private List<Container> checkDns(String name, SecurityContexts security) {
         String image = Objects.requireNonNullElse(policy.busyboxImage(), "");
         long timeout = Objects.requireNonNullElse(policy.dnsTimeoutInSecond(), 0L);
         if (image.isEmpty() && timeout == 0) {

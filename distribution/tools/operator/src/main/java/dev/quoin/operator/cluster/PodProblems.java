@@ -7,12 +7,15 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Says what keeps a pod from serving, as far as its status tells. */
 public final class PodProblems {
     /** The end of a container's last output, which has the error. */
     private static final int OUTPUT_CHARS_MAX = 400;
+
+    private static final Pattern DENIED = Pattern.compile("(?i)permission denied|AccessDenied");
 
     private PodProblems() {}
 
@@ -46,7 +49,10 @@ public final class PodProblems {
         if (state.getRunning() == null && exit != null && !Objects.equals(exit.getExitCode(), 0)) {
             String output = Objects.requireNonNullElse(exit.getMessage(), "").strip();
             return Optional.of(name + " exited with " + exit.getExitCode() + (output.isEmpty() ? "" : ": ")
-                    + output.substring(Math.max(0, output.length() - OUTPUT_CHARS_MAX)));
+                    + output.substring(Math.max(0, output.length() - OUTPUT_CHARS_MAX))
+                    + (DENIED.matcher(output).find()
+                            ? "; make the volume writable by the pod's user, or set spec.pod.securityContext"
+                            : ""));
         }
         return Optional.ofNullable(state.getWaiting())
                 .map(waiting -> name + ": " + waiting.getReason()

@@ -15,26 +15,30 @@ final class SecurityContexts {
     /** The user and group of Quoin's image. */
     private static final long IMAGE_ID = 1000;
 
+    private final PodPolicy policy;
+    private final boolean defaults;
     private final PodSecurityContext pod;
     private final SecurityContext container;
 
-    SecurityContexts(PodPolicy policy) {
+    /** Without the defaults a member keeps its image's user and capabilities, on which access to its volume may depend. */
+    SecurityContexts(PodPolicy policy, boolean defaults) {
+        this.policy = policy;
+        this.defaults = defaults;
         pod = Objects.requireNonNullElseGet(policy.securityContext(), PodSecurityContext::new);
         container = Objects.requireNonNullElseGet(policy.containerSecurityContext(), SecurityContext::new);
     }
 
-    /** @param imageUser whether the data was written by the image's own user, who may be root and has to stay */
-    PodSecurityContext pod(boolean claim, boolean imageUser) {
+    PodSecurityContext pod(boolean claim) {
         PodSecurityContext merged = new PodSecurityContextBuilder(pod).build();
-        if (merged.getSeccompProfile() == null) {
+        if (defaults && merged.getSeccompProfile() == null) {
             merged.setSeccompProfile(new SeccompProfile(null, "RuntimeDefault"));
         }
         // A user other than root cannot write to a new volume without a group.
-        if (claim && merged.getFsGroup() == null) {
+        if (claim && merged.getFsGroup() == null && (defaults || policy.securityContext() == null)) {
             merged.setFsGroup(IMAGE_ID);
             merged.setFsGroupChangePolicy(Objects.requireNonNullElse(pod.getFsGroupChangePolicy(), "OnRootMismatch"));
         }
-        if (!imageUser && !allowsRoot()) {
+        if (defaults && !allowsRoot()) {
             merged.setRunAsNonRoot(true);
             if (merged.getRunAsUser() == null) {
                 merged.setRunAsUser(IMAGE_ID);
@@ -45,6 +49,9 @@ final class SecurityContexts {
     }
 
     SecurityContext container() {
+        if (!defaults) {
+            return container;
+        }
         SecurityContextBuilder merged = new SecurityContextBuilder(container);
         if (container.getAllowPrivilegeEscalation() == null && !privileged()) {
             merged.withAllowPrivilegeEscalation(false);

@@ -58,8 +58,11 @@ final class MemberPodsTest {
                         .getSecurityContext()
                         .getRunAsUser())
                 .isEqualTo(1000);
-        claim.getMetadata().getAnnotations().remove(Labels.DEFAULT_USER);
-        assertIs(pods.restarted(claim, List.of()).getSpec().getSecurityContext(), ALWAYS);
+        claim.getMetadata().getAnnotations().remove(Labels.SECURITY_DEFAULTS);
+        PodSpec earlier = pods.restarted(claim, List.of()).getSpec();
+        assertIs(earlier.getSecurityContext(), "fsGroup: 1000, fsGroupChangePolicy: OnRootMismatch");
+        // Root needs its capabilities for the files that a restore wrote as another user.
+        assertIs(earlier.getContainers().get(0).getSecurityContext(), "");
     }
 
     private static void assertIs(Object actual, String fields) {

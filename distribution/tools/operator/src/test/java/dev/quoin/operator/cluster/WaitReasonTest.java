@@ -18,6 +18,7 @@ final class WaitReasonTest extends ClusterFixture {
             containerStatuses: [{name: etcd, state: {waiting: {reason: ContainerCreating}}}]     | see kubectl describe pod
             containerStatuses: [{name: etcd, state: {waiting: {reason: Err, message: no image}}}] | Err: no image
             containerStatuses: [{name: etcd, lastState: {terminated: {exitCode: 1, message: x}}}] | exited with 1: x
+            containerStatuses: [{name: etcd, state: {terminated: {exitCode: 1, message: permission denied}}}] | make the volume writable
             """)
     void namesWhatHoldsUpAPod(String status, String reason) {
         cluster.apply(SPEC + "size: 1");
