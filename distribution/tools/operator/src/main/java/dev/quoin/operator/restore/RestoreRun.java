@@ -61,17 +61,27 @@ final class RestoreRun {
         this.restore = restore;
         this.id = restore.getMetadata().getUid();
         this.namespace = restore.getMetadata().getNamespace();
-        RestoreStatus status = restore.getStatus();
-        this.plan = status == null || RestoreStatus.FAILED.equals(status.phase()) ? null : status.plan();
+        this.plan = planOf(restore);
     }
 
-    /** The cluster that the plan names, or else the spec; null if there is none. */
+    private static RestoreStatus.@Nullable Plan planOf(EtcdRestore restore) {
+        RestoreStatus status = restore.getStatus();
+        return status == null || RestoreStatus.FAILED.equals(status.phase()) ? null : status.plan();
+    }
+
+    /** The cluster that the plan names, or else the spec. */
+    static String clusterName(EtcdRestore restore) throws InvalidSpecException {
+        RestoreStatus.Plan planned = planOf(restore);
+        return planned == null ? RestoreSpec.cluster(restore.getSpec()) : planned.cluster();
+    }
+
+    /** Null if there is none. */
     @Nullable
     EtcdCluster cluster() throws InvalidSpecException {
         return kubernetes
                 .resources(EtcdCluster.class)
                 .inNamespace(namespace)
-                .withName(plan == null ? RestoreSpec.cluster(restore.getSpec()) : plan.cluster())
+                .withName(clusterName(restore))
                 .get();
     }
 
@@ -105,7 +115,7 @@ final class RestoreRun {
         }
         ClusterSpec clusterSpec = specOf(cluster);
         RestoreTarget target = new RestoreTarget(kubernetes, cluster);
-        refuseSecondRestore(target);
+        requireClaimable(target);
         services.operator().image();
         write(RestoreStatus.VERIFYING, null);
         Snapshot snapshot =
@@ -140,8 +150,11 @@ final class RestoreRun {
         }
     }
 
-    /** The claim of a restore that was deleted or has failed is taken over. */
-    private void refuseSecondRestore(RestoreTarget target) throws IOException {
+    /** The claim of a restore that was deleted or has failed is taken over, but not a request to roll back. */
+    private void requireClaimable(RestoreTarget target) throws IOException {
+        if (target.claimedBy().equals(Rollback.REQUEST) && target.canRollBack()) {
+            throw new IOException("stopped by a request to roll the EtcdCluster back");
+        }
         if (target.claimedBy().isEmpty() || target.claimedBy().equals(id)) {
             return;
         }
@@ -170,11 +183,11 @@ final class RestoreRun {
             return Optional.empty();
         }
         if (!target.claimedBy().equals(id)) {
+            requireClaimable(target);
             if (RestoreStatus.RESTORING.equals(restore.getStatus().phase())) {
                 throw new IOException("the annotation " + EtcdCluster.RESTORE_ANNOTATION
                         + " was removed from the EtcdCluster, or changed");
             }
-            refuseSecondRestore(target);
             prepare(planned, cluster, RestoreStatus.VERIFIED);
             target.claim(id);
         }

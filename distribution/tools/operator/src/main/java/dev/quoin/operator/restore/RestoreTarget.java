@@ -80,11 +80,32 @@ record RestoreTarget(KubernetesClient kubernetes, EtcdCluster cluster) {
         patch(cluster, metadata);
     }
 
-    /** Makes a retained claim a member's again. The cluster's reconciler then adopts it. */
-    void reattach(PersistentVolumeClaim claim) {
+    /** False once the members are deleted, unless one of their claims still exists. */
+    boolean canRollBack() {
+        return previousClaims()
+                .map(names -> names.stream()
+                        .anyMatch(
+                                name -> find(PersistentVolumeClaim.class, name).isPresent()))
+                .orElse(true);
+    }
+
+    /**
+     * Makes a retained claim a member's again, which the cluster's reconciler then adopts. So too its pod, if that is
+     * still Terminating on a lost node: the reconciler would fail to create it, and never get to the other members.
+     */
+    void reattach(String member) {
         ObjectNode metadata = JsonNodeFactory.instance.objectNode();
         Labels.of(cluster).forEach(metadata.putObject("labels").putNull(RETAINED_FROM)::put);
-        patch(claim, metadata);
+        find(PersistentVolumeClaim.class, member).ifPresent(claim -> patch(claim, metadata));
+        find(Pod.class, member).ifPresent(pod -> patch(pod, metadata));
+    }
+
+    private <T extends HasMetadata> Optional<T> find(Class<T> type, String name) {
+        return Optional.ofNullable(kubernetes
+                .resources(type)
+                .inNamespace(cluster.getMetadata().getNamespace())
+                .withName(name)
+                .get());
     }
 
     /** Hands the cluster back to its reconciler without a restore. */

@@ -108,6 +108,36 @@ final class RestoreSafetyTest extends RestoreFixture {
     }
 
     @Test
+    void rollbackStopsARestoreThatHasNotClaimedTheClusterYet() throws IOException {
+        requestRollback();
+        assertThat(attend()).startsWith("waiting for EtcdRestore r");
+        assertThat(reconcile("r")).isEmpty();
+        attend();
+        assertFailedWithoutChange("r", "stopped by a request to roll");
+    }
+
+    @Test
+    void rollbackStopsARestoreThatHasJustVerifiedItsBackup() throws IOException {
+        reconcile("r");
+        API.apply("EtcdRestore", "r", "status: {phase: Verified}");
+        requestRollback();
+        assertThat(reconcile("r")).isEmpty();
+        attend();
+        assertFailedWithoutChange("r", "stopped by a request to roll");
+    }
+
+    @Test
+    void rollbackShowsTheReconcilerAPodThatIsStillTerminating() throws IOException {
+        startSeed("r");
+        API.remove("etcdrestores/r");
+        API.apply("Pod", "c-old1", "metadata: {deletionTimestamp: '" + now + "'}");
+        requestRollback();
+        attend();
+        assertThat(API.get("pods/c-old1").at("/metadata/labels/etcd_cluster").asText())
+                .isEqualTo("c");
+    }
+
+    @Test
     void keepsTheRestoredMemberIfThereIsNothingToGoBackTo() throws IOException {
         startSeed("r");
         String member = seed("r");
@@ -116,6 +146,10 @@ final class RestoreSafetyTest extends RestoreFixture {
         requestRollback();
         assertThat(attend()).contains("no claims to go back to");
         assertThat(API.names("pods")).contains(member);
+
+        createRestore("second");
+        runToEnd("second");
+        assertThat(status("second").path("succeeded").asBoolean()).isTrue();
     }
 
     private static void requestRollback() {
