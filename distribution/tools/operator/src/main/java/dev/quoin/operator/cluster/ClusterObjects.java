@@ -1,5 +1,7 @@
 package dev.quoin.operator.cluster;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quoin.operator.model.ClusterSpec;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.model.InvalidSpecException;
@@ -7,6 +9,7 @@ import dev.quoin.operator.runtime.EtcdConnection;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
@@ -98,7 +101,14 @@ public final class ClusterObjects {
         patchMetadata(object, Map.of("annotations", annotations));
     }
 
-    private <T extends HasMetadata> T patchMetadata(T object, Map<String, Object> metadata) {
+    /** Takes a claim out of the cluster, so that neither the operator nor the cluster's deletion deletes it. */
+    public void retain(PersistentVolumeClaim claim) {
+        ObjectNode metadata = JsonNodeFactory.instance.objectNode().putNull("ownerReferences");
+        Labels.of(cluster).keySet().forEach(metadata.putObject("labels").put(Labels.RETAINED_FROM, name)::putNull);
+        patchMetadata(claim, metadata);
+    }
+
+    private <T extends HasMetadata> T patchMetadata(T object, Object metadata) {
         String patch = kubernetes.getKubernetesSerialization().asJson(Map.of("metadata", metadata));
         return kubernetes.resource(object).patch(PatchContext.of(PatchType.JSON_MERGE), patch);
     }

@@ -12,6 +12,9 @@ public final class Labels {
     static final String CLUSTER = "etcd_cluster";
     static final String NODE = "etcd_node";
 
+    /** Label of a claim that the named cluster has given up, and that only a person deletes. */
+    public static final String RETAINED_FROM = EtcdCluster.GROUP + "/retained-from";
+
     static final String VERSION = "etcd.version";
 
     /** The image of a pod. On a claim: the image that wrote its data, and so can read it. */
@@ -34,6 +37,9 @@ public final class Labels {
      * records what it was created with; those of earlier operators record nothing, and had none.
      */
     static final String SECURITY_DEFAULTS = EtcdCluster.GROUP + "/security-defaults";
+
+    /** On a claim whose member the operator has removed, or was about to. */
+    static final String REMOVED = EtcdCluster.GROUP + "/removed";
 
     static final String DEFRAGMENTED = EtcdCluster.GROUP + "/defragmented";
 

@@ -67,7 +67,7 @@ final class StepRunner {
         } else if (step instanceof Step.DeletePod delete) {
             objects.delete(pod(delete.name()));
         } else if (step instanceof Step.DeleteClaim delete) {
-            objects.delete(claim(delete.name()));
+            release(delete.name());
         } else if (step instanceof Step.Defragment defragment) {
             defragment(defragment.name(), now);
         }
@@ -141,8 +141,11 @@ final class StepRunner {
     }
 
     private void remove(Member member, Step.Cause cause) throws IOException {
-        etcd.remove(via(), member.id());
         String name = member.name();
+        if (seen.claims().containsKey(name)) {
+            objects.annotate(claim(name), Map.of(Labels.REMOVED, "true"));
+        }
+        etcd.remove(via(), member.id());
         if (member.pending() && seen.claims().containsKey(name)) {
             objects.delete(claim(name));
         }
@@ -155,6 +158,21 @@ final class StepRunner {
             events.normal(cluster, "Member Upgraded", "Member " + name + " upgraded " + change);
         }
         events.normal(cluster, "Member Removed", "Existing member " + name + " removed from the cluster");
+    }
+
+    /** A claim whose member the operator did not remove may hold the data of another cluster of this name. */
+    private void release(String name) {
+        PersistentVolumeClaim claim = claim(name);
+        if (claim.getSpec().getVolumeName() == null
+                || !Labels.annotation(claim, Labels.REMOVED).isEmpty()) {
+            objects.delete(claim);
+        } else {
+            objects.retain(claim);
+            events.warning(
+                    cluster,
+                    "Claim Retained",
+                    "Claim " + name + " belongs to no member; delete it if its data is not needed");
+        }
     }
 
     /** The attempt is recorded first: one that fails or hangs waits for the next scheduled time. */

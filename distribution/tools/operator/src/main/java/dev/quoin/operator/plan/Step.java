@@ -47,6 +47,7 @@ public sealed interface Step {
 
     record DeletePod(String name) implements Step {}
 
+    /** A claim that may hold data is only taken out of the cluster, unless it was the operator that removed its member. */
     record DeleteClaim(String name) implements Step {}
 
     record Defragment(String name) implements Step {}

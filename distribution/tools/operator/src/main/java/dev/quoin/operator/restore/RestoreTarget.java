@@ -2,6 +2,7 @@ package dev.quoin.operator.restore;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.quoin.operator.cluster.ClusterObjects;
 import dev.quoin.operator.cluster.Labels;
 import dev.quoin.operator.model.EtcdCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -27,9 +28,6 @@ record RestoreTarget(KubernetesClient kubernetes, EtcdCluster cluster) {
 
     /** The revision at which that restore started the cluster. */
     static final String RESTORED_REVISION = EtcdCluster.GROUP + "/restored-revision";
-
-    /** Label of a claim that belonged to the named cluster before a restore. */
-    static final String RETAINED_FROM = EtcdCluster.GROUP + "/retained-from";
 
     /** The names of the cluster's claims before an unfinished restore; absent until that deletes the first pod. */
     static final String PREVIOUS_CLAIMS = EtcdCluster.GROUP + "/previous-claims";
@@ -95,7 +93,7 @@ record RestoreTarget(KubernetesClient kubernetes, EtcdCluster cluster) {
      */
     void reattach(String member) {
         ObjectNode metadata = JsonNodeFactory.instance.objectNode();
-        Labels.of(cluster).forEach(metadata.putObject("labels").putNull(RETAINED_FROM)::put);
+        Labels.of(cluster).forEach(metadata.putObject("labels").putNull(Labels.RETAINED_FROM)::put);
         find(PersistentVolumeClaim.class, member).ifPresent(claim -> patch(claim, metadata));
         find(Pod.class, member).ifPresent(pod -> patch(pod, metadata));
     }
@@ -155,26 +153,24 @@ record RestoreTarget(KubernetesClient kubernetes, EtcdCluster cluster) {
             if (!members.contains(pod.getMetadata().getName())) {
                 kubernetes.resource(pod).delete();
                 // On a lost node the pod stays Terminating; it must not count as a member meanwhile.
-                detach(pod, JsonNodeFactory.instance.objectNode());
+                detach(pod);
             }
         }
         List<String> retained = new ArrayList<>();
         for (PersistentVolumeClaim claim : claims()) {
             if (!members.contains(claim.getMetadata().getName())) {
-                ObjectNode metadata = JsonNodeFactory.instance.objectNode().putNull("ownerReferences");
-                metadata.putObject("labels")
-                        .put(RETAINED_FROM, cluster.getMetadata().getName());
-                detach(claim, metadata);
+                new ClusterObjects(kubernetes, cluster).retain(claim);
                 retained.add(claim.getMetadata().getName());
             }
         }
         return retained;
     }
 
-    private void detach(HasMetadata object, ObjectNode metadata) {
+    private void detach(Pod pod) {
+        ObjectNode metadata = JsonNodeFactory.instance.objectNode();
         Labels.of(cluster).keySet().forEach(metadata.withObjectProperty("labels")::putNull);
         try {
-            patch(object, metadata);
+            patch(pod, metadata);
         } catch (KubernetesClientException e) {
             if (e.getCode() != HttpURLConnection.HTTP_NOT_FOUND) {
                 throw e;

@@ -139,6 +139,24 @@ final class ClusterReconcilerTest extends ClusterFixture {
     }
 
     @Test
+    void keepsAClaimWhoseMemberItDidNotRemove() {
+        running(SPEC + "size: 1, " + CLAIMS);
+        String yaml = """
+                metadata: {name: db-old, labels: {app: etcd, etcd_cluster: db, etcd_node: db-old}}
+                spec: {volumeName: volume}""";
+        PersistentVolumeClaim old = client.getKubernetesSerialization().unmarshal(yaml, PersistentVolumeClaim.class);
+        old.getMetadata().setNamespace(cluster.namespace);
+        client.resource(old).create();
+        cluster.settle();
+        old = client.resource(old).require();
+        assertThat(old.getMetadata().getOwnerReferences()).isNullOrEmpty();
+        assertThat(old.getMetadata().getLabels())
+                .containsEntry(Labels.RETAINED_FROM, "db")
+                .doesNotContainEntry(Labels.CLUSTER, "db");
+        assertThat(cluster.etcd.calls).isEmpty();
+    }
+
+    @Test
     void restartsOnAClaimWithTheImageThatWroteIt() {
         String name = running(SPEC + "size: 1, " + CLAIMS).get(0);
         deleteAll(Pod.class);

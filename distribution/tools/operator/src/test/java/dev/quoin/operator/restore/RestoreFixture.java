@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.quoin.env.fixture.EtcdProcess;
 import dev.quoin.env.fixture.Etcdctl;
+import dev.quoin.operator.cluster.Labels;
 import dev.quoin.operator.fixture.MockApiServer;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.runtime.Metrics;
@@ -112,7 +113,7 @@ abstract class RestoreFixture {
         assertThat(API.names("persistentvolumeclaims")).containsExactlyInAnyOrder("c-old1", "c-old2", seed(name));
         for (String claim : OLD) {
             JsonNode metadata = API.get("persistentvolumeclaims/" + claim).path("metadata");
-            assertThat(metadata.path("labels").toString()).isEqualTo("{\"" + RestoreTarget.RETAINED_FROM + "\":\"c\"}");
+            assertThat(metadata.path("labels").toString()).isEqualTo("{\"" + Labels.RETAINED_FROM + "\":\"c\"}");
             assertThat(metadata.has("ownerReferences")).isFalse();
         }
         assertThat(annotation(EtcdCluster.RESTORE_ANNOTATION)).isEmpty();

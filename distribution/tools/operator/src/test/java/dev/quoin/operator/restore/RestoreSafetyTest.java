@@ -3,6 +3,7 @@ package dev.quoin.operator.restore;
 import static dev.quoin.operator.fixture.MockApiServer.NAMESPACE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.operator.cluster.Labels;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.runtime.Events;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -173,6 +174,6 @@ final class RestoreSafetyTest extends RestoreFixture {
                         .at("/metadata/labels")
                         .has("etcd_cluster"))
                 .isEqualTo(OLD);
-        assertThat(API.get("persistentvolumeclaims/c-old1").toString()).doesNotContain(RestoreTarget.RETAINED_FROM);
+        assertThat(API.get("persistentvolumeclaims/c-old1").toString()).doesNotContain(Labels.RETAINED_FROM);
     }
 }
