@@ -15,6 +15,7 @@ import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /** Reads from a pod what the planner needs. */
 final class PodStates {
     private static final String INITIAL_CLUSTER = "--initial-cluster=";
+
+    private static final Pattern CROWDED = Pattern.compile("anti-affinity|topology spread|Insufficient|Too many pods");
 
     private PodStates() {}
 
@@ -41,10 +44,9 @@ final class PodStates {
                         case FAILED -> phase(pod).equals("Failed") || phase(pod).equals("Succeeded");
                         case PENDING -> phase(pod).equals("Pending");
                         case TERMINATING -> pod.isMarkedForDeletion();
-                        case UNSCHEDULABLE ->
-                            condition(pod, "PodScheduled")
-                                    .filter(it -> "Unschedulable".equals(it.getReason()))
-                                    .isPresent();
+                        case UNSCHEDULABLE -> unschedulable(pod).isPresent();
+                        case CROWDED_OUT ->
+                            unschedulable(pod).filter(PodStates::crowdedOut).isPresent();
                         case CRASHING ->
                             status(pod).getContainerStatuses().stream().anyMatch(PodStates::crashing);
                         case OVERDUE ->
@@ -62,6 +64,19 @@ final class PodStates {
         }
         Instant defragmented = time(Labels.annotation(pod, Labels.DEFRAGMENTED), created);
         return new ClusterState.Pod(flags, peers(pod), due(spec.defragmentation(), defragmented, now));
+    }
+
+    /** The scheduler's message. */
+    private static Optional<String> unschedulable(Pod pod) {
+        return condition(pod, "PodScheduled")
+                .filter(it -> "Unschedulable".equals(it.getReason()))
+                .map(it -> String.valueOf(it.getMessage()));
+    }
+
+    /** Preemption is "not helpful" on a node where the pod would not fit without the other pods either. */
+    private static boolean crowdedOut(String message) {
+        return CROWDED.matcher(message).find()
+                && (message.contains("No preemption victims") || !message.contains("Preemption is not helpful"));
     }
 
     static String phase(Pod pod) {

@@ -56,6 +56,8 @@ public record ClusterState(
         FAILED,
         TERMINATING,
         UNSCHEDULABLE,
+        /** It is unschedulable because of other pods, so that the end of one may make room for it. */
+        CROWDED_OUT,
         /** Its containers have not started yet. */
         PENDING,
         /** The etcd container has exited and waits for its restart. */

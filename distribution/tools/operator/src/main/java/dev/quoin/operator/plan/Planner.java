@@ -128,7 +128,7 @@ public final class Planner {
         }
         // With one node for each member there is no room for another, so the outdated member has to leave first.
         boolean full = active == state.size() && active >= SHRINK_FIRST_SIZE_MIN && state.overdue(member);
-        if (full && awaitHealth().isEmpty()) {
+        if (full && state.is(member, Flag.CROWDED_OUT) && awaitHealth().isEmpty()) {
             return retire();
         }
         return new Step.Wait(

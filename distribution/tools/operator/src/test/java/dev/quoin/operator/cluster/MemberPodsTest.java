@@ -6,12 +6,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.quoin.operator.model.ClusterSpec;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.model.InvalidSpecException;
+import dev.quoin.operator.plan.ClusterState.Flag;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The pods of members in a locked-down cluster. */
 final class MemberPodsTest {
@@ -63,6 +68,30 @@ final class MemberPodsTest {
         assertIs(earlier.getSecurityContext(), "fsGroup: 1000, fsGroupChangePolicy: OnRootMismatch");
         // Root needs its capabilities for the files that a restore wrote as another user.
         assertIs(earlier.getContainers().get(0).getSecurityContext(), "");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            true  | 3 node(s) didn't match pod anti-affinity rules. preemption: 3 No preemption victims found for incoming pod.
+            true  | 3 Insufficient cpu. preemption: 1 Preemption is not helpful for scheduling, 2 No preemption victims found
+            false | 3 Insufficient memory. preemption: 3 Preemption is not helpful for scheduling.
+            false | 3 node(s) didn't match Pod's node affinity/selector.
+            false | pod has unbound immediate PersistentVolumeClaims.
+            """)
+    void tellsWhetherOtherPodsAreInTheWay(boolean crowded, String message) throws InvalidSpecException {
+        Pod pod = pods("").joining("db-a", List.of(), true)
+                .edit()
+                .withNewStatus()
+                .addNewCondition()
+                .withType("PodScheduled")
+                .withReason("Unschedulable")
+                .withMessage(message)
+                .endCondition()
+                .endStatus()
+                .build();
+        ClusterSpec spec = ClusterSpec.parse(YAML.unmarshal("size: 1", JsonNode.class));
+        assertThat(PodStates.of(pod, spec, pods(""), Instant.EPOCH).is(Flag.CROWDED_OUT))
+                .isEqualTo(crowded);
     }
 
     private static void assertIs(Object actual, String fields) {

@@ -9,6 +9,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Seeded histories of spec changes, faults, outages with late nodes, refusals and restarts of the operator.
@@ -39,11 +41,12 @@ final class PlannerPropertyTest {
         assertThat(kinds).hasSameSizeAs(Step.class.getPermittedSubclasses());
     }
 
-    @Test
-    void anImageThatDoesNotStartCostsNoVoter() {
+    @ParameterizedTest
+    @ValueSource(ints = {-1, -2})
+    void aPodThatCannotStartOrFitsNoNodeCostsNoVoter(int spec) {
         SimulatedCluster cluster = running(3);
         Set<String> before = Set.copyOf(cluster.members.keySet());
-        cluster.spec = -1;
+        cluster.spec = spec;
         for (int i = 0; i < CHAOS_PASSES; i++) {
             pass(cluster, false, false);
         }

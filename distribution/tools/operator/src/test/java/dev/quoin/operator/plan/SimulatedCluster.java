@@ -56,7 +56,7 @@ final class SimulatedCluster {
     int size;
     boolean volumes;
 
-    /** The generation of image and policy. Pods of a negative one never start. */
+    /** The generation of image and policy. Pods of a negative one never start; if it is even, no node suits them. */
     int spec;
 
     /** Each pod needs a node of its own. */
@@ -152,8 +152,10 @@ final class SimulatedCluster {
     }
 
     private void start(String name, Pod pod) {
-        pod.flags.remove(Flag.UNSCHEDULABLE);
+        pod.flags.removeAll(Set.of(Flag.UNSCHEDULABLE, Flag.CROWDED_OUT));
         if (pods.values().stream().filter(other -> other.running).count() >= nodes) {
+            pod.flags.addAll(Set.of(Flag.UNSCHEDULABLE, Flag.CROWDED_OUT));
+        } else if (pod.spec < 0 && pod.spec % 2 == 0) {
             pod.flags.add(Flag.UNSCHEDULABLE);
         } else if (pod.spec >= 0 && pod.flags.contains(Flag.SEED) && pod.disk.index == 0) {
             assertThat(committed).as("writes before an empty start").isZero();
