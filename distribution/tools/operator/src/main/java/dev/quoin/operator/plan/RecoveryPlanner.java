@@ -21,6 +21,15 @@ final class RecoveryPlanner {
 
     /** Only a person knows whether a node will return. A pod that may still run is not replaced. */
     private static Step awaitQuorum(ClusterState state) {
+        long ready = state.pods().values().stream()
+                .filter(pod -> pod.alive() && pod.is(Flag.READY))
+                .count();
+        // The cluster may well serve its clients, so a restore would be bad advice.
+        if (ready >= ClusterState.majority(state.pods().size())) {
+            return new Step.Wait(
+                    "waiting for the members to show a quorum; their pods are ready, so check that the operator"
+                            + " can reach them and log in");
+        }
         List<String> terminating = state.pods().entrySet().stream()
                 .filter(pod ->
                         pod.getValue().is(Flag.TERMINATING) && state.claims().containsKey(pod.getKey()))

@@ -47,6 +47,20 @@ final class WaitReasonTest extends ClusterFixture {
     }
 
     @Test
+    void advisesNoRestoreWhileThePodsAreReady() {
+        String member = running(SPEC + "size: 1").get(0);
+        Pod pod = cluster.pod(member);
+        String status = "phase: Running\nconditions: [{type: Ready, status: 'True'}]";
+        pod.setStatus(client.getKubernetesSerialization().unmarshal(status, PodStatus.class));
+        client.resource(pod).updateStatus();
+        cluster.etcd.down.add(member);
+        cluster.settle();
+        assertThat(cluster.status().reason())
+                .contains("can reach them and log in")
+                .doesNotContain("restore");
+    }
+
+    @Test
     void saysThatItIsPaused() {
         running(SPEC + "size: 1");
         cluster.apply(SPEC + "size: 2, paused: true");
