@@ -79,6 +79,8 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
     private @Nullable Turn turn;
     private @Nullable WebSocketSession webSocket;
     private long waitingBytes;
+    /** What a long head has taken. The decoder keeps it until the connection closes, which a lingering one does late. */
+    private long keptBytes;
     /** Whether the decoder is between a head and the end of its body. */
     private boolean inBody;
     /** Whether no further request will be served. */
@@ -117,7 +119,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
 
     /** The bytes of a read have been decoded. */
     void decoded() {
-        long held = partial.bytes() + waitingBytes;
+        long held = heldBytes();
         // A short one is let through, so that a health check gets as far as its handler.
         if (held <= SHORT_HEAD_BYTES) {
             unserved.set(held);
@@ -171,9 +173,16 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    private long heldBytes() {
+        return keptBytes + partial.bytes() + waitingBytes;
+    }
+
     private void enqueue(Object message) {
         if (message instanceof HttpRequest head) {
             inBody = true;
+            if (head.decoderResult().isFailure() || IncomingRequest.size(head) > KEPT_HEAD_BYTES_MAX) {
+                keptBytes = Math.max(keptBytes, partial.bytes());
+            }
             partial.completed();
             if (!closing) {
                 waiting.add(head);
@@ -203,7 +212,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
         } finally {
             advancing = false;
         }
-        unserved.set(Math.min(unserved.bytes(), partial.bytes() + waitingBytes));
+        unserved.set(Math.min(unserved.bytes(), heldBytes()));
         boolean full = waiting.size() >= WAITING_MAX || waitingBytes >= WAITING_BYTES_MAX;
         boolean paused = webSocket != null ? webSocket.paused() : (turn != null && turn.request.paused());
         channel.config().setAutoRead(closing || !(full || paused));

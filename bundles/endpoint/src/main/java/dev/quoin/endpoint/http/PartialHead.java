@@ -4,10 +4,14 @@ import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpHeadersFactory;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
 
 /** Counts what the HTTP/1.1 decoder holds of a head that is not complete: its bytes, and an entry for each header. */
 final class PartialHead implements HttpHeadersFactory {
     static final int HEADER_BYTES = 128;
+
+    /** Within the limit of its bytes, a head could have 250,000 headers and take 30 MB. */
+    private static final int HEADERS_MAX = 1_000;
 
     private long bytes;
 
@@ -29,8 +33,13 @@ final class PartialHead implements HttpHeadersFactory {
     public HttpHeaders newHeaders() {
         DefaultHttpHeadersFactory checks = DefaultHttpHeadersFactory.headersFactory();
         return new DefaultHttpHeaders(checks.getNameValidator(), checks.getValueValidator()) {
+            private int count;
+
             @Override
             public HttpHeaders add(CharSequence name, Object value) {
+                if (++count > HEADERS_MAX) {
+                    throw new TooLongHttpHeaderException("more than " + HEADERS_MAX + " headers");
+                }
                 bytes += HEADER_BYTES;
                 return super.add(name, value);
             }

@@ -87,6 +87,25 @@ final class HttpLimitsTest {
     }
 
     @Test
+    void aHeadHasAtMostAThousandHeaders() {
+        String line = "GET /bytes?n=1 HTTP/1.1\r\n";
+        assertThat(new Client().send(line + "a:\r\n".repeat(1_000) + "\r\n").readAll())
+                .startsWith("HTTP/1.1 200 ");
+        assertThat(new Client().send(line + "a:\r\n".repeat(1_001) + "\r\n").readAll())
+                .startsWith("HTTP/1.1 431 ");
+    }
+
+    @Test
+    void aLongHeadStaysChargedWhileItsConnectionLingers() {
+        Client client = new Client()
+                .send("PUT /bytes?n=1 HTTP/1.1\r\nContent-Length: 999999999\r\na: " + "x".repeat(100_000) + "\r\n\r\n");
+        assertThat(client.readAll()).startsWith("HTTP/1.1 413 ");
+        assertThat(budget.used()).isGreaterThan(100_000);
+        assertThat(client.pass(6).open()).isFalse();
+        assertThat(budget.used()).isZero();
+    }
+
+    @Test
     void onlyTheHeadMayEndItsLinesWithABareLineFeed() {
         String head = "PUT /bytes?n=1 HTTP/1.1\nHost: a\nTransfer-Encoding: chunked\n\n";
         assertThat(new Client().send(head + "1\r\nx\r\n0\r\n\r\n").readAll()).startsWith("HTTP/1.1 200 ");

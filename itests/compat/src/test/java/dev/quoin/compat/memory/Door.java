@@ -85,7 +85,7 @@ sealed interface Door {
      * An HTTP route.
      *
      * @param line method and target
-     * @param expanding a body in which {@code MANY} stands for many copies of what follows it up to a comma; without one, the request has many headers
+     * @param expanding a body in which {@code MANY} stands for many copies of what follows it up to a comma; without one, the request has many headers, or a long one
      * @param unread method, target and body of a request with a large response
      */
     record Http(String name, String line, String body, String expanding, String unread) implements Door {
@@ -104,6 +104,10 @@ sealed interface Door {
                 case EXPANDING -> {
                     flood.http(expanding(900_000), 20);
                     flood.http(expanding(150_000), 60);
+                    if (expanding.isEmpty()) {
+                        flood.http(
+                                request(line, "a: " + "x".repeat(900_000) + "\r\n", body.replace("BIG", "xxxx")), 100);
+                    }
                 }
                 case UNREAD -> {
                     String[] words = unread.split(" ", 3);
