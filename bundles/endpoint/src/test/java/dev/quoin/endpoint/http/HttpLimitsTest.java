@@ -219,8 +219,8 @@ final class HttpLimitsTest {
 
     @Test
     void aHeadIsChargedForEachOfItsHeaders() {
-        Client client = new Client().send("GET /poll HTTP/1.1\r\n" + "a:\r\n".repeat(100_000));
-        assertThat(client.open()).isFalse();
+        new Client().send("GET /poll HTTP/1.1\r\n" + "a:\r\n".repeat(900));
+        assertThat(budget.used()).isGreaterThan(800L * PartialHead.HEADER_BYTES);
     }
 
     @Test
