@@ -14,10 +14,10 @@ enum Mutation {
     DOES_NOT_PERSIST_VOTE(
             Set.of(Violation.VOTED_TWICE, Violation.TWO_LEADERS),
             new Change(
-                    "Readies.java",
+                    "ReadyBuilder.java",
                     "HardState hard = hardChanged() ? node.hardState() : null",
                     "HardState hard = hardChanged() ? new HardState(node.term, Raft.NONE, node.log.committed()) : null"),
-            new Change("Readies.java", "handedHard = ready.hardState()", "handedHard = node.hardState()")),
+            new Change("ReadyBuilder.java", "handedHard = ready.hardState()", "handedHard = node.hardState()")),
 
     /** Answers reads without having asked whether it still leads. */
     READS_WITHOUT_QUORUM(
@@ -39,8 +39,8 @@ enum Mutation {
     /** Elects as if nothing had been lost after its log was damaged. */
     FORGETS_WHAT_IT_ACKNOWLEDGED(
             Set.of(Violation.COMMITTED_ENTRY_CHANGED, Violation.NOT_LINEARIZABLE),
-            new Change("Elections.java", "&& !node.debt.lasts()", ""),
-            new Change("VoteRequests.java", "&& node.debt.isCoveredBy(request.index(), request.logTerm())", "")),
+            new Change("Elections.java", "&& !node.lostEntries.lasts()", ""),
+            new Change("VoteRequests.java", "&& node.lostEntries.isCoveredBy(request.index(), request.logTerm())", "")),
 
     /** Lets a snapshot that comes late replace what is newer. */
     RESTORES_OLD_SNAPSHOT(

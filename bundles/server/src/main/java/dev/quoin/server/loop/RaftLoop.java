@@ -280,7 +280,7 @@ public final class RaftLoop {
         }
     }
 
-    /** Takes Readies until one has to wait for the log's thread or nothing is left to do. */
+    /** Takes each Ready until one has to wait for the log's thread or nothing is left to do. */
     private void work() {
         if (raft.logBytes() > backlog().bytesMax()) {
             raft.compactToSize(savedIndex, backlog().bytesMax());
