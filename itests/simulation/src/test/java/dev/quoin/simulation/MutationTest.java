@@ -23,7 +23,7 @@ class MutationTest {
             Mutation.FORGETS_WHAT_IT_ACKNOWLEDGED, List.of(1359L),
             Mutation.DOES_NOT_PERSIST_VOTE, List.of(8L, 32L),
             Mutation.RESTORES_OLD_SNAPSHOT, List.of(2L, 33L),
-            Mutation.TRUNCATES_ONE_TOO_FEW, List.of(34L, 41L, 48L),
+            Mutation.TRUNCATES_ONE_TOO_FEW, List.of(13L, 46L),
             Mutation.COMMITS_ENTRY_OF_EARLIER_TERM, List.of(64L, 297L),
             Mutation.READS_WITHOUT_QUORUM, List.of(6L, 154L));
 
