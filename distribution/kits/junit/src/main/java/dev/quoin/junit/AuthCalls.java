@@ -21,7 +21,8 @@ final class AuthCalls {
     }
 
     static AuthCalls to(MemberRun member, ClassLoader loader) throws Exception {
-        Object channel = Objects.requireNonNull(member.service(CHANNEL, "(quoin.role=member)"), "no v3 API");
+        // This channel is always there. The member's own appears a moment after the member serves.
+        Object channel = Objects.requireNonNull(member.service(CHANNEL, "(quoin.role=api)"), "no v3 API");
         Object stub = Launched.answer(
                 loader.loadClass("dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc")
                         .getMethod("newBlockingStub", loader.loadClass(CHANNEL)),
