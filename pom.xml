@@ -21,6 +21,7 @@
     <module>bundles/api</module>
     <module>bundles/rpc</module>
     <module>bundles/lib.grpc</module>
+    <module>itests/support</module>
     <module>bundles/lib.xodus</module>
     <module>bundles/lib.log</module>
     <module>bundles/env</module>
@@ -370,6 +371,11 @@
       </dependency>
 
       <!-- tests -->
+      <dependency>
+        <groupId>dev.quoin</groupId>
+        <artifactId>itests.support</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>

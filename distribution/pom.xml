@@ -98,13 +98,6 @@
       <artifactId>org.apache.felix.framework</artifactId>
       <scope>compile</scope>
     </dependency>
-    <dependency>
-      <groupId>dev.quoin</groupId>
-      <artifactId>env</artifactId>
-      <version>${project.version}</version>
-      <classifier>tests</classifier>
-      <scope>test</scope>
-    </dependency>
     <!-- Whatever the features name is built before, for system/. -->
     <dependency>
       <groupId>dev.quoin</groupId>
@@ -112,6 +105,11 @@
       <version>${project.version}</version>
       <type>pom</type>
       <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>itests.support</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 

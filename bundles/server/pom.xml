@@ -126,8 +126,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
+      <groupId>dev.quoin</groupId>
+      <artifactId>itests.support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -21,6 +21,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>itests.support</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>rpc</artifactId>
     </dependency>
     <dependency>

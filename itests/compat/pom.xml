@@ -62,13 +62,6 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
-      <artifactId>env</artifactId>
-      <version>${project.version}</version>
-      <classifier>tests</classifier>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.quoin</groupId>
       <artifactId>itests.history</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
@@ -114,11 +107,6 @@
       <artifactId>gson</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
     <!-- Issues the certificates of the tests. -->
     <dependency>
       <groupId>org.bouncycastle</groupId>
@@ -160,6 +148,11 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>itests.support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -40,13 +40,6 @@
       <artifactId>rpc</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>dev.quoin</groupId>
-      <artifactId>env</artifactId>
-      <version>${project.version}</version>
-      <classifier>tests</classifier>
-      <scope>test</scope>
-    </dependency>
     <!-- For the third party's components. -->
     <dependency>
       <groupId>org.osgi</groupId>
@@ -124,8 +117,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
+      <groupId>dev.quoin</groupId>
+      <artifactId>itests.support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

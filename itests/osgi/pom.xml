@@ -42,13 +42,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>dev.quoin</groupId>
-      <artifactId>env</artifactId>
-      <version>${project.version}</version>
-      <classifier>tests</classifier>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
       <scope>test</scope>
@@ -101,8 +94,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
+      <groupId>dev.quoin</groupId>
+      <artifactId>itests.support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

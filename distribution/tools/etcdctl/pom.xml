@@ -42,14 +42,7 @@
     </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
-      <artifactId>env</artifactId>
-      <version>${project.version}</version>
-      <classifier>tests</classifier>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
+      <artifactId>itests.support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -210,13 +210,6 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>dev.quoin</groupId>
-      <artifactId>env</artifactId>
-      <version>${project.version}</version>
-      <classifier>tests</classifier>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.fabric8</groupId>
       <artifactId>kubernetes-server-mock</artifactId>
       <version>${fabric8.version}</version>
@@ -229,8 +222,8 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
+      <groupId>dev.quoin</groupId>
+      <artifactId>itests.support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -2,6 +2,7 @@ package dev.quoin.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -71,12 +71,10 @@ class ClassArchiveIT {
         for (int i = 0; i < 4; i++) {
             members.add(start(etcd, Map.of("QUOIN_SHARE_CLASSES", "auto")));
         }
-        long end = System.nanoTime() + PATIENCE.toNanos();
         Path log = home.resolve("shared/share-classes.log");
-        while (!Files.exists(log) || !Files.readString(log).contains("wrote ")) {
-            assertThat(System.nanoTime()).isLessThan(end);
-            TimeUnit.MILLISECONDS.sleep(50);
-        }
+        Await.that("the archive")
+                .atMost(PATIENCE)
+                .until(() -> Files.exists(log) && Files.readString(log).contains("wrote "));
         for (Process member : members) {
             assertThat(member.children().map(child -> child.info().commandLine().orElse("")))
                     .noneMatch(line -> line.contains("share-classes"));

@@ -2,7 +2,8 @@ package dev.quoin.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Ports;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FeatureList;
@@ -250,11 +251,7 @@ class DistributionIT {
 
     /** The line is written after what it tells of. */
     private void awaitLog(String text) throws Exception {
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        while (!log().contains(text)) {
-            assertThat(System.nanoTime()).describedAs(log()).isLessThan(end);
-            TimeUnit.MILLISECONDS.sleep(50);
-        }
+        Await.that("the log").untilAsserted(() -> assertThat(log()).contains(text));
     }
 
     private String log() throws IOException {

@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.quoin.env.fixture.EtcdProcess;
-import dev.quoin.env.fixture.Ports;
-import dev.quoin.env.fixture.TcpRelay;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.SystemEtcd;
+import dev.quoin.itests.support.TcpRelay;
 import dev.quoin.rpc.etcdserverpb.AuthDisableRequest;
 import dev.quoin.rpc.etcdserverpb.AuthEnableRequest;
 import dev.quoin.rpc.etcdserverpb.AuthUserAddRequest;
@@ -43,14 +44,14 @@ import org.junit.jupiter.api.io.TempDir;
 final class ClientTest {
     private static final Duration TTL = Duration.ofSeconds(60);
 
-    private static EtcdProcess etcd;
+    private static Server etcd;
     private static Client direct;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        EtcdProcess.assumeInstalled();
-        etcd = EtcdProcess.start(directory, "--heartbeat-interval=10", "--election-timeout=100", "--bcrypt-cost=4");
-        direct = builder(etcd.url()).build();
+        SystemEtcd.assumeInstalled();
+        etcd = SystemEtcd.start(directory, "--heartbeat-interval=10", "--election-timeout=100", "--bcrypt-cost=4");
+        direct = builder(etcd.endpoint()).build();
     }
 
     @AfterAll
@@ -75,7 +76,8 @@ final class ClientTest {
 
     @Test
     void skipsADeadEndpointAlsoForBlockingStubs() {
-        try (Client client = builder("127.0.0.1:" + Ports.free(), etcd.url()).build()) {
+        try (Client client =
+                builder("127.0.0.1:" + Ports.free(), etcd.endpoint()).build()) {
             KVGrpc.newBlockingStub(client.channel())
                     .put(PutRequest.newBuilder()
                             .setKey(Keys.of("a"))
@@ -92,7 +94,7 @@ final class ClientTest {
         try (Client client =
                 builder("127.0.0.1:" + Ports.free()).maxMessageBytes(100, 1000).build()) {
             CompletableFuture<PutResponse> waiting = client.put("moved", "1");
-            client.setEndpoints(List.of(etcd.url()));
+            client.setEndpoints(List.of(etcd.endpoint()));
             assertThat(waiting.join().getHeader().getRevision()).isPositive();
             assertFails(client.put("moved", "x".repeat(100)), Status.Code.RESOURCE_EXHAUSTED);
         }
@@ -181,7 +183,7 @@ final class ClientTest {
     @Test
     void lockWaitsForEtcdctl() throws Exception {
         Process holder = new ProcessBuilder(
-                        EtcdProcess.CLIENT.toString(), "--endpoints=" + etcd.url(), "lock", "shared")
+                        SystemEtcd.CLIENT.toString(), "--endpoints=" + etcd.endpoint(), "lock", "shared")
                 .start();
         try {
             String key = holder.inputReader(UTF_8).readLine();
@@ -223,8 +225,9 @@ final class ClientTest {
 
     @Test
     void authenticatesAgainWhenTheTokenIsRejected() throws Exception {
-        try (Client root = builder(etcd.url()).credentials("root", "pw").build();
-                Client wrong = builder(etcd.url()).credentials("root", "other").build()) {
+        try (Client root = builder(etcd.endpoint()).credentials("root", "pw").build();
+                Client wrong =
+                        builder(etcd.endpoint()).credentials("root", "other").build()) {
             root.call(
                             AuthGrpc.getUserAddMethod(),
                             AuthUserAddRequest.newBuilder()

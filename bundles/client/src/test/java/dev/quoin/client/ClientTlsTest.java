@@ -3,10 +3,11 @@ package dev.quoin.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quoin.env.fixture.ConnectProxy;
-import dev.quoin.env.fixture.EtcdProcess;
-import dev.quoin.env.fixture.Ports;
 import dev.quoin.gocompat.pem.Pem;
+import dev.quoin.itests.support.ConnectProxy;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.SystemEtcd;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.URI;
@@ -51,29 +52,26 @@ final class ClientTlsTest {
     static Path files;
 
     private static KeyPair authority;
-    private static EtcdProcess etcd;
+    private static Server etcd;
     private static int port;
 
     @BeforeAll
     static void start() throws Exception {
-        EtcdProcess.assumeInstalled();
+        SystemEtcd.assumeInstalled();
         authority = issue("ca", "EC", true);
         issue("server", "EC", true);
         issue("sec1", "EC", false);
         issue("pkcs1", "RSA", false);
         issue("pkcs8", "EC", true);
         port = Ports.free();
-        etcd = EtcdProcess.launch(
-                EtcdProcess.SERVER,
-                files.resolve("data"),
-                Ports.free(),
-                Map.of(),
-                List.of(
+        etcd = Server.of(Server.Kind.ETCD, files.resolve("data"))
+                .stoppedOnClose()
+                .launch(
                         "--listen-client-urls=https://127.0.0.1:" + port + ",unix://client-test:" + port,
                         "--client-cert-auth",
                         "--trusted-ca-file=" + files.resolve("ca.crt"),
                         "--cert-file=" + files.resolve("server.crt"),
-                        "--key-file=" + files.resolve("server.key")));
+                        "--key-file=" + files.resolve("server.key"));
     }
 
     @AfterAll
@@ -148,15 +146,12 @@ final class ClientTlsTest {
         removeSubject("nameless.crt");
         int own = Ports.free();
         System.setProperty("quoin.tls.acceptEmptySubject", "true");
-        EtcdProcess server = EtcdProcess.launch(
-                EtcdProcess.SERVER,
-                files.resolve("nameless"),
-                Ports.free(),
-                Map.of(),
-                List.of(
+        Server server = Server.of(Server.Kind.ETCD, files.resolve("nameless"))
+                .stoppedOnClose()
+                .launch(
                         "--listen-client-urls=https://127.0.0.1:" + own,
                         "--cert-file=" + files.resolve("nameless.crt"),
-                        "--key-file=" + files.resolve("nameless.key")));
+                        "--key-file=" + files.resolve("nameless.key"));
         try {
             assertThat(put("localhost:" + own, tls("sec1", "sec1", false), 60)).isPositive();
             assertThatThrownBy(() -> put("127.0.0.1:" + own, tls("sec1", "sec1", false), 0))

@@ -6,8 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.api.discovery.DiscoveryException;
 import dev.quoin.api.discovery.DiscoverySettings;
 import dev.quoin.client.Client;
-import dev.quoin.env.fixture.EtcdProcess;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.SystemEtcd;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -31,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** v2 and v3 discovery, with an etcd on loopback as the service. */
 @Timeout(120)
 final class DiscoveryServiceTest {
-    private static EtcdProcess etcd;
+    private static Server etcd;
     private static Client client;
 
     private final DiscoveryComponent discovery = new DiscoveryComponent();
@@ -39,10 +40,10 @@ final class DiscoveryServiceTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        EtcdProcess.assumeInstalled();
-        etcd = EtcdProcess.start(directory, "--enable-v2", "--heartbeat-interval=10", "--election-timeout=100");
+        SystemEtcd.assumeInstalled();
+        etcd = SystemEtcd.start(directory, "--enable-v2", "--heartbeat-interval=10", "--election-timeout=100");
         client = Client.builder()
-                .endpoints(etcd.url())
+                .endpoints(etcd.endpoint())
                 .failoverTimeout(Duration.ofSeconds(60))
                 .build();
     }
@@ -67,8 +68,8 @@ final class DiscoveryServiceTest {
 
     private DiscoverySettings cluster(int version, String size) throws IOException {
         if (version == 2) {
-            HttpURLConnection put =
-                    (HttpURLConnection) URI.create(etcd.url() + "/v2/keys/" + token + "/_config/size?value=" + size)
+            HttpURLConnection put = (HttpURLConnection)
+                    URI.create(etcd.endpoint() + "/v2/keys/" + token + "/_config/size?value=" + size)
                             .toURL()
                             .openConnection();
             put.setRequestMethod("PUT");
@@ -76,7 +77,7 @@ final class DiscoveryServiceTest {
         } else {
             client.put("/_etcd/registry/" + token + "/_config/size", size).join();
         }
-        return settings(version, etcd.url());
+        return settings(version, etcd.endpoint());
     }
 
     private CompletableFuture<String> join(DiscoverySettings settings, int id, String name) {
@@ -105,7 +106,7 @@ final class DiscoveryServiceTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void refusesAWrongTokenOrSize(int version) throws IOException {
-        assertFails(join(settings(version, etcd.url()), 1, "a"), "discovery: size key not found");
+        assertFails(join(settings(version, etcd.endpoint()), 1, "a"), "discovery: size key not found");
         assertFails(join(cluster(version, "three"), 1, "a"), "discovery: size key is bad");
     }
 
@@ -121,7 +122,7 @@ final class DiscoveryServiceTest {
     @Test
     void refusesAUrlThatIsNoDiscoveryService() {
         assertFails(
-                join(new DiscoverySettings(Map.of("discovery", etcd.url() + "/other")), 1, "a"),
+                join(new DiscoverySettings(Map.of("discovery", etcd.endpoint() + "/other")), 1, "a"),
                 "discovery: bad discovery endpoint");
         assertFails(join(new DiscoverySettings(Map.of("discovery", "token")), 1, "a"), "discovery: invalid URL");
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.discovery.DiscoveryException;
 import dev.quoin.api.discovery.SrvRecord;
-import dev.quoin.env.fixture.DnsServer;
+import dev.quoin.itests.support.DnsServer;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

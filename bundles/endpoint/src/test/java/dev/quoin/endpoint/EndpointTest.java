@@ -8,7 +8,7 @@ import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.calls.CallScope;
 import dev.quoin.endpoint.grpc.CallMeters;
-import dev.quoin.env.fixture.TcpRelay;
+import dev.quoin.itests.support.TcpRelay;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import dev.quoin.rpc.grpc.health.HealthGrpc;

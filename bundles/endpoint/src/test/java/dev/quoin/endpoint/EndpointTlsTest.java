@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.calls.CallScope;
 import dev.quoin.endpoint.tls.TestAuthority;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Ports;
 import dev.quoin.rpc.grpc.health.HealthGrpc;
 import dev.quoin.rpc.health.HealthCheckRequest;
 import dev.quoin.rpc.health.HealthCheckResponse.ServingStatus;

@@ -7,7 +7,7 @@ import dev.quoin.calls.CallScope;
 import dev.quoin.calls.ReadinessGate;
 import dev.quoin.endpoint.connection.Gate;
 import dev.quoin.endpoint.grpc.Metering;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Ports;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;

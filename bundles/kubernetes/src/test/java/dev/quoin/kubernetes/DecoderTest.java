@@ -8,7 +8,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
-import dev.quoin.env.fixture.Fuzz;
+import dev.quoin.itests.support.Fuzz;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;

@@ -7,8 +7,8 @@ import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.mvcc.KvHash;
 import dev.quoin.api.mvcc.MvccOptions;
 import dev.quoin.api.mvcc.MvccTxn;
-import dev.quoin.env.fixture.EtcdLevel;
-import dev.quoin.env.fixture.EtcdProcess;
+import dev.quoin.itests.support.EtcdLevel;
+import dev.quoin.itests.support.SystemEtcd;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ class EtcdHashTest {
 
     @BeforeEach
     void etcdIsInstalled() {
-        EtcdProcess.assumeInstalled();
+        SystemEtcd.assumeInstalled();
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -1,7 +1,8 @@
 package dev.quoin.mvcc;
 
-import dev.quoin.env.fixture.EtcdProcess;
-import dev.quoin.env.fixture.Etcdctl;
+import dev.quoin.itests.support.Etcdctl;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.SystemEtcd;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -16,13 +17,13 @@ final class RealEtcd implements AutoCloseable {
     private static final Pattern HASH = Pattern.compile("\"hash\":(\\d+)");
     private static final Pattern COMPACTED = Pattern.compile("\"compact_revision\":(-?\\d+)");
 
-    private final EtcdProcess etcd;
+    private final Server etcd;
 
     /** A hash as etcd gives it. */
     record Hash(int hash, long compactRevision) {}
 
     RealEtcd(Path directory) throws IOException {
-        etcd = EtcdProcess.start(directory, "--heartbeat-interval=20", "--election-timeout=200");
+        etcd = SystemEtcd.start(directory, "--heartbeat-interval=20", "--election-timeout=200");
     }
 
     void grant(long lease) throws IOException {
@@ -52,8 +53,8 @@ final class RealEtcd implements AutoCloseable {
     }
 
     Hash hashKv(long revision) throws IOException {
-        String out =
-                Etcdctl.print("--endpoints=" + etcd.url(), "endpoint", "hashkv", "--rev=" + revision, "-w", "json");
+        String out = Etcdctl.print(
+                "--endpoints=" + etcd.endpoint(), "endpoint", "hashkv", "--rev=" + revision, "-w", "json");
         return new Hash((int) number(HASH, out, 0), number(COMPACTED, out, 0));
     }
 

@@ -6,6 +6,7 @@ import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.EntryType;
 import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.MessageType;
+import dev.quoin.itests.support.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

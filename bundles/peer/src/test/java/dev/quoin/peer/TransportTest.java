@@ -10,6 +10,7 @@ import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.MessageType;
 import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.raft.SnapshotMetadata;
+import dev.quoin.itests.support.Await;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;

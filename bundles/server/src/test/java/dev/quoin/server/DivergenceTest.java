@@ -16,6 +16,7 @@ import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.Crash;
 import dev.quoin.env.fixture.CrashableDisk;
+import dev.quoin.itests.support.Await;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.fixture.WiredPeers;
@@ -30,7 +31,6 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -300,12 +300,7 @@ final class DivergenceTest {
         return members.get(members.get(0) == member ? 1 : 0);
     }
 
-    /** What is awaited happens on other threads, which nothing here can wait for. */
-    private static void await(Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-        while (!condition.call()) {
-            assertThat(System.nanoTime()).as("in time").isLessThan(deadline);
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-        }
+    private static void await(Callable<Boolean> condition) {
+        Await.that("the members").until(condition);
     }
 }

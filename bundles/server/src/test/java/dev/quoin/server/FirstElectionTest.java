@@ -7,6 +7,7 @@ import dev.quoin.api.raft.Rafts;
 import dev.quoin.backend.MemoryBackends;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.CrashableDisk;
+import dev.quoin.itests.support.Await;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.ManualClock;
@@ -21,9 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,9 +51,7 @@ final class FirstElectionTest {
             members.add(start(name, advance));
         }
         for (EtcdServer member : members) {
-            while (member.peers.peers.active() < 2) {
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
-            }
+            Await.until("two active peers", () -> member.peers.peers.active() >= 2);
         }
         timers.pass(Duration.ZERO);
         for (EtcdServer member : members) {

@@ -6,6 +6,7 @@ import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.CrashableDisk;
+import dev.quoin.itests.support.Await;
 import dev.quoin.server.fixture.KeptBackend;
 import dev.quoin.server.fixture.WiredPeers;
 import dev.quoin.server.membership.MemberIds;
@@ -18,7 +19,6 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -98,9 +98,7 @@ final class InitialCheckTest {
         MemberSupervisor run = run();
         run.start(new NoService());
         try {
-            while (run.status.running() == null && told.isEmpty()) {
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
-            }
+            Await.until("the start or its failure", () -> run.status.running() != null || !told.isEmpty());
             assertThat(told).isEmpty();
         } finally {
             run.close(NextMember.NONE, TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));

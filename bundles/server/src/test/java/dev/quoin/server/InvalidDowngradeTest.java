@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.Crash;
 import dev.quoin.env.fixture.CrashableDisk;
+import dev.quoin.itests.support.Await;
 import dev.quoin.server.fixture.WiredPeers;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -26,11 +26,9 @@ final class InvalidDowngradeTest {
         CrashableDisk disk = new CrashableDisk();
         try (WiredMember raised = WiredMember.start(disk, network, settings("3.5"))) {
             raised.ready.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-            while (!raised.member.state.membership().clusterVersion().equals("3.5.0")) {
-                assertThat(System.nanoTime()).as("in time").isLessThan(deadline);
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-            }
+            Await.until(
+                    "the cluster version",
+                    () -> raised.member.state.membership().clusterVersion().equals("3.5.0"));
         }
         try (WiredMember lower =
                 WiredMember.start(disk.crashed(Crash.LOSE_UNSYNCED, new Random(1)), network, settings("3.4"))) {

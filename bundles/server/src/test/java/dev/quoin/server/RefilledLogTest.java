@@ -6,6 +6,7 @@ import dev.quoin.api.raft.LogPosition;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.Crash;
 import dev.quoin.env.fixture.CrashableDisk;
+import dev.quoin.itests.support.Await;
 import dev.quoin.server.bootstrap.LostEntriesMarker;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.fixture.KeptBackend;
@@ -20,7 +21,6 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -144,11 +144,7 @@ final class RefilledLogTest {
         return members.get(0).member.loop().leading() ? 1 : 0;
     }
 
-    private static void await(Callable<Boolean> condition) throws Exception {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-        while (!condition.call()) {
-            assertThat(System.nanoTime()).as("waited in vain").isLessThan(end);
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
-        }
+    private static void await(Callable<Boolean> condition) {
+        Await.that("the members").until(condition);
     }
 }

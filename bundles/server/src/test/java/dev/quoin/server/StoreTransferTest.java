@@ -10,6 +10,7 @@ import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.Crash;
 import dev.quoin.env.fixture.CrashableDisk;
 import dev.quoin.env.fixture.PairsFiles;
+import dev.quoin.itests.support.Await;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.fixture.KeptBackend;
 import dev.quoin.server.fixture.WiredPeers;
@@ -26,7 +27,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -161,13 +161,7 @@ final class StoreTransferTest {
         return member.applied() >= first.applied() && member.hash() == first.hash();
     }
 
-    private static void await(Callable<Boolean> condition) throws Exception {
-        long begun = System.nanoTime();
-        while (!condition.call()) {
-            if (System.nanoTime() - begun > TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS)) {
-                throw new AssertionError("waited in vain");
-            }
-            LockSupport.parkNanos(5_000_000);
-        }
+    private static void await(Callable<Boolean> condition) {
+        Await.that("the members").until(condition);
     }
 }

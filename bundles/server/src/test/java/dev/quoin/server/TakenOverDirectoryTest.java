@@ -13,6 +13,7 @@ import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.Crash;
 import dev.quoin.env.fixture.CrashableDisk;
+import dev.quoin.itests.support.Await;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.fixture.KeptBackend;
@@ -30,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -73,9 +73,8 @@ final class TakenOverDirectoryTest {
                 member.put("k" + i, VALUE).get(30, TimeUnit.SECONDS);
             }
             // The one snapshot, with its mark; there are too few entries for a second.
-            while (member.member.consensus.snapshots().latest() == null) {
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
-            }
+            Await.until(
+                    "the snapshot", () -> member.member.consensus.snapshots().latest() != null);
         }
         disk = written.crashed(Crash.KEEP_UNSYNCED, new Random(0));
         snapshotIndex =

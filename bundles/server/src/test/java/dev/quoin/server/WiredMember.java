@@ -12,6 +12,7 @@ import dev.quoin.auth.BucketAuthStores;
 import dev.quoin.backend.MemoryBackends;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.CrashableDisk;
+import dev.quoin.itests.support.Await;
 import dev.quoin.mvcc.SmallStores;
 import dev.quoin.raft.RaftCores;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
@@ -37,7 +38,6 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** A whole member in this JVM, on a disk in memory, wired to others. */
@@ -157,17 +157,14 @@ final class WiredMember implements AutoCloseable {
 
     /** Waits until one of some members leads. An earlier leader may not know yet that its term is over. */
     static WiredMember leaderOf(List<WiredMember> members) {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-        while (System.nanoTime() - end < 0) {
-            Optional<WiredMember> leader = members.stream()
-                    .filter(member -> member.member.loop().leading())
-                    .max(Comparator.comparingLong(member -> member.member.loop().term()));
-            if (leader.isPresent()) {
-                return leader.get();
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
-        }
-        throw new AssertionError("nobody leads");
+        return Await.that("a leader")
+                .until(
+                        () -> members.stream()
+                                .filter(member -> member.member.loop().leading())
+                                .max(Comparator.comparingLong(
+                                        member -> member.member.loop().term())),
+                        Optional::isPresent)
+                .orElseThrow();
     }
 
     long id() {

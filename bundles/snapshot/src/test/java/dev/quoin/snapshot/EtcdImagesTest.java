@@ -9,8 +9,9 @@ import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.api.snapshot.StoredImage;
 import dev.quoin.env.LocalDisk;
-import dev.quoin.env.fixture.EtcdProcess;
-import dev.quoin.env.fixture.Etcdctl;
+import dev.quoin.itests.support.Etcdctl;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.SystemEtcd;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import dev.quoin.snapshot.bbolt.Images;
 import dev.quoin.snapshot.bbolt.RawPages;
@@ -55,16 +56,16 @@ class EtcdImagesTest {
     /** A database with everything that makes pages: churn, large values, tombstones, compaction, defragmentation. */
     @BeforeAll
     void letEtcdWriteADatabase() throws Exception {
-        EtcdProcess.assumeInstalled();
+        SystemEtcd.assumeInstalled();
         dataDirectory = directory.resolve("etcd");
         saved = directory.resolve("saved.db");
-        try (EtcdProcess etcd = EtcdProcess.start(dataDirectory)) {
+        try (Server etcd = SystemEtcd.start(dataDirectory)) {
             churn(etcd, new Random(SEED));
             etcd.post("/v3/auth/role/add", "{\"name\":\"reader\"}");
             etcd.post("/v3/auth/user/add", "{\"name\":\"alice\",\"password\":\"secret\"}");
             etcd.post("/v3/auth/user/grant", "{\"user\":\"alice\",\"role\":\"reader\"}");
             etcd.post("/v3/lease/grant", "{\"ID\":7587,\"TTL\":100000}");
-            Etcdctl.print("--endpoints", etcd.url(), "snapshot", "save", saved.toString());
+            Etcdctl.print("--endpoints", etcd.endpoint(), "snapshot", "save", saved.toString());
             everything = range(etcd);
             hash = number(etcd.post("/v3/maintenance/hash", "{}"), "hash");
         }
@@ -175,11 +176,11 @@ class EtcdImagesTest {
         Files.move(other, db, java.nio.file.StandardCopyOption.REPLACE_EXISTING);
         Path after = directory.resolve("after.db");
         String rangeAfter;
-        try (EtcdProcess etcd = EtcdProcess.start(copy)) {
+        try (Server etcd = SystemEtcd.start(copy)) {
             assertThat(latest(range(etcd))).isEqualTo(latest(everything));
             churn(etcd, new Random(SEED + 1));
             rangeAfter = range(etcd);
-            Etcdctl.print("--endpoints", etcd.url(), "snapshot", "save", after.toString());
+            Etcdctl.print("--endpoints", etcd.endpoint(), "snapshot", "save", after.toString());
         }
         // What etcd made of our pages is sound by etcd's own check and by ours.
         try (StoredImage image = images.read(after)) {
@@ -192,7 +193,7 @@ class EtcdImagesTest {
     void etcdctlRestoresOurImage() throws Exception {
         Path restored = directory.resolve("restored");
         Etcdctl.print("snapshot", "restore", ourImage("restore.db").toString(), "--data-dir", restored.toString());
-        try (EtcdProcess etcd = EtcdProcess.start(restored)) {
+        try (Server etcd = SystemEtcd.start(restored)) {
             assertThat(latest(range(etcd))).isEqualTo(latest(everything));
         }
     }
@@ -233,7 +234,7 @@ class EtcdImagesTest {
         assertThat(number(status, "totalSize")).isEqualTo(Files.size(file) - 32);
     }
 
-    private static void churn(EtcdProcess etcd, Random random) throws Exception {
+    private static void churn(Server etcd, Random random) throws Exception {
         for (int i = 0; i < 60; i++) {
             String puts = IntStream.range(0, 100)
                     .mapToObj(j -> put(random))
@@ -265,7 +266,7 @@ class EtcdImagesTest {
                 + Base64.getEncoder().encodeToString(value) + "\"}}";
     }
 
-    private static String range(EtcdProcess etcd) throws Exception {
+    private static String range(Server etcd) throws Exception {
         return etcd.post("/v3/kv/range", "{\"key\":\"AA==\",\"range_end\":\"AA==\"}");
     }
 

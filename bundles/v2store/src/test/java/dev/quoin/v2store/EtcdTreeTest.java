@@ -13,7 +13,7 @@ import dev.quoin.api.v2store.V2Node;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.env.LocalDisk;
-import dev.quoin.env.fixture.EtcdProcess;
+import dev.quoin.itests.support.SystemEtcd;
 import dev.quoin.snapshot.DurableSnapshotFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -52,7 +52,7 @@ class EtcdTreeTest {
 
     @BeforeEach
     void etcdIsInstalled() {
-        EtcdProcess.assumeInstalled();
+        SystemEtcd.assumeInstalled();
     }
 
     @Test

@@ -2,7 +2,8 @@ package dev.quoin.v2store;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.quoin.env.fixture.EtcdProcess;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.SystemEtcd;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -17,17 +18,17 @@ import java.util.stream.Collectors;
 /** A real etcd with the v2 API. */
 final class EtcdV2 implements AutoCloseable {
 
-    private final EtcdProcess etcd;
+    private final Server etcd;
     private final HttpClient client = HttpClient.newHttpClient();
     private final ObjectMapper mapper = new ObjectMapper();
 
-    private EtcdV2(EtcdProcess etcd) {
+    private EtcdV2(Server etcd) {
         this.etcd = etcd;
     }
 
     /** Starts on a directory, new or old, and returns when it serves. */
     static EtcdV2 start(Path dataDirectory, int snapshotCount) throws IOException {
-        return new EtcdV2(EtcdProcess.start(dataDirectory, "--enable-v2", "--snapshot-count=" + snapshotCount));
+        return new EtcdV2(SystemEtcd.start(dataDirectory, "--enable-v2", "--snapshot-count=" + snapshotCount));
     }
 
     /** Sends a request with a form, and returns the JSON of the answer or of the error. */
@@ -35,7 +36,7 @@ final class EtcdV2 implements AutoCloseable {
         String encoded = form.entrySet().stream()
                 .map(e -> e.getKey() + "=" + URLEncoder.encode(e.getValue(), StandardCharsets.UTF_8))
                 .collect(Collectors.joining("&"));
-        HttpRequest request = HttpRequest.newBuilder(URI.create(etcd.url() + "/v2/keys" + path + "?" + encoded))
+        HttpRequest request = HttpRequest.newBuilder(URI.create(etcd.endpoint() + "/v2/keys" + path + "?" + encoded))
                 .method(method, HttpRequest.BodyPublishers.noBody())
                 .build();
         return mapper.readTree(

@@ -14,8 +14,9 @@ import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.env.SystemClock;
-import dev.quoin.env.fixture.EtcdProcess;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.SystemEtcd;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.Metadata;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
@@ -50,7 +51,7 @@ class RealEtcdTest {
 
     @BeforeEach
     void etcdIsInstalled() {
-        EtcdProcess.assumeInstalled();
+        SystemEtcd.assumeInstalled();
     }
 
     @Test
@@ -59,7 +60,7 @@ class RealEtcdTest {
         int peerPort = Ports.free();
         writeLog(directory, peerPort);
 
-        try (EtcdProcess etcd = start(peerPort)) {
+        try (Server etcd = start(peerPort)) {
             etcd.post("/v3/kv/put", "{\"key\":\"" + base64("written by") + "\",\"value\":\"" + base64("etcd") + "\"}");
             assertThatThrownBy(() -> logs.open(directory, SnapshotMark.NONE))
                     .isInstanceOf(WalException.class)
@@ -82,7 +83,7 @@ class RealEtcdTest {
                     List.of());
         }
 
-        try (EtcdProcess etcd = start(peerPort)) {
+        try (Server etcd = start(peerPort)) {
             assertThat(get(etcd, "more")).contains(base64("from here"));
         }
     }
@@ -123,9 +124,9 @@ class RealEtcdTest {
         return new Entry(EntryType.NORMAL, term, index, put);
     }
 
-    private EtcdProcess start(int peerPort) throws IOException {
+    private Server start(int peerPort) throws IOException {
         String peer = "http://127.0.0.1:" + peerPort;
-        return EtcdProcess.start(
+        return SystemEtcd.start(
                 dataDir,
                 "--name=one",
                 "--listen-peer-urls=" + peer,
@@ -133,7 +134,7 @@ class RealEtcdTest {
                 "--initial-cluster=one=" + peer);
     }
 
-    private static String get(EtcdProcess etcd, String key) throws IOException {
+    private static String get(Server etcd, String key) throws IOException {
         return etcd.post("/v3/kv/range", "{\"key\":\"" + base64(key) + "\"}");
     }
 

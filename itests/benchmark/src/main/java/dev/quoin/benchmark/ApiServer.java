@@ -1,5 +1,6 @@
 package dev.quoin.benchmark;
 
+import dev.quoin.itests.support.Await;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.net.URI;
@@ -73,7 +74,7 @@ final class ApiServer implements AutoCloseable {
 
     /** Kills the store, starts it again at once, and creates a ConfigMap. */
     double secondsToFirstWrite() throws IOException, InterruptedException {
-        ServerProcess.pause(REST_MILLIS);
+        Await.millis(REST_MILLIS);
         write();
         long begun = System.nanoTime();
         store.kill();
@@ -99,7 +100,7 @@ final class ApiServer implements AutoCloseable {
             if (System.nanoTime() - begun > WRITE_MAX.toNanos()) {
                 throw new IOException("kube-apiserver does not write: " + response.body());
             }
-            ServerProcess.pause(20);
+            Await.millis(20);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.quoin.benchmark;
 
+import dev.quoin.itests.support.Await;
 import dev.quoin.rpc.etcdserverpb.MemberAddRequest;
 import dev.quoin.rpc.etcdserverpb.MemberRemoveRequest;
 import dev.quoin.rpc.etcdserverpb.StatusRequest;
@@ -72,7 +73,7 @@ final class ClusterProcesses implements AutoCloseable {
                     return i;
                 }
             }
-            ServerProcess.pause(POLL_MILLIS);
+            Await.millis(POLL_MILLIS);
         }
         throw new IOException(subject.name() + " has no leader");
     }
@@ -97,7 +98,7 @@ final class ClusterProcesses implements AutoCloseable {
             launch(MEMBERS, MEMBERS + 1, "existing");
             try (Connections added = new Connections(members.get(MEMBERS), 1)) {
                 while (revisionOrZero(added.channels().get(0)) < revision) {
-                    ServerProcess.pause(CATCH_UP_POLL_MILLIS);
+                    Await.millis(CATCH_UP_POLL_MILLIS);
                 }
             }
             double seconds = (System.nanoTime() - begun) / 1e9;
@@ -125,7 +126,7 @@ final class ClusterProcesses implements AutoCloseable {
                 if (System.nanoTime() - begun > TimeUnit.SECONDS.toNanos(ADD_SECONDS_MAX)) {
                     throw new IOException("a member cannot be added", e);
                 }
-                ServerProcess.pause(POLL_MILLIS);
+                Await.millis(POLL_MILLIS);
             }
         }
     }

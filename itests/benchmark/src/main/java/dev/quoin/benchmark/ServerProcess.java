@@ -1,19 +1,15 @@
 package dev.quoin.benchmark;
 
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Http;
+import dev.quoin.itests.support.Program;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -23,16 +19,13 @@ final class ServerProcess implements AutoCloseable {
     private static final double TICKS_PER_SECOND = 100;
     private static final Duration READY_MAX = Duration.ofMinutes(2);
     private static final int LINES = 20;
-    private static final Duration PAGE_MAX = Duration.ofSeconds(5);
-    private static final HttpClient HTTP =
-            HttpClient.newBuilder().connectTimeout(PAGE_MAX).build();
 
     private final Subject subject;
     private final ProcessBuilder builder;
     private final Path directory;
     private final int port;
     private final boolean tls;
-    private Process process;
+    private Program process;
     private long begun;
 
     private ServerProcess(Subject subject, String cpus, int port, boolean tls, Function<Path, List<String>> arguments)
@@ -43,13 +36,10 @@ final class ServerProcess implements AutoCloseable {
         this.tls = tls;
         List<String> command = Commands.on(cpus, subject.command());
         command.addAll(arguments.apply(directory));
-        this.builder = new ProcessBuilder(command)
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("log").toFile());
+        this.builder = new ProcessBuilder(command).directory(directory.toFile());
         builder.environment().put("TMPDIR", directory.toString());
         this.begun = System.nanoTime();
-        this.process = builder.start();
+        this.process = Program.start(builder, directory.resolve("log"));
     }
 
     /** Starts a server that is a cluster of its own, and waits until it serves. */
@@ -95,7 +85,7 @@ final class ServerProcess implements AutoCloseable {
     /** Starts it again after {@link #kill}, with a new log. */
     void launchAgain() throws IOException {
         begun = System.nanoTime();
-        process = builder.start();
+        process = Program.start(builder, directory.resolve("log"));
     }
 
     private static String url(int port, boolean tls) {
@@ -117,17 +107,18 @@ final class ServerProcess implements AutoCloseable {
     }
 
     private void awaitLine(String line) throws IOException {
-        while (!new String(Files.readAllBytes(directory.resolve("log")), StandardCharsets.UTF_8).contains(line)) {
+        while (!process.log().contains(line)) {
             if (!process.isAlive() || secondsSinceLaunch() > READY_MAX.toSeconds()) {
                 throw new IOException(subject.name() + " is not ready: " + lastLines());
             }
-            pause(5);
+            Await.millis(5);
         }
     }
 
     /** The last lines that it printed, but for those about single requests. */
     String lastLines() throws IOException {
-        List<String> lines = Files.readAllLines(directory.resolve("log")).stream()
+        List<String> lines = process.log()
+                .lines()
                 .filter(line -> !line.contains("took too long"))
                 .toList();
         return directory + "\n" + String.join("\n", lines.subList(Math.max(0, lines.size() - LINES), lines.size()));
@@ -135,29 +126,10 @@ final class ServerProcess implements AutoCloseable {
 
     /** Whether it says that it leads. */
     boolean leads() throws IOException {
-        return page("/metrics").lines().anyMatch("etcd_server_is_leader 1"::equals);
-    }
-
-    /** A page of the metrics listener, or the empty string where it cannot be had. */
-    private String page(String path) throws IOException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(metricsUrl(port) + path))
-                .timeout(PAGE_MAX)
-                .build();
-        try {
-            return HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body();
-        } catch (IOException e) {
-            return "";
-        } catch (InterruptedException e) {
-            throw new IOException("interrupted", e);
-        }
-    }
-
-    static void pause(long millis) throws IOException {
-        try {
-            TimeUnit.MILLISECONDS.sleep(millis);
-        } catch (InterruptedException e) {
-            throw new IOException("interrupted", e);
-        }
+        return Http.tryGet(metricsUrl(port) + "/metrics")
+                .orElse("")
+                .lines()
+                .anyMatch("etcd_server_is_leader 1"::equals);
     }
 
     Subject subject() {
@@ -178,7 +150,7 @@ final class ServerProcess implements AutoCloseable {
 
     /** Processor time used so far: user and system, all threads, and the commands that its start script ran. */
     double cpuSeconds() throws IOException {
-        return cpuSeconds(process.toHandle());
+        return cpuSeconds(process.process().toHandle());
     }
 
     static double cpuSeconds(ProcessHandle process) throws IOException {
@@ -192,7 +164,7 @@ final class ServerProcess implements AutoCloseable {
         double before = -1;
         double now = cpuSeconds();
         for (int polls = 0; polls < 13 && now - before > 0.015; polls++) {
-            pause(150);
+            Await.millis(150);
             before = now;
             now = cpuSeconds();
         }
@@ -224,16 +196,12 @@ final class ServerProcess implements AutoCloseable {
 
     /** {@code kill -9}; the directory stays. */
     void kill() {
-        process.destroyForcibly().onExit().join();
+        process.kill();
     }
 
     @Override
     public void close() throws IOException {
         kill();
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
-            }
-        }
+        Program.output("rm", "-rf", directory);
     }
 }

@@ -1,26 +1,26 @@
 package dev.quoin.compat;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Builds the container image, unpacks it, and runs it as a container engine would: read-only, as its own user. */
-@Tag("long")
 final class ImageTest {
     private static final Path BUILD = Path.of("../../distribution/image/build").toAbsolutePath();
 
@@ -47,25 +47,45 @@ final class ImageTest {
 
     private record Image(Path root, JsonObject config, List<String> layers) {}
 
-    private record Result(int code, String output) {}
-
-    @BeforeAll
-    static void build() throws IOException {
-        image = build("scratch");
+    /** With the archives of classes, which take a minute to make. */
+    private static Image image() throws IOException {
+        if (image == null) {
+            image = build("scratch");
+        }
+        return image;
     }
 
     @Test
+    void holdsItsCommandAndARuntime() throws IOException {
+        Image plain = build("plain", "--no-shared-classes");
+        assertThat(plain.config().get("User").getAsString()).isEqualTo("1000:1000");
+        assertThat(plain.root()
+                        .resolve("."
+                                + plain.config().getAsJsonArray("Cmd").get(0).getAsString()))
+                .existsNoFollowLinks();
+        try (Stream<Path> files = Files.walk(plain.root())) {
+            Path java = files.filter(file -> file.endsWith("bin/java") && !Files.isSymbolicLink(file))
+                    .findAny()
+                    .orElseThrow();
+            assertThat(Program.output(java, "--list-modules"))
+                    .contains("java.base")
+                    .doesNotContain("jdk.compiler");
+        }
+    }
+
+    @Test
+    @Tag("long")
     void servesAPutAsItsUserOnAReadOnlyRoot() throws IOException {
-        assertThat(image.config().get("User").getAsString()).isEqualTo("1000:1000");
+
         Path volume = volume("member");
         String client = "http://127.0.0.1:" + Ports.free();
         String peer = "http://127.0.0.1:" + Ports.free();
         Path log = directory.resolve("member.log");
         Process etcd = container(
-                        image,
+                        image(),
                         volume,
                         "QUOIN_JAVA_OPTS=-Xlog:class+load:file=/var/etcd/classes",
-                        image.config().getAsJsonArray("Cmd").get(0).getAsString(),
+                        image().config().getAsJsonArray("Cmd").get(0).getAsString(),
                         "--data-dir=/var/etcd/data",
                         "--listen-client-urls=" + client,
                         "--advertise-client-urls=" + client,
@@ -105,6 +125,7 @@ final class ImageTest {
     }
 
     @Test
+    @Tag("long")
     void holdsTheToolsAndCannotBeWritten() throws IOException {
         Path volume = volume("tools");
         assertThat(shell(volume, "id -un; touch /tmp/a 2>&1 || :; test -s $JAVA_HOME/lib/security/cacerts"))
@@ -117,30 +138,33 @@ final class ImageTest {
     }
 
     @Test
+    @Tag("long")
     void buildsOnAnotherBaseImage() throws IOException {
+        List<String> base = image().layers();
         Image derived = build("derived", "--base=tar://" + directory.resolve("scratch.tar"), "--no-shared-classes");
-        assertThat(derived.layers()).containsAll(image.layers());
+        assertThat(derived.layers()).containsAll(base);
         for (String layer :
-                derived.layers().subList(image.layers().size(), derived.layers().size())) {
-            assertThat(succeed(new ProcessBuilder("tar", "--warning=none", "-tf", directory + "/derived/" + layer)))
+                derived.layers().subList(base.size(), derived.layers().size())) {
+            assertThat(Program.output(
+                            new ProcessBuilder("tar", "--warning=none", "-tf", directory + "/derived/" + layer)))
                     .doesNotContain("libc.so", "etc/passwd");
         }
-        assertThat(succeed(container(derived, volume("derived"), "etcd", "--version")))
+        assertThat(Program.output(container(derived, volume("derived"), "etcd", "--version")))
                 .startsWith("etcd Version: ");
     }
 
     @Test
     void refusesADirectoryThatIsNoDistribution() throws IOException {
-        Result result = run(new ProcessBuilder(BUILD.toString(), "--distribution", directory.toString()));
-        assertThat(result.code()).isEqualTo(1);
-        assertThat(result.output()).contains("is not a distribution");
+        Output result = Program.run(new ProcessBuilder(BUILD.toString(), "--distribution", directory.toString()), "");
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(result.text()).contains("is not a distribution");
     }
 
     private static Image build(String name, String... options) throws IOException {
         Path tarball = directory.resolve(name + ".tar");
         ProcessBuilder build = new ProcessBuilder(BUILD.toString(), "--output=" + tarball, "--tag=quoin:" + name);
         build.command().addAll(List.of(options));
-        succeed(build);
+        Program.output(build);
         Path files = untar(tarball, directory.resolve(name));
         JsonObject manifest =
                 json(files.resolve("manifest.json")).getAsJsonArray().get(0).getAsJsonObject();
@@ -157,7 +181,8 @@ final class ImageTest {
 
     private static Path untar(Path archive, Path target) throws IOException {
         Files.createDirectories(target);
-        succeed(new ProcessBuilder("tar", "--warning=none", "-xpf", archive.toString(), "-C", target.toString()));
+        Program.output(
+                new ProcessBuilder("tar", "--warning=none", "-xpf", archive.toString(), "-C", target.toString()));
         return target;
     }
 
@@ -167,7 +192,7 @@ final class ImageTest {
 
     private static Path volume(String name) throws IOException {
         Path volume = Files.createDirectories(directory.resolve("volumes").resolve(name));
-        succeed(new ProcessBuilder("chmod", "777", volume.toString()));
+        Program.output(new ProcessBuilder("chmod", "777", volume.toString()));
         return volume;
     }
 
@@ -185,18 +210,6 @@ final class ImageTest {
     }
 
     private static String shell(Path volume, String script) throws IOException {
-        return succeed(container(image, volume, "/bin/sh", "-ec", script));
-    }
-
-    private static String succeed(ProcessBuilder command) throws IOException {
-        Result result = run(command);
-        assertThat(result.code()).as(result.output()).isZero();
-        return result.output();
-    }
-
-    private static Result run(ProcessBuilder command) throws IOException {
-        Process process = command.redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        return new Result(process.onExit().join().exitValue(), output);
+        return Program.output(container(image(), volume, "/bin/sh", "-ec", script));
     }
 }

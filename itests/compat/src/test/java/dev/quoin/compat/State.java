@@ -2,6 +2,8 @@ package dev.quoin.compat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
+import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest;
 import dev.quoin.rpc.etcdserverpb.HashKVRequest;
 import dev.quoin.rpc.etcdserverpb.HashKVResponse;
@@ -11,15 +13,12 @@ import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
-import dev.quoin.rpc.etcdserverpb.StatusRequest;
 import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * What a member holds, as far as members with the same log must agree: two are compared as text.
@@ -29,9 +28,8 @@ import java.util.concurrent.TimeUnit;
  */
 public record State(String hash, List<String> leases, List<String> alarms, String keyValues) {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final ByteString ALL = ByteString.copyFrom(new byte[] {0});
-    private static final int LOG_CHARACTERS_MAX = 3_000;
+
     private static final int LEASE_ROUNDING_SECONDS = 1_000;
 
     /** Waits until the member leads and has applied an entry of its own above {@code index}; then what it holds. */
@@ -50,32 +48,10 @@ public record State(String hash, List<String> leases, List<String> alarms, Strin
     }
 
     private static void awaitApplied(Server server, Client client, long index) throws IOException {
-        long begun = System.nanoTime();
-        while (System.nanoTime() - begun < PATIENCE.toNanos()) {
-            if (!server.process().isAlive()) {
-                throw new IOException(
-                        "the server ended with " + server.process().exitValue() + ": " + server.log());
-            }
-            try {
-                StatusResponse status = client.maintenance().status(StatusRequest.getDefaultInstance());
-                if (status.getLeader() != 0 && status.getRaftAppliedIndex() >= index) {
-                    return;
-                }
-            } catch (StatusRuntimeException e) {
-                // Not listening yet, or not serving.
-            }
-            try {
-                TimeUnit.MILLISECONDS.sleep(20);
-            } catch (InterruptedException e) {
-                throw new IOException("interrupted", e);
-            }
-        }
-        throw new IOException("the server does not reach index " + index + ": " + tail(server));
-    }
-
-    private static String tail(Server server) throws IOException {
-        String log = server.log();
-        return log.substring(Math.max(0, log.length() - LOG_CHARACTERS_MAX));
+        server.await("index " + index, () -> {
+            StatusResponse status = client.status();
+            return status.getLeader() != 0 && status.getRaftAppliedIndex() >= index;
+        });
     }
 
     private static List<String> leases(Client client) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quoin.client.Client;
 import dev.quoin.client.Keys;
+import dev.quoin.itests.support.Http;
 import dev.quoin.operator.runtime.EtcdConnection;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;

@@ -5,6 +5,7 @@ import static dev.quoin.kubernetes.ManagedCluster.names;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quoin.itests.support.Http;
 import dev.quoin.operator.runtime.EtcdConnection;
 import dev.quoin.rpc.etcdserverpb.StatusRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;

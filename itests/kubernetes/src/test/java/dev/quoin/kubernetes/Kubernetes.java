@@ -2,6 +2,7 @@ package dev.quoin.kubernetes;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.quoin.itests.support.Http;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;

@@ -1,5 +1,6 @@
 package dev.quoin.kubernetes;
 
+import dev.quoin.itests.support.Http;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package dev.quoin.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.Seeds;
 import dev.quoin.raft.RaftCores;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

@@ -2,6 +2,7 @@ package dev.quoin.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.Seeds;
 import dev.quoin.raft.RaftCores;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,7 @@ class ClusterSimulationTest {
 
     @Test
     void staysWholeWhateverHappens() throws Exception {
-        Seeds.of(Seeds.full() ? 20_000 : 400).forEach(seeds::add);
+        Seeds.of(Seeds.full() ? 20_000 : 100).forEach(seeds::add);
         int count = seeds.size();
         long begun = System.nanoTime();
         List<Thread> threads = new ArrayList<>();

@@ -2,9 +2,9 @@ package dev.quoin.endpoint.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.env.fixture.Fuzz;
 import dev.quoin.gocompat.asn1.Der;
 import dev.quoin.gocompat.asn1.DerValue;
+import dev.quoin.itests.support.Fuzz;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

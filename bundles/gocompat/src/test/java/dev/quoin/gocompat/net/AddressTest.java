@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.quoin.env.fixture.ConnectProxy;
-import dev.quoin.env.fixture.Fuzz;
+import dev.quoin.itests.support.ConnectProxy;
+import dev.quoin.itests.support.Fuzz;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

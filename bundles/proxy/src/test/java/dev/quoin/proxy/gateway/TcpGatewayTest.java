@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.discovery.SrvRecord;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Ports;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;

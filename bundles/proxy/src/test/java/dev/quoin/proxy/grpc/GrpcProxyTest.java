@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import dev.quoin.client.Client;
 import dev.quoin.client.Keys;
-import dev.quoin.env.fixture.EtcdProcess;
+import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.authpb.UserAddOptions;
 import dev.quoin.rpc.etcdserverpb.AuthDisableRequest;
 import dev.quoin.rpc.etcdserverpb.AuthEnableRequest;
@@ -56,7 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
 final class GrpcProxyTest {
-    private static EtcdProcess etcd;
+    private static Server etcd;
     private static Client direct;
 
     @BeforeAll

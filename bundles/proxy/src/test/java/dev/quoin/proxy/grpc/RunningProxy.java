@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.client.Client;
 import dev.quoin.client.ClientBuilder;
-import dev.quoin.env.fixture.EtcdProcess;
-import dev.quoin.env.fixture.TcpRelay;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.SystemEtcd;
+import dev.quoin.itests.support.TcpRelay;
 import dev.quoin.proxy.host.Network;
-import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
@@ -26,9 +26,9 @@ final class RunningProxy implements AutoCloseable {
     private final Network network = new Network("test-proxy", 1);
     private final Client cluster;
     private final Services services;
-    private final Server server;
+    private final io.grpc.Server server;
 
-    RunningProxy(EtcdProcess member, String namespace, String leasingPrefix, Registration.Options registration)
+    RunningProxy(Server member, String namespace, String leasingPrefix, Registration.Options registration)
             throws IOException {
         relay = new TcpRelay(member.clientPort());
         cluster = Client.builder()
@@ -50,19 +50,19 @@ final class RunningProxy implements AutoCloseable {
         client = builder().build();
     }
 
-    static RunningProxy of(EtcdProcess member, String namespace, String leasingPrefix) throws IOException {
+    static RunningProxy of(Server member, String namespace, String leasingPrefix) throws IOException {
         return new RunningProxy(member, namespace, leasingPrefix, new Registration.Options("", "", 0));
     }
 
-    static EtcdProcess member(Path directory) throws IOException {
-        EtcdProcess.assumeInstalled();
-        return EtcdProcess.start(
+    static Server member(Path directory) throws IOException {
+        SystemEtcd.assumeInstalled();
+        return SystemEtcd.start(
                 directory, "--heartbeat-interval=10", "--election-timeout=100", "--bcrypt-cost=4", "--unsafe-no-fsync");
     }
 
-    static Client direct(EtcdProcess member) {
+    static Client direct(Server member) {
         return Client.builder()
-                .endpoints(member.url())
+                .endpoints(member.endpoint())
                 .failoverTimeout(Duration.ofSeconds(60))
                 .build();
     }

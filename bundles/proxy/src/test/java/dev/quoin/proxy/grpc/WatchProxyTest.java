@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quoin.client.Client;
 import dev.quoin.client.Keys;
-import dev.quoin.env.fixture.EtcdProcess;
+import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.etcdserverpb.CompactionRequest;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.rpc.etcdserverpb.WatchProgressRequest;
@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class WatchProxyTest {
     private static final int WATCHERS = System.getProperty("full") == null ? 300 : 10_000;
 
-    private static EtcdProcess etcd;
+    private static Server etcd;
     private static Client direct;
     private static RunningProxy proxy;
 
@@ -68,7 +68,8 @@ final class WatchProxyTest {
 
     private static void awaitMetric(String line) {
         await().forever().until(() -> {
-            try (InputStream page = URI.create(etcd.url() + "/metrics").toURL().openStream()) {
+            try (InputStream page =
+                    URI.create(etcd.endpoint() + "/metrics").toURL().openStream()) {
                 return new String(page.readAllBytes(), UTF_8).contains("\n" + line + "\n");
             }
         });

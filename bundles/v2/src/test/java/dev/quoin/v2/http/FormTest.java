@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quoin.env.fixture.Fuzz;
+import dev.quoin.itests.support.Fuzz;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.HashMap;

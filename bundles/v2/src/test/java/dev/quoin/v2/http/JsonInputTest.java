@@ -14,7 +14,7 @@ import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
-import dev.quoin.env.fixture.Fuzz;
+import dev.quoin.itests.support.Fuzz;
 import java.io.StringReader;
 import java.util.List;
 import java.util.Map;

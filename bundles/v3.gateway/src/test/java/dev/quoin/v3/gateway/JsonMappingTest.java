@@ -14,7 +14,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
-import dev.quoin.env.fixture.Fuzz;
+import dev.quoin.itests.support.Fuzz;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.v3.gateway.json.Dialect;

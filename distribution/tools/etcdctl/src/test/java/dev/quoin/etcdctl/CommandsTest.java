@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import dev.quoin.env.fixture.EtcdLevel;
-import dev.quoin.env.fixture.EtcdProcess;
-import dev.quoin.env.fixture.Ports;
-import dev.quoin.env.fixture.TcpRelay;
 import dev.quoin.etcdctl.cli.Exit;
 import dev.quoin.etcdctl.cli.GoText;
 import dev.quoin.etcdctl.cli.Utf8;
+import dev.quoin.itests.support.EtcdLevel;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.SystemEtcd;
+import dev.quoin.itests.support.TcpRelay;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PipedInputStream;
@@ -37,14 +38,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** The commands that run until interrupted, and what our etcdctl adds, against two real etcds. */
 @Timeout(120)
 class CommandsTest {
-    private static EtcdProcess source;
-    private static EtcdProcess destination;
+    private static Server source;
+    private static Server destination;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        source = EtcdProcess.start(
+        source = SystemEtcd.start(
                 directory.resolve("source"), EtcdLevel.from3(6) ? new String[0] : new String[] {"--enable-v2"});
-        destination = EtcdProcess.start(directory.resolve("destination"));
+        destination = SystemEtcd.start(directory.resolve("destination"));
     }
 
     @AfterAll
@@ -84,8 +85,8 @@ class CommandsTest {
     void anInteractiveWatchReportsEventsAndProgress() throws IOException {
         String revision = put("watched");
         PipedOutputStream typed = new PipedOutputStream();
-        Run watch =
-                new Run(Map.of("ETCDCTL_ENDPOINTS", source.url()), new PipedInputStream(typed), List.of("watch", "-i"));
+        Run watch = new Run(
+                Map.of("ETCDCTL_ENDPOINTS", source.endpoint()), new PipedInputStream(typed), List.of("watch", "-i"));
         Utf8.bytes("watch watched --rev " + revision + "\n").writeTo(typed);
         eventually(() -> assertThat(watch.out()).isEqualTo("PUT\nwatched\n1\n"));
         Utf8.bytes("progress\n").writeTo(typed);
@@ -97,9 +98,9 @@ class CommandsTest {
     @Test
     void aMirrorResumesWithDeletesAlsoAfterACompaction() {
         String command = "make-mirror --prefix from/ --dest-prefix to/ --resume-key position --max-txn-ops 7 "
-                + destination.url();
+                + destination.endpoint();
         IntStream.range(0, 60).forEach(i -> run("put from/" + i + " v").result());
-        Run.of(destination.url(), "put unrelated kept").result();
+        Run.of(destination.endpoint(), "put unrelated kept").result();
         Run mirror = run(command);
         awaitMirrored();
         run("put from/live 1").result();
@@ -118,7 +119,7 @@ class CommandsTest {
         awaitMirrored();
         mirror.interrupt();
         assertThat(mirror.err()).contains("copying again");
-        assertThat(Run.of(destination.url(), "get unrelated").result()).isEqualTo("unrelated\nkept\n");
+        assertThat(Run.of(destination.endpoint(), "get unrelated").result()).isEqualTo("unrelated\nkept\n");
     }
 
     @Test
@@ -134,16 +135,16 @@ class CommandsTest {
                             "make-mirror --prefix outage/ --command-timeout 200ms --dial-timeout 200ms " + to.url()));
             eventually(() -> assertThat(mirror.err()).contains("waiting for the source"));
             from.restore();
-            eventually(
-                    () -> assertThat(Run.of(destination.url(), "get outage/1").result())
-                            .isNotEmpty());
+            eventually(() -> assertThat(
+                            Run.of(destination.endpoint(), "get outage/1").result())
+                    .isNotEmpty());
             to.cut();
             put("outage/2");
             eventually(() -> assertThat(mirror.err()).contains("waiting for the destination"));
             to.restore();
-            eventually(
-                    () -> assertThat(Run.of(destination.url(), "get outage/2").result())
-                            .isNotEmpty());
+            eventually(() -> assertThat(
+                            Run.of(destination.endpoint(), "get outage/2").result())
+                    .isNotEmpty());
             assertThat(mirror.interrupt()).isEqualTo(Exit.SIGNALED);
         }
     }
@@ -155,16 +156,16 @@ class CommandsTest {
 
     private static void awaitMirrored() {
         String expected = run("get from/ --prefix").result().replace("from/", "to/");
-        eventually(
-                () -> assertThat(Run.of(destination.url(), "get to/ --prefix").result())
-                        .isEqualTo(expected));
+        eventually(() -> assertThat(
+                        Run.of(destination.endpoint(), "get to/ --prefix").result())
+                .isEqualTo(expected));
     }
 
     @Test
     void aSnapshotIsWholeOrAbsent(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("snapshot.db");
         assertThat(run("snapshot save " + file).result()).isEqualTo("Snapshot saved at " + file + "\n");
-        assertThat(dev.quoin.env.fixture.Etcdctl.run(
+        assertThat(dev.quoin.itests.support.Etcdctl.run(
                                 "", "snapshot", "restore", file.toString(), "--data-dir=" + directory.resolve("data"))
                         .status())
                 .isZero();
@@ -180,11 +181,11 @@ class CommandsTest {
         perf.code();
         assertThat(perf.out())
                 .containsPattern("Throughput .* writes/s\n.*Slowest request.*\n.*Stddev.*\n(PASS|FAIL)\n");
-        assertThat(Run.of(destination.url(), "check datascale --prefix load/ --auto-defrag")
+        assertThat(Run.of(destination.endpoint(), "check datascale --prefix load/ --auto-defrag")
                         .result())
                 .contains("Defragmented", "PASS: Approximate system memory used");
         assertThat(run("get load/ --prefix").result()
-                        + Run.of(destination.url(), "get load/ --prefix").result())
+                        + Run.of(destination.endpoint(), "get load/ --prefix").result())
                 .isEmpty();
     }
 
@@ -214,7 +215,7 @@ class CommandsTest {
         List<String> line = new ArrayList<>(List.of(arguments));
         line.addAll(line.get(0).equals("__complete") ? 1 : 0, List.of("--timeout=60s", "--total-timeout=60s"));
         return new Run(
-                        Map.of("ETCDCTL_API", "2", "ETCDCTL_ENDPOINTS", source.url()),
+                        Map.of("ETCDCTL_API", "2", "ETCDCTL_ENDPOINTS", source.endpoint()),
                         InputStream.nullInputStream(),
                         line)
                 .result();
@@ -229,8 +230,8 @@ class CommandsTest {
                 "--enable-v2",
                 "--advertise-client-urls=" + socket,
                 "--listen-client-urls=" + socket + ",http://127.0.0.1:" + port);
-        try (EtcdProcess etcd =
-                EtcdProcess.launch(EtcdProcess.SERVER, directory, port, Ports.free(), Map.of(), flags)) {
+        try (Server etcd =
+                Server.of(Server.Kind.ETCD, directory).clientPort(port).launch(flags.toArray(String[]::new))) {
             etcd.awaitAnswer("/v2/members", socket);
             assertThat(v2("--endpoints=" + socket, "set", "k", "pear")).isEqualTo("pear\n");
             assertThat(v2("--endpoints=unix://absent:1," + socket, "get", "k")).isEqualTo("pear\n");
@@ -251,7 +252,7 @@ class CommandsTest {
                         "get",
                         "a",
                         "--dial-timeout=3s",
-                        "--endpoints=" + source.url().replace("http:", "https:")));
+                        "--endpoints=" + source.endpoint().replace("http:", "https:")));
         assertThat(tls.code()).isOne();
         assertThat(tls.err()).contains("Hint: ").contains("TLS");
         Run script = unreachable("get", "a");
@@ -264,18 +265,18 @@ class CommandsTest {
 
     @Test
     void refusesAVariableBesideItsOption() {
-        Run both = run("get a --endpoints " + source.url());
+        Run both = run("get a --endpoints " + source.endpoint());
         assertThat(both.code()).isOne();
         assertThat(both.err()).contains("conflicting environment variable \"ETCDCTL_ENDPOINTS\"");
     }
 
     @Test
     void takesWhatEtcdctlTakesOfVariables() {
-        assertThat(run("version --endpoints " + source.url()).result()).startsWith("etcdctl version: ");
+        assertThat(run("version --endpoints " + source.endpoint()).result()).startsWith("etcdctl version: ");
         Run sloppy = new Run(
                 Map.of(
                         "ETCDCTL_ENDPOINTS",
-                        '"' + source.url() + '"',
+                        '"' + source.endpoint() + '"',
                         "ETCDCTL_DIAL_TIMEOUT",
                         "3",
                         "ETCDCTL_HEX",
@@ -335,7 +336,7 @@ class CommandsTest {
     }
 
     private static Run run(String line) {
-        return Run.of(source.url(), line);
+        return Run.of(source.endpoint(), line);
     }
 
     private static void eventually(org.awaitility.core.ThrowingRunnable assertion) {

@@ -1,16 +1,16 @@
 package dev.quoin.etcdctl;
 
-import static dev.quoin.env.fixture.RandomCommandLine.pick;
+import static dev.quoin.itests.support.RandomCommandLine.pick;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.env.fixture.EtcdLevel;
-import dev.quoin.env.fixture.Etcdctl;
-import dev.quoin.env.fixture.Fuzz;
-import dev.quoin.env.fixture.RandomCommandLine;
-import dev.quoin.env.fixture.RandomCommandLine.Option;
 import dev.quoin.etcdctl.cli.Exit;
 import dev.quoin.etcdctl.cli.GoText;
+import dev.quoin.itests.support.EtcdLevel;
+import dev.quoin.itests.support.Etcdctl;
+import dev.quoin.itests.support.Fuzz;
+import dev.quoin.itests.support.RandomCommandLine;
+import dev.quoin.itests.support.RandomCommandLine.Option;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.env.fixture.EtcdLevel;
-import dev.quoin.env.fixture.EtcdProcess;
-import dev.quoin.env.fixture.Ports;
 import dev.quoin.etcdctl.cli.GoText;
 import dev.quoin.etcdctl.cli.Http;
 import dev.quoin.etcdctl.cli.Utf8;
+import dev.quoin.itests.support.EtcdLevel;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.SystemEtcd;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,7 +57,7 @@ class TranscriptTest {
     private void compare(String api, String option, List<String> formats) throws Exception {
         List<String> expected = transcript(api, option, formats, (variables, input, arguments) -> {
             ProcessBuilder builder =
-                    new ProcessBuilder(EtcdProcess.CLIENT.toString()).redirectError(ProcessBuilder.Redirect.DISCARD);
+                    new ProcessBuilder(SystemEtcd.CLIENT.toString()).redirectError(ProcessBuilder.Redirect.DISCARD);
             // By the shell, so that the bytes of arguments do not depend on this JVM's locale.
             String script = "exec "
                     + Stream.concat(builder.command().stream(), arguments.stream())
@@ -95,8 +96,9 @@ class TranscriptTest {
         }
         List<String> steps = new ArrayList<>();
         String id = "no id yet";
-        try (EtcdProcess etcd = EtcdProcess.launch(
-                EtcdProcess.SERVER, Files.createTempDirectory(directory, "data"), peerPort, Map.of(), options)) {
+        try (Server etcd = Server.of(Server.Kind.ETCD, Files.createTempDirectory(directory, "data"))
+                .peerUrl("http://127.0.0.1:" + peerPort)
+                .launch(options.toArray(String[]::new))) {
             await().atMost(Duration.ofMinutes(1))
                     .ignoreExceptions()
                     .until(() -> etcd.process().isAlive()

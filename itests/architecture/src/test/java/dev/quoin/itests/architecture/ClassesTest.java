@@ -110,8 +110,8 @@ final class ClassesTest {
     }
 
     private static JavaClasses read(BuiltBundle bundle) {
-        JavaClasses all = new ClassFileImporter().importPath(bundle.classes());
-        return all.that(com.tngtech.archunit.base.DescribedPredicate.describe(
-                "ours", type -> type.getPackageName().startsWith("dev.quoin.")));
+        return new ClassFileImporter()
+                .withImportOption(location -> location.contains("/dev/quoin/"))
+                .importPath(bundle.classes());
     }
 }

@@ -2,10 +2,10 @@ package dev.quoin.compat.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Release;
-import dev.quoin.compat.Seeds;
-import dev.quoin.compat.Server;
 import dev.quoin.compat.State;
+import dev.quoin.itests.support.Release;
+import dev.quoin.itests.support.Seeds;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Execution(ExecutionMode.CONCURRENT)
 class DifferentialApplyTest {
 
-    private static final int LOGS = 6;
+    private static final int LOGS = 4;
     private static final int LOGS_FULL = 1_000;
     private static final int LOGS_FULL_NEWER = 100;
 

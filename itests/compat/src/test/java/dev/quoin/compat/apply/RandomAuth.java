@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import dev.quoin.compat.Release;
+import dev.quoin.itests.support.Release;
 import dev.quoin.rpc.authpb.Permission;
 import dev.quoin.rpc.authpb.UserAddOptions;
 import dev.quoin.rpc.etcdserverpb.AuthDisableRequest;

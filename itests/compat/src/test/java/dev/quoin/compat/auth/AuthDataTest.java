@@ -2,10 +2,10 @@ package dev.quoin.compat.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Etcdutl;
-import dev.quoin.compat.Release;
-import dev.quoin.compat.Server;
-import dev.quoin.compat.Server.Kind;
+import dev.quoin.itests.support.Etcdutl;
+import dev.quoin.itests.support.Release;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,11 +15,13 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Data with authentication enabled, and signed tokens, pass between etcd and Quoin. */
+@Tag("long")
 class AuthDataTest {
     @TempDir
     private Path directory;
@@ -82,8 +84,8 @@ class AuthDataTest {
 
     private void restored(Path snapshot) throws IOException {
         Path data = directory.resolve("restored");
-        var restore =
-                dev.quoin.env.fixture.Etcdctl.run("", "snapshot", "restore", snapshot.toString(), "--data-dir=" + data);
+        var restore = dev.quoin.itests.support.Etcdctl.run(
+                "", "snapshot", "restore", snapshot.toString(), "--data-dir=" + data);
         assertThat(restore.status()).as(restore.text()).isZero();
         // The feature is named after the server's here: the order must not matter.
         try (Server quoin = Server.start(Kind.QUOIN, data, Map.of("QUOIN_FEATURES", "storage-xodus,api-v3,auth"));

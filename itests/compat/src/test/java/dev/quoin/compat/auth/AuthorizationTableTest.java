@@ -4,12 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.util.JsonFormat;
-import dev.quoin.compat.Release;
-import dev.quoin.compat.Server;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Http;
+import dev.quoin.itests.support.Release;
+import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.etcdserverpb.AuthStatusResponse;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -110,8 +111,6 @@ class AuthorizationTableTest {
 
     record Row(String method, String needs, String path, String request) {}
 
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private Server server;
     private Rpcs rpcs;
     private Path audit;
@@ -201,7 +200,7 @@ class AuthorizationTableTest {
         String record =
                 "\"user\":\"bob\",\"action\":\"Range\",\"target\":\"key:\\\"audited\\\"\",\"result\":\"etcdserver: "
                         + DENIED;
-        Eventually.holds("the record", () -> Files.readString(audit).contains(record));
+        Await.until("the record", () -> Files.readString(audit).contains(record));
     }
 
     /** Fresh tokens, since a row may have raised the auth revision. */
@@ -246,8 +245,9 @@ class AuthorizationTableTest {
         if (!token.isEmpty()) {
             request.header("Authorization", token);
         }
-        try (Stream<String> lines =
-                http.send(request.build(), HttpResponse.BodyHandlers.ofLines()).body()) {
+        try (Stream<String> lines = Http.CLIENT
+                .send(request.build(), HttpResponse.BodyHandlers.ofLines())
+                .body()) {
             return lines.findFirst().orElse("UNAVAILABLE: no answer");
         }
     }

@@ -2,16 +2,17 @@ package dev.quoin.compat.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Release;
-import dev.quoin.compat.Server;
-import dev.quoin.compat.Server.Kind;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Http;
+import dev.quoin.itests.support.Release;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import dev.quoin.rpc.etcdserverpb.HashKVResponse;
 import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,13 +29,16 @@ class MixedClusterTest {
     @ParameterizedTest
     @MethodSource("releases")
     void usersTokensAndLeasesWorkThroughEitherMember(Release release) throws IOException {
-        List<String> urls = List.of("http://127.0.0.1:" + Ports.free(), "http://127.0.0.1:" + Ports.free());
-        try (Server first = launch(Kind.ETCD, release, urls, 0);
-                Server second = launch(Kind.QUOIN, release, urls, 1);
-                Rpcs etcd = new Rpcs(first);
-                Rpcs quoin = new Rpcs(second)) {
+        try (Cluster cluster = Cluster.of(
+                                directory,
+                                List.of(Kind.ETCD, Kind.QUOIN),
+                                member -> member.at(release).flags("--bcrypt-cost=4", "--election-timeout=2000"))
+                        .start();
+                Rpcs etcd = new Rpcs(cluster.member(0));
+                Rpcs quoin = new Rpcs(cluster.member(1))) {
+            Server second = cluster.member(1);
             second.awaitAnswer("/version", "\"etcdcluster\":\"" + release + ".0\"");
-            first.awaitHealthy();
+
             etcd.addUser("", "alice", "from etcd");
             quoin.addUser("", "bob", "from quoin");
             String root = quoin.enable("r");
@@ -49,7 +53,7 @@ class MixedClusterTest {
                 }
             }
             leaseIsGuardedAndExpires(etcd, quoin, root);
-            learnerIsPromotedOnlyForRoot(quoin, root, second, urls.get(1));
+            learnerIsPromotedOnlyForRoot(quoin, root, second);
             String old = etcd.login("bob", "from quoin");
             quoin.call(root, "Auth/UserChangePassword", "name: 'bob' password: 'changed'");
             etcd.login("bob", "changed");
@@ -73,38 +77,31 @@ class MixedClusterTest {
                 .contains("permission denied");
         assertThat(quoin.outcome(bob, "Lease/LeaseKeepAlive", "ID: 1")).contains("permission denied");
         lead(quoin, etcd, root);
-        Eventually.holds("a key with a short lease", () -> {
+        Await.until("a key with a short lease", () -> {
             quoin.outcome(alice, "Lease/LeaseGrant", "ID: 2 TTL: 1");
             return quoin.outcome(alice, "KV/Put", "key: '/alice/short' lease: 2")
                     .startsWith("OK");
         });
-        Eventually.holds("the expiry", () -> {
+        Await.until("the expiry", () -> {
             String outcome = etcd.outcome(alice, "KV/Range", "key: '/alice/short'");
             return outcome.startsWith("OK") && !outcome.contains("/alice/short");
         });
     }
 
-    private static void learnerIsPromotedOnlyForRoot(Rpcs quoin, String root, Server server, String peerUrl)
-            throws IOException {
+    private static void learnerIsPromotedOnlyForRoot(Rpcs quoin, String root, Server server) throws IOException {
+        String peerUrl = server.peerUrl();
         assertThat(promoteAtPeerPort(peerUrl, "")).as(server.log()).isEqualTo(403);
         assertThat(promoteAtPeerPort(peerUrl, quoin.login("bob", "from quoin"))).isEqualTo(403);
         assertThat(promoteAtPeerPort(peerUrl, root)).as("no such member").isEqualTo(404);
     }
 
     private static int promoteAtPeerPort(String peerUrl, String token) throws IOException {
-        var connection = (java.net.HttpURLConnection)
-                java.net.URI.create(peerUrl + "/members/promote/5").toURL().openConnection();
-        connection.setRequestMethod("POST");
-        connection.setRequestProperty("Authorization", token);
-        try {
-            return connection.getResponseCode();
-        } finally {
-            connection.disconnect();
-        }
+        return Http.send("POST", peerUrl + "/members/promote/5", "", "Authorization", token)
+                .statusCode();
     }
 
     private static void lead(Rpcs next, Rpcs other, String root) throws IOException {
-        Eventually.holds("the leadership transfer", () -> {
+        Await.until("the leadership transfer", () -> {
             StatusResponse status = (StatusResponse) next.call(root, "Maintenance/Status", "");
             long id = status.getHeader().getMemberId();
             if (status.getLeader() != id) {
@@ -119,19 +116,5 @@ class MixedClusterTest {
         member.call(root, "KV/Range", "key: 'k'");
         HashKVResponse response = (HashKVResponse) member.call(root, "Maintenance/HashKV", "");
         return response.getHash() + " at " + response.getHeader().getRevision();
-    }
-
-    private Server launch(Kind kind, Release release, List<String> urls, int at) throws IOException {
-        return Server.launch(
-                kind,
-                release,
-                directory.resolve("m" + at),
-                Map.of(),
-                "--name=m" + at,
-                "--bcrypt-cost=4",
-                "--election-timeout=2000",
-                "--listen-peer-urls=" + urls.get(at),
-                "--initial-advertise-peer-urls=" + urls.get(at),
-                "--initial-cluster=m0=" + urls.get(0) + ",m1=" + urls.get(1));
     }
 }

@@ -3,7 +3,7 @@ package dev.quoin.compat.auth;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import dev.quoin.compat.Credentials;
-import dev.quoin.compat.Server;
+import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.etcdserverpb.AuthenticateResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.ClusterGrpc;

@@ -1,18 +1,20 @@
 package dev.quoin.compat.cluster;
 
-import static dev.quoin.compat.Server.Kind.QUOIN;
 import static dev.quoin.compat.cluster.Browser.ENTER;
 import static dev.quoin.compat.cluster.Browser.patiently;
+import static dev.quoin.itests.support.Server.Kind.QUOIN;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.quoin.compat.Distribution;
-import dev.quoin.compat.Server;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Distribution;
+import dev.quoin.itests.support.Http;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.SharedServers;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -40,12 +42,10 @@ class ConsoleTest {
 
     private static final String MARKUP = "<img src=x onerror=\"document.title='run'\"><b>bold</b>";
 
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private Path directory;
     private Cluster cluster;
     private Browser browser;
-    private MemberProcess member;
+    private Server member;
     private String token = "";
     private String user = "";
     private HttpResponse<String> switchWithoutAuth;
@@ -62,7 +62,7 @@ class ConsoleTest {
                 "--auth-token-ttl=3600");
         browser = new Browser(directory);
         browser.emulate(1100, 620, "light");
-        MemberProcess leader = cluster.leader();
+        Server leader = cluster.leader();
         member = cluster.members().stream()
                 .filter(each -> !each.equals(leader))
                 .findFirst()
@@ -360,12 +360,13 @@ class ConsoleTest {
 
     @Test
     void isOffByDefault() throws Exception {
-        try (Server plain = Server.start(QUOIN, directory.resolve("plain"))) {
-            HttpRequest request = HttpRequest.newBuilder(URI.create(plain.endpoint() + "/console/"))
-                    .build();
-            assertThat(http.send(request, HttpResponse.BodyHandlers.ofString()).statusCode())
-                    .isEqualTo(404);
-        }
+        Server plain = SharedServers.quoin();
+        HttpRequest request = HttpRequest.newBuilder(URI.create(plain.endpoint() + "/console/"))
+                .build();
+        assertThat(Http.CLIENT
+                        .send(request, HttpResponse.BodyHandlers.ofString())
+                        .statusCode())
+                .isEqualTo(404);
     }
 
     @Test
@@ -413,9 +414,9 @@ class ConsoleTest {
         visit("root", "Cluster");
         browser.awaitText("#members", "leader");
         String name = browser.text("#members tr:has(strong) td").replace(" (this)", "");
-        List<MemberProcess> others =
+        List<Server> others =
                 cluster.members().stream().filter(each -> !each.equals(member)).toList();
-        MemberProcess first = others.get(others.get(1).name().equals(name) ? 1 : 0);
+        Server first = others.get(others.get(1).name().equals(name) ? 1 : 0);
         first.kill();
         browser.awaitText("#health", first.name() + " is unreachable.");
         browser.awaitText("#members", "leader");
@@ -497,7 +498,7 @@ class ConsoleTest {
     private HttpResponse<String> send(String method, String path, String body, String... headers) throws Exception {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(member.endpoint() + path))
                 .method(method, HttpRequest.BodyPublishers.ofString(body));
-        return http.send(
+        return Http.CLIENT.send(
                 (headers.length == 0 ? request : request.headers(headers)).build(),
                 HttpResponse.BodyHandlers.ofString());
     }

@@ -3,9 +3,12 @@ package dev.quoin.compat.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.compat.Client;
-import dev.quoin.compat.Server.Kind;
-import dev.quoin.env.fixture.EtcdLevel;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.EtcdLevel;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -40,18 +43,18 @@ class CorruptMemberTest {
                 List.of(Kind.QUOIN, Kind.ETCD, Kind.ETCD),
                 "--experimental-corrupt-check-time=500ms",
                 "--snapshot-count=5")) {
-            MemberProcess quoin = cluster.members().get(0);
-            MemberProcess etcd = cluster.members().get(1);
+            Server quoin = cluster.members().get(0);
+            Server etcd = cluster.members().get(1);
             putSome(cluster, quoin);
             etcd.stop();
             replace(etcd, VALUE, OTHER_VALUE);
             int etcdsStatus = endsAtItsInitialCheck(etcd);
-            etcd.restart();
+            etcd.launch();
             assertThat(alarm(cluster, quoin)).isEqualTo(raisedFor(etcd, quoin));
 
             etcd.stop();
             replace(etcd, OTHER_VALUE, VALUE);
-            etcd.restart();
+            etcd.launch();
             cluster.awaitServing(etcd);
             cluster.hash();
             cluster.commands().print(quoin.endpoint(), "alarm", "disarm");
@@ -60,7 +63,7 @@ class CorruptMemberTest {
             quoin.stop();
             WrongRecord.of(KEY, quoin.data());
             assertThat(endsAtItsInitialCheck(quoin)).isEqualTo(etcdsStatus);
-            quoin.restart();
+            quoin.launch();
             assertThat(alarm(cluster, etcd)).isEqualTo(raisedFor(quoin, etcd));
         }
     }
@@ -76,19 +79,19 @@ class CorruptMemberTest {
                 "--compatibility-level=" + level,
                 "--experimental-compact-hash-check-enabled",
                 "--experimental-compact-hash-check-time=500ms")) {
-            MemberProcess right = cluster.members().get(0);
-            MemberProcess wrong = cluster.members().get(2);
+            Server right = cluster.members().get(0);
+            Server wrong = cluster.members().get(2);
             putSome(cluster, right);
             wrong.stop();
             WrongRecord.of(KEY, wrong.data());
-            wrong.restart();
+            wrong.launch();
             compact(cluster, right);
 
             long id = Cluster.entry(wrong, right).orElseThrow().getID();
             String unnamed = "alarm:CORRUPT";
             String expected = namesMembers ? "memberID:" + Long.toUnsignedString(id) + " " + unnamed : unnamed;
             Await.until(
-                    Await.PATIENCE,
+                    Await.LIMIT,
                     () -> expected + "; " + cluster.logs(),
                     () -> alarms(cluster, right)
                             .lines()
@@ -99,7 +102,7 @@ class CorruptMemberTest {
     }
 
     /** Puts a few keys, which all members have when this returns. */
-    private static void putSome(Cluster cluster, MemberProcess through) throws IOException {
+    private static void putSome(Cluster cluster, Server through) throws IOException {
         for (int i = 0; i < 10; i++) {
             Cluster.put(through, "k" + i, VALUE);
         }
@@ -107,7 +110,7 @@ class CorruptMemberTest {
     }
 
     /** Compacts to the newest revision. */
-    private static void compact(Cluster cluster, MemberProcess through) throws IOException {
+    private static void compact(Cluster cluster, Server through) throws IOException {
         String revision = Long.toString(cluster.revision());
         // Said too where it was made before, and only the answer was lost.
         Await.until(
@@ -116,9 +119,9 @@ class CorruptMemberTest {
     }
 
     /** Asked to compare itself with the others first, it ends before it serves anybody; its exit status. */
-    private static int endsAtItsInitialCheck(MemberProcess wrong) throws IOException {
-        wrong.restart("--experimental-initial-corrupt-check");
-        int status = wrong.awaitEnd();
+    private static int endsAtItsInitialCheck(Server wrong) throws IOException {
+        wrong.launch("--experimental-initial-corrupt-check");
+        int status = wrong.awaitExit();
         assertThat(wrong.printed("found data inconsistency with peers"))
                 .as(wrong.log())
                 .isTrue();
@@ -126,11 +129,11 @@ class CorruptMemberTest {
     }
 
     /** Makes a member the leader and waits for the alarm; what is told of it, and what members of both kinds refuse. */
-    private static String alarm(Cluster cluster, MemberProcess leader) throws IOException {
+    private static String alarm(Cluster cluster, Server leader) throws IOException {
         cluster.awaitServing();
         cluster.moveLeaderTo(leader);
         Await.until("an alarm", () -> !alarms(cluster, leader).isEmpty());
-        for (MemberProcess member : cluster.members()) {
+        for (Server member : cluster.members()) {
             Await.until(
                     "the alarm on " + member.name(), () -> put(member, KEY).contains("etcdserver: corrupt cluster"));
         }
@@ -138,17 +141,17 @@ class CorruptMemberTest {
     }
 
     /** What etcd says: up to 3.5 the periodic check names nobody. */
-    private static String raisedFor(MemberProcess wrong, MemberProcess through) throws IOException {
+    private static String raisedFor(Server wrong, Server through) throws IOException {
         long id = Cluster.entry(wrong, through).orElseThrow().getID();
         return (NAMES_MEMBERS ? "memberID:" + Long.toUnsignedString(id) + " " : "") + "alarm:CORRUPT \n";
     }
 
-    private static String alarms(Cluster cluster, MemberProcess through) throws IOException {
+    private static String alarms(Cluster cluster, Server through) throws IOException {
         return cluster.commands().print(through.endpoint(), "alarm", "list");
     }
 
     /** Puts a key; what it was refused with, or the empty string. */
-    private static String put(MemberProcess through, String key) {
+    private static String put(Server through, String key) {
         try (Client client = new Client(through.clientPort())) {
             client.keyValues()
                     .put(PutRequest.newBuilder()
@@ -162,7 +165,7 @@ class CorruptMemberTest {
     }
 
     /** bbolt has no sums over its records. */
-    private static void replace(MemberProcess etcd, String what, String by) throws IOException {
+    private static void replace(Server etcd, String what, String by) throws IOException {
         Path file = etcd.data().resolve("member/snap/db");
         String text = Files.readString(file, StandardCharsets.ISO_8859_1);
         assertThat(text).contains(what);

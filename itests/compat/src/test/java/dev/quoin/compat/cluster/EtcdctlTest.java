@@ -2,8 +2,13 @@ package dev.quoin.compat.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Server.Kind;
-import dev.quoin.env.fixture.Etcdctl;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Commands;
+import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +53,7 @@ class EtcdctlTest {
                     Cluster.start(Files.createTempDirectory(directory, kind.toString()), List.of(kind, kind, kind));
             clusters.put(kind, cluster);
             told.put(kind, new Told(cluster));
-            for (MemberProcess member : cluster.members()) {
+            for (Server member : cluster.members()) {
                 cluster.awaitClientUrls(member);
             }
             for (int i = 0; i < KEYS; i++) {
@@ -56,7 +61,7 @@ class EtcdctlTest {
             }
             write(cluster, KEYS + 2, "del", "k3");
             Await.until("a compaction", () -> {
-                Etcdctl.Output made = cluster.commands().run(cluster.endpoints(), "compaction", "9");
+                Output made = cluster.commands().run(cluster.endpoints(), "compaction", "9");
                 // Said too where it was made before.
                 return made.text().contains("compacted");
             });
@@ -68,7 +73,7 @@ class EtcdctlTest {
     /** Makes one revision, also where an answer is lost between two leaders and the change is not. */
     private static void write(Cluster cluster, long revision, String... command) throws IOException {
         Await.until("revision " + revision, () -> {
-            Etcdctl.Output made = cluster.commands().run(cluster.endpoints(), command);
+            Output made = cluster.commands().run(cluster.endpoints(), command);
             return made.status() == 0 || cluster.revision() >= revision;
         });
     }
@@ -119,8 +124,8 @@ class EtcdctlTest {
         Map<Kind, String> texts = new TreeMap<>();
         for (Kind kind : Kind.values()) {
             Cluster cluster = clusters.get(kind);
-            MemberProcess leader = cluster.members().get(0);
-            Etcdctl.Output listed = cluster.askUnder(leader, () -> {
+            Server leader = cluster.members().get(0);
+            Output listed = cluster.askUnder(leader, () -> {
                 // Commands of other tests leave leases behind that live for some seconds more.
                 for (String id : leases(cluster.etcdctl(leader, "lease", "list").text())) {
                     cluster.etcdctl(leader, "lease", "revoke", id);
@@ -148,11 +153,11 @@ class EtcdctlTest {
         Map<Kind, String> texts = new TreeMap<>();
         for (Kind kind : Kind.values()) {
             Cluster cluster = clusters.get(kind);
-            MemberProcess leader = cluster.members().get(0);
-            MemberProcess heir = cluster.members().get(1);
+            Server leader = cluster.members().get(0);
+            Server heir = cluster.members().get(1);
             String id = Long.toHexString(Cluster.entry(heir, heir).orElseThrow().getID());
-            Etcdctl.Output wrong = cluster.askUnder(leader, () -> cluster.etcdctl(heir, "move-leader", id));
-            List<Etcdctl.Output> right = new ArrayList<>();
+            Output wrong = cluster.askUnder(leader, () -> cluster.etcdctl(heir, "move-leader", id));
+            List<Output> right = new ArrayList<>();
             Await.until("a leadership transfer that no election forestalls", () -> {
                 cluster.moveLeaderTo(leader);
                 right.add(0, cluster.etcdctl(leader, "move-leader", id));
@@ -169,7 +174,7 @@ class EtcdctlTest {
         for (Kind kind : Kind.values()) {
             Cluster cluster = clusters.get(kind);
             String asked = cluster.members().get(0).endpoint();
-            MemberProcess changed = cluster.members().get(1);
+            Server changed = cluster.members().get(1);
             String id =
                     Long.toHexString(Cluster.entry(changed, cluster.members().get(0))
                             .orElseThrow()
@@ -194,7 +199,7 @@ class EtcdctlTest {
         Map<Kind, String> texts = new TreeMap<>();
         for (Kind kind : Kind.values()) {
             Cluster cluster = clusters.get(kind);
-            MemberProcess follower = cluster.members().get(2);
+            Server follower = cluster.members().get(2);
             Path file = directory.resolve("saved-" + kind);
             // It may not have heard yet of the last that was written.
             cluster.awaitServing(follower);
@@ -214,18 +219,17 @@ class EtcdctlTest {
     void electsOneAndTheOtherWhenThatResigns() throws IOException {
         Map<Kind, String> texts = new TreeMap<>();
         for (Kind kind : Kind.values()) {
-            List<String> endpoints = clusters.get(kind).members().stream()
-                    .map(MemberProcess::endpoint)
-                    .toList();
-            try (Tool observer = Tool.start(directory, endpoints.get(2), "elect", "-l", "post");
-                    Tool first = Tool.start(directory, endpoints.get(0), "elect", "post", "one")) {
-                String texts1 = first.awaitLines(2);
-                try (Tool second = Tool.start(directory, endpoints.get(1), "elect", "post", "other")) {
-                    observer.awaitLines(2);
-                    assertThat(second.text()).isEmpty();
+            List<String> endpoints =
+                    clusters.get(kind).members().stream().map(Server::endpoint).toList();
+            try (Program observer = Tool.start(directory, endpoints.get(2), "elect", "-l", "post");
+                    Program first = Tool.start(directory, endpoints.get(0), "elect", "post", "one")) {
+                String texts1 = Tool.awaitLines(first, 2);
+                try (Program second = Tool.start(directory, endpoints.get(1), "elect", "post", "other")) {
+                    Tool.awaitLines(observer, 2);
+                    assertThat(second.log()).isEmpty();
                     assertThat(first.stop()).isZero();
-                    String texts2 = second.awaitLines(2);
-                    texts.put(kind, told.get(kind).of(texts1 + texts2 + observer.awaitLines(4)));
+                    String texts2 = Tool.awaitLines(second, 2);
+                    texts.put(kind, told.get(kind).of(texts1 + texts2 + Tool.awaitLines(observer, 4)));
                     assertThat(second.stop()).isZero();
                     assertThat(observer.stop()).isZero();
                 }
@@ -237,11 +241,11 @@ class EtcdctlTest {
     @Test
     void locksOneAfterTheOther() throws IOException {
         for (Kind kind : Kind.values()) {
-            List<MemberProcess> members = clusters.get(kind).members();
-            try (Tool first = Tool.start(directory, members.get(0).endpoint(), "lock", "gate")) {
-                String key = first.awaitLines(1);
+            List<Server> members = clusters.get(kind).members();
+            try (Program first = Tool.start(directory, members.get(0).endpoint(), "lock", "gate")) {
+                String key = Tool.awaitLines(first, 1);
                 assertThat(told.get(kind).of(key)).isEqualTo("gate/LEASE");
-                try (Tool second = Tool.start(directory, members.get(1).endpoint(), "lock", "gate")) {
+                try (Program second = Tool.start(directory, members.get(1).endpoint(), "lock", "gate")) {
                     Cluster cluster = clusters.get(kind);
                     Await.until(
                             "the second in the queue",
@@ -252,9 +256,9 @@ class EtcdctlTest {
                                             .filter(line -> !line.isEmpty())
                                             .count()
                                     == 2);
-                    assertThat(second.text()).isEmpty();
+                    assertThat(second.log()).isEmpty();
                     assertThat(first.stop()).isZero();
-                    assertThat(second.awaitLines(1)).isNotEqualTo(key);
+                    assertThat(Tool.awaitLines(second, 1)).isNotEqualTo(key);
                     assertThat(second.stop()).isZero();
                 }
             }
@@ -273,7 +277,7 @@ class EtcdctlTest {
         for (int i = 0; i < KEYS; i++) {
             commands.print(source.endpoints(), "put", prefix + i, "before " + i);
         }
-        try (Tool mirror = Tool.start(
+        try (Program mirror = Tool.start(
                 directory,
                 source.endpoints(),
                 "make-mirror",
@@ -287,7 +291,7 @@ class EtcdctlTest {
             commands.print(source.endpoints(), "put", prefix + "new", "after");
             String afterwards = commands.print(source.endpoints(), "get", prefix, "--prefix");
             await(target, mirrored, afterwards.replace(prefix, mirrored));
-            assertThat(mirror.text()).isEmpty();
+            assertThat(mirror.log()).isEmpty();
         }
     }
 
@@ -305,6 +309,7 @@ class EtcdctlTest {
      */
     @Test
     @Order(Integer.MAX_VALUE - 1)
+    @Tag("long")
     void goesThroughTheCheckOfManyKeys() throws IOException {
         check("datascale");
     }
@@ -338,7 +343,7 @@ class EtcdctlTest {
             String endpoints =
                     command[0].equals("member") ? cluster.members().get(0).endpoint() : cluster.endpoints();
             // Some tell who leads.
-            Etcdctl.Output output = cluster.askUnder(
+            Output output = cluster.askUnder(
                     cluster.members().get(0), () -> cluster.commands().run(endpoints, command));
             texts.put(kind, "status " + output.status() + "\n" + told.get(kind).of(output.text()));
         }

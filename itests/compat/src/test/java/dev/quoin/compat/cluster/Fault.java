@@ -1,6 +1,8 @@
 package dev.quoin.compat.cluster;
 
-import dev.quoin.compat.cluster.Links.Fate;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Links.Fate;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
@@ -11,8 +13,8 @@ enum Fault {
     KILL {
         @Override
         void strike(Cluster cluster, Random random) throws IOException {
-            List<MemberProcess> dying = random.nextInt(3) == 0 ? cluster.members() : List.of(victim(cluster, random));
-            for (MemberProcess member : dying) {
+            List<Server> dying = random.nextInt(3) == 0 ? cluster.members() : List.of(victim(cluster, random));
+            for (Server member : dying) {
                 member.kill();
             }
         }
@@ -27,7 +29,7 @@ enum Fault {
 
         @Override
         void heal(Cluster cluster) throws IOException {
-            for (MemberProcess member : cluster.members()) {
+            for (Server member : cluster.members()) {
                 member.resume();
             }
         }
@@ -37,9 +39,9 @@ enum Fault {
     ISOLATION {
         @Override
         void strike(Cluster cluster, Random random) throws IOException {
-            MemberProcess alone = victim(cluster, random);
+            Server alone = victim(cluster, random);
             Fate fate = silenceOrRefusal(random);
-            for (MemberProcess other : cluster.members()) {
+            for (Server other : cluster.members()) {
                 if (other != alone) {
                     cluster.links().setBoth(alone.name(), other.name(), fate);
                 }
@@ -51,9 +53,9 @@ enum Fault {
     ONE_WAY {
         @Override
         void strike(Cluster cluster, Random random) throws IOException {
-            MemberProcess half = victim(cluster, random);
+            Server half = victim(cluster, random);
             boolean deaf = random.nextBoolean();
-            for (MemberProcess other : cluster.members()) {
+            for (Server other : cluster.members()) {
                 if (other != half) {
                     cluster.links()
                             .set(deaf ? other.name() : half.name(), deaf ? half.name() : other.name(), Fate.HELD);
@@ -66,8 +68,8 @@ enum Fault {
     BRIDGE {
         @Override
         void strike(Cluster cluster, Random random) throws IOException {
-            MemberProcess one = victim(cluster, random);
-            MemberProcess other = anotherThan(one, cluster, random);
+            Server one = victim(cluster, random);
+            Server other = anotherThan(one, cluster, random);
             cluster.links().setBoth(one.name(), other.name(), silenceOrRefusal(random));
         }
     },
@@ -76,8 +78,8 @@ enum Fault {
     DELAY {
         @Override
         void strike(Cluster cluster, Random random) {
-            for (MemberProcess from : cluster.members()) {
-                for (MemberProcess to : cluster.members()) {
+            for (Server from : cluster.members()) {
+                for (Server to : cluster.members()) {
                     cluster.links().delay(from.name(), to.name(), random.nextInt(DELAY_MILLIS_MAX));
                 }
             }
@@ -96,10 +98,10 @@ enum Fault {
     WIPED_DISK {
         @Override
         void strike(Cluster cluster, Random random) throws IOException {
-            MemberProcess victim = victim(cluster, random);
+            Server victim = victim(cluster, random);
             victim.kill();
             victim.wipe();
-            MemberProcess other = anotherThan(victim, cluster, random);
+            Server other = anotherThan(victim, cluster, random);
             cluster.remove(victim, other);
             cluster.addAgain(victim, other, random.nextBoolean());
         }
@@ -112,21 +114,21 @@ enum Fault {
     /** Makes the cluster whole: all links open, all processes run. */
     void heal(Cluster cluster) throws IOException {
         cluster.links().heal();
-        for (MemberProcess member : cluster.members()) {
-            if (!member.alive()) {
-                member.restart();
+        for (Server member : cluster.members()) {
+            if (!member.isAlive()) {
+                member.launch();
             }
         }
     }
 
     /** The leader half the time. */
-    private static MemberProcess victim(Cluster cluster, Random random) throws IOException {
-        MemberProcess leader = cluster.leader();
+    private static Server victim(Cluster cluster, Random random) throws IOException {
+        Server leader = cluster.leader();
         return random.nextBoolean() ? leader : anotherThan(leader, cluster, random);
     }
 
-    private static MemberProcess anotherThan(MemberProcess one, Cluster cluster, Random random) {
-        List<MemberProcess> others =
+    private static Server anotherThan(Server one, Cluster cluster, Random random) {
+        List<Server> others =
                 cluster.members().stream().filter(member -> member != one).toList();
         return others.get(random.nextInt(others.size()));
     }

@@ -1,7 +1,10 @@
 package dev.quoin.compat.cluster;
 
-import dev.quoin.compat.Seeds;
-import dev.quoin.compat.Server.Kind;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Seeds;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -85,8 +88,7 @@ class FaultRoundsTest {
 
     private static String round(Cluster cluster, Fault fault, String prefix, long seed) throws IOException {
         Random random = new Random(seed);
-        List<Integer> ports =
-                cluster.members().stream().map(MemberProcess::clientPort).toList();
+        List<Integer> ports = cluster.members().stream().map(Server::clientPort).toList();
         try (Workload workload = Workload.start(prefix, cluster.revision(), seed, CALL_MILLIS_MAX, () -> ports)) {
             workload.awaitAcknowledged(WARM_UP);
             fault.strike(cluster, random);

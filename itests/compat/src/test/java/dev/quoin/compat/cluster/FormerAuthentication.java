@@ -1,7 +1,11 @@
 package dev.quoin.compat.cluster;
 
-import dev.quoin.compat.Client;
-import dev.quoin.env.fixture.Etcdctl;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Commands;
+import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.etcdserverpb.StatusRequest;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,7 +29,7 @@ final class FormerAuthentication {
     void beginAndEnd(Cluster cluster) throws IOException {
         Commands commands = cluster.commands();
         // The others may not have applied yet what this one has answered.
-        MemberProcess one = cluster.members().get(0);
+        Server one = cluster.members().get(0);
         commands.print(one.endpoint(), "user", "add", ROOT);
         commands.print(one.endpoint(), "user", "grant-role", "root", "root");
         commands.print(one.endpoint(), "role", "add", "reader");
@@ -45,7 +49,7 @@ final class FormerAuthentication {
 
     /** Waits until no member has these entries in its log any more, so that none can send them to a new one. */
     void awaitCut(Cluster cluster) throws IOException {
-        for (MemberProcess member : cluster.members()) {
+        for (Server member : cluster.members()) {
             Await.until(
                     member.name() + " to cut its log behind " + endedAt,
                     () -> member.lines(CUT).stream().anyMatch(index -> Long.parseLong(index) >= endedAt));
@@ -55,11 +59,11 @@ final class FormerAuthentication {
     /** Enables it again; fails where a member's database has lost users, passwords, roles or permissions. */
     void requireKept(Cluster cluster) throws IOException {
         cluster.commands().print(cluster.members().get(0).endpoint(), "auth", "enable");
-        for (MemberProcess member : cluster.members()) {
-            List<Etcdctl.Output> outputs = new ArrayList<>();
+        for (Server member : cluster.members()) {
+            List<Output> outputs = new ArrayList<>();
             // Refused until the member has applied that it is enabled: before, it gives out no token.
-            Await.until(Await.PATIENCE, () -> "the reader to read at " + member.name() + ": " + outputs.get(0), () -> {
-                Etcdctl.Output output = cluster.etcdctl(member, "get", KEY, "--user=" + READER);
+            Await.until(Await.LIMIT, () -> "the reader to read at " + member.name() + ": " + outputs.get(0), () -> {
+                Output output = cluster.etcdctl(member, "get", KEY, "--user=" + READER);
                 outputs.add(0, output);
                 return output.status() == 0 && output.text().contains(VALUE);
             });

@@ -2,8 +2,11 @@ package dev.quoin.compat.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Seeds;
-import dev.quoin.compat.Server.Kind;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Seeds;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,15 +42,15 @@ class LeadershipTransferTest {
         for (Kind kind : Kind.values()) {
             Path here = Files.createTempDirectory(directory, kind.toString());
             try (Cluster cluster = Cluster.start(here, List.of(kind, Kind.ETCD, Kind.ETCD))) {
-                MemberProcess leader = cluster.members().get(0);
+                Server leader = cluster.members().get(0);
                 cluster.moveLeaderTo(leader);
                 long term = cluster.term();
                 String told = "[term " + term + "] received MsgTimeoutNow";
                 leader.stop();
-                List<MemberProcess> others = cluster.members().subList(1, 3);
+                List<Server> others = cluster.members().subList(1, 3);
                 Await.until("another leader", () -> cluster.leader() != leader);
                 long count = 0;
-                for (MemberProcess other : others) {
+                for (Server other : others) {
                     count += other.lines(TOLD).stream().filter(told::equals).count();
                 }
                 ends.put(kind, "told " + count + ", terms " + (cluster.term() - term));
@@ -70,8 +73,7 @@ class LeadershipTransferTest {
     }
 
     private static long refusedWhileMoving(Cluster cluster) throws IOException {
-        List<Integer> ports =
-                cluster.members().stream().map(MemberProcess::clientPort).toList();
+        List<Integer> ports = cluster.members().stream().map(Server::clientPort).toList();
         try (Workload workload = Workload.start("moves", cluster.revision(), 1, CALL_MILLIS_MAX, () -> ports)) {
             for (int i = 0; i < MOVES; i++) {
                 workload.awaitAcknowledged(BETWEEN_MOVES);

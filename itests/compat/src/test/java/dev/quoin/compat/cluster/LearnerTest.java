@@ -2,8 +2,12 @@ package dev.quoin.compat.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Server.Kind;
-import dev.quoin.env.fixture.Etcdctl;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Commands;
+import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,11 +42,11 @@ class LearnerTest {
 
     private List<String> life(Kind kind) throws IOException {
         try (Cluster cluster = Cluster.start(Files.createTempDirectory(directory, kind.toString()), List.of(kind))) {
-            MemberProcess founder = cluster.members().get(0);
+            Server founder = cluster.members().get(0);
             cluster.etcdctl(founder, "put", "key", "value");
-            MemberProcess learner = cluster.announceLearner(kind, founder);
+            Server learner = cluster.announceLearner(kind, founder);
             Told names = new Told(cluster);
-            List<Etcdctl.Output> answers = new ArrayList<>();
+            List<Output> answers = new ArrayList<>();
             String id = Long.toHexString(
                     Cluster.entry(learner, founder).orElseThrow().getID());
             answers.add(cluster.etcdctl(founder, "member", "promote", id));

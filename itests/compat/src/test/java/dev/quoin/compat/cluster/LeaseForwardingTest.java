@@ -2,7 +2,10 @@ package dev.quoin.compat.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Server.Kind;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Commands;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -30,9 +33,9 @@ class LeaseForwardingTest {
     void aLeaseIsTheSameThroughEachMemberWhicheverLeads() throws IOException {
         Map<String, String> told = new LinkedHashMap<>();
         try (Cluster cluster = Cluster.start(directory, List.of(Kind.ETCD, Kind.ETCD, Kind.QUOIN))) {
-            for (MemberProcess leader :
+            for (Server leader :
                     List.of(cluster.members().get(0), cluster.members().get(2))) {
-                for (MemberProcess asked : cluster.members()) {
+                for (Server asked : cluster.members()) {
                     String text = cluster.askUnder(leader, () -> {
                         // An etcd member may still name the leader before.
                         cluster.awaitServing(asked);
@@ -49,14 +52,14 @@ class LeaseForwardingTest {
     }
 
     /** An election may have cut a life short, and left its lease. */
-    private static void revokeAll(Commands commands, MemberProcess asked) throws IOException {
+    private static void revokeAll(Commands commands, Server asked) throws IOException {
         Matcher left = LISTED.matcher(commands.print(asked.endpoint(), "lease", "list"));
         while (left.find()) {
             commands.print(asked.endpoint(), "lease", "revoke", left.group());
         }
     }
 
-    private static String life(Cluster cluster, MemberProcess asked) throws IOException {
+    private static String life(Cluster cluster, Server asked) throws IOException {
         Commands commands = cluster.commands();
         String all = commands.print(asked.endpoint(), "lease", "grant", "100");
         String id = ID.matcher(all).results().findFirst().orElseThrow().group(1);

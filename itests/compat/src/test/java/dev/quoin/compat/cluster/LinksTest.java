@@ -2,7 +2,11 @@ package dev.quoin.compat.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Server.Kind;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Links;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,8 +23,8 @@ class LinksTest {
             names = {"HELD", "CUT"})
     void aLeaderThatNobodyHearsIsReplaced(Links.Fate fate, @TempDir Path directory) throws IOException {
         try (Cluster cluster = Cluster.start(directory, List.of(Kind.ETCD, Kind.ETCD, Kind.ETCD))) {
-            MemberProcess leader = cluster.leader();
-            for (MemberProcess other : cluster.members()) {
+            Server leader = cluster.leader();
+            for (Server other : cluster.members()) {
                 if (other != leader) {
                     cluster.links().set(leader.name(), other.name(), fate);
                 }

@@ -1,10 +1,11 @@
 package dev.quoin.compat.cluster;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.compat.Client;
 import dev.quoin.history.Answer;
 import dev.quoin.history.Call;
 import dev.quoin.history.Operation;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Client;
 import dev.quoin.rpc.etcdserverpb.Compare;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeResponse;

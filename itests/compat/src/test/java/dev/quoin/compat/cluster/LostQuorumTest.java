@@ -3,8 +3,11 @@ package dev.quoin.compat.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.compat.Client;
-import dev.quoin.compat.Server.Kind;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import dev.quoin.rpc.etcdserverpb.CompactionRequest;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
@@ -77,17 +80,17 @@ class LostQuorumTest {
     private Map<String, String> life(Kind kind) throws Exception {
         Path here = Files.createTempDirectory(directory, kind.toString());
         try (Cluster cluster = Cluster.start(here, List.of(kind, Kind.ETCD, Kind.ETCD))) {
-            MemberProcess last = cluster.members().get(0);
+            Server last = cluster.members().get(0);
             cluster.commands().print(last.endpoint(), "put", "key", "value");
             cluster.awaitRevision(cluster.revision());
-            for (MemberProcess other : cluster.members().subList(1, 3)) {
+            for (Server other : cluster.members().subList(1, 3)) {
                 other.kill();
             }
             Await.until("no leader", () -> leader(last) == 0);
             Map<String, String> answers = answers(last);
 
-            for (MemberProcess other : cluster.members().subList(1, 3)) {
-                other.restart();
+            for (Server other : cluster.members().subList(1, 3)) {
+                other.launch();
             }
             cluster.awaitServing();
             cluster.commands().print(last.endpoint(), "put", "key", "healed");
@@ -97,10 +100,10 @@ class LostQuorumTest {
             }
             assertThat(cluster.hash()).isNotEmpty();
 
-            for (MemberProcess member : cluster.members()) {
+            for (Server member : cluster.members()) {
                 member.kill();
             }
-            last.restart("--force-new-cluster");
+            last.launch("--force-new-cluster");
             cluster.awaitServing(last);
             assertThat(cluster.commands().print(last.endpoint(), "member", "list"))
                     .hasLineCount(1)
@@ -112,7 +115,7 @@ class LostQuorumTest {
     }
 
     /** Most take seconds, so they are waited for together; how many is the machine's affair too, and only shown. */
-    private static Map<String, String> answers(MemberProcess asked) throws InterruptedException, ExecutionException {
+    private static Map<String, String> answers(Server asked) throws InterruptedException, ExecutionException {
         ExecutorService callers = Executors.newFixedThreadPool(CALLS.size());
         try (Client client = new Client(asked.clientPort())) {
             Map<String, Future<String>> coming = new TreeMap<>();
@@ -147,7 +150,7 @@ class LostQuorumTest {
         return RangeRequest.newBuilder().setKey(KEY);
     }
 
-    private static long leader(MemberProcess member) {
+    private static long leader(Server member) {
         try (Client client = new Client(member.clientPort())) {
             return client.maintenance()
                     .status(StatusRequest.getDefaultInstance())

@@ -2,10 +2,14 @@ package dev.quoin.compat.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Etcdutl;
-import dev.quoin.compat.Server.Kind;
-import dev.quoin.env.fixture.EtcdLevel;
-import dev.quoin.env.fixture.Etcdctl;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Commands;
+import dev.quoin.itests.support.EtcdLevel;
+import dev.quoin.itests.support.Etcdutl;
+import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -96,9 +100,9 @@ final class Migration implements Closeable {
     }
 
     /** Adds a member, waits until it serves, and removes the oldest. */
-    MemberProcess replaceOne(String step, Kind kind) throws IOException {
-        MemberProcess leaving = cluster.members().get(0);
-        MemberProcess added = cluster.add(kind, cluster.leader());
+    Server replaceOne(String step, Kind kind) throws IOException {
+        Server leaving = cluster.members().get(0);
+        Server added = cluster.add(kind, cluster.leader());
         tellClients(added);
         // With one member more than before and after.
         requireEqualHashes();
@@ -108,42 +112,42 @@ final class Migration implements Closeable {
         untellClients(leaving);
         cluster.commands().print(added.endpoint(), "member", "list");
         cluster.remove(leaving, added);
-        assertThat(leaving.awaitEnd()).isZero();
+        assertThat(leaving.awaitExit()).isZero();
         cluster.forget(leaving);
         ended(step);
         return added;
     }
 
     /** Stops a member, and starts one of a kind on its directory. */
-    MemberProcess takeOver(String step, MemberProcess member, Kind kind) throws IOException {
+    Server takeOver(String step, Server member, Kind kind) throws IOException {
         untellClients(member);
         if (cluster.leader() == member) {
             moves++;
         }
         member.stop();
-        if (kind == Kind.ETCD && member.runsAs() == Kind.QUOIN) {
-            Etcdctl.Output written = Etcdutl.writeBack(member.data(), EtcdLevel.NAME);
+        if (kind == Kind.ETCD && member.kind() == Kind.QUOIN) {
+            Output written = Etcdutl.writeBack(member.data(), EtcdLevel.NAME);
             assertThat(written.status()).as(written.text()).isZero();
         }
-        member.start(kind);
+        member.as(kind).launch();
         tellClients(member);
         ended(step);
         return member;
     }
 
-    void lead(String step, MemberProcess member) throws IOException {
+    void lead(String step, Server member) throws IOException {
         moveLeaderTo(member);
         ended(step);
     }
 
-    private void moveLeaderTo(MemberProcess heir) throws IOException {
+    private void moveLeaderTo(Server heir) throws IOException {
         if (cluster.leader() != heir) {
             moves++;
             cluster.moveLeaderTo(heir);
         }
     }
 
-    void preload(String step, MemberProcess member) throws IOException {
+    void preload(String step, Server member) throws IOException {
         Preload.write(member);
         ended(step);
     }
@@ -182,7 +186,7 @@ final class Migration implements Closeable {
     private void requireEqualHashes() throws IOException {
         long revision = cluster.revision();
         cluster.awaitRevision(revision);
-        MemberProcess any = cluster.members().get(0);
+        Server any = cluster.members().get(0);
         cluster.awaitClientUrls(any);
         cluster.commands().print(any.endpoint(), "get", "x", "-w", "json");
         String text = cluster.commands().print(any.endpoint(), "endpoint", "hashkv", "--cluster", "--rev=" + revision);
@@ -197,14 +201,14 @@ final class Migration implements Closeable {
         assertThat(hashes).as(text).hasSize(1);
     }
 
-    private void tellClients(MemberProcess member) throws IOException {
+    private void tellClients(Server member) throws IOException {
         cluster.awaitServing(member);
         cluster.commands().print(member.endpoint(), "endpoint", "health");
         ports.add(member.clientPort());
         workload.awaitAcknowledged(PROGRESS);
     }
 
-    private void untellClients(MemberProcess member) throws IOException {
+    private void untellClients(Server member) throws IOException {
         ports.remove(Integer.valueOf(member.clientPort()));
         workload.awaitChoice();
     }

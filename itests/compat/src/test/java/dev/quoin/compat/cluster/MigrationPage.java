@@ -1,5 +1,6 @@
 package dev.quoin.compat.cluster;
 
+import dev.quoin.itests.support.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

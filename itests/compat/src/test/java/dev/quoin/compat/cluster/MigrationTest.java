@@ -3,10 +3,11 @@ package dev.quoin.compat.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.compat.Client;
-import dev.quoin.compat.Seeds;
-import dev.quoin.compat.Server;
-import dev.quoin.compat.Server.Kind;
+import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Seeds;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
  * watchers see every revision once and in order, all members hold the same after every step, and there are no more elections
  * and refused calls than when etcd members replace one another in the same way.
  */
-@Tag("long")
 class MigrationTest {
 
     /** More entries than there are before the first member joins: with its first snapshot etcd cuts the log's first entry. */
@@ -38,16 +38,19 @@ class MigrationTest {
     private Path directory;
 
     @Test
+    @Tag("long")
     void everyMemberIsReplacedAndReplacedBack() throws IOException {
         requireNoDearer(this::replaced);
     }
 
     @Test
+    @Tag("long")
     void everyMembersDirectoryIsTakenOverAndWrittenBack() throws IOException {
         requireNoDearer(this::takenOver);
     }
 
     @Test
+    @Tag("long")
     void aMemberJoinsOnceTheLogIsCutBehindAuthentication() throws IOException {
         FormerAuthentication authentication = new FormerAuthentication();
         try (Migration migration = Migration.start(directory, authentication::beginAndEnd, "--snapshot-count=1000")) {
@@ -63,17 +66,29 @@ class MigrationTest {
         }
     }
 
+    /** The default run's case: one member of an etcd cluster there and back, under load. */
+    @Test
+    void theLeadersDirectoryIsTakenOverAndWrittenBack() throws IOException {
+        try (Migration migration = Migration.start(directory)) {
+            Server member = migration.cluster().leader();
+            migration.takeOver("over", member, Kind.QUOIN);
+            migration.lead("lead", member);
+            migration.takeOver("back", member, Kind.ETCD);
+            migration.finish();
+        }
+    }
+
     private Toll replaced(Kind kind) throws IOException {
         Path here = Files.createTempDirectory(directory, "replaced-" + kind);
         try (Migration migration = Migration.start(here, SNAPSHOT_COUNT)) {
             Cluster cluster = migration.cluster();
             try {
                 Path snapshot = migration.before();
-                MemberProcess first = migration.replaceOne("first", kind);
+                Server first = migration.replaceOne("first", kind);
                 assertThat(wasCaughtUpBySnapshot(first)).as("the log was whole").isFalse();
                 migration.lead("lead", first);
                 migration.preload("preload", first);
-                MemberProcess second = migration.replaceOne("second", kind);
+                Server second = migration.replaceOne("second", kind);
                 assertThat(wasCaughtUpBySnapshot(second))
                         .as("the log was compacted")
                         .isTrue();
@@ -83,7 +98,7 @@ class MigrationTest {
                     migration.replaceOne("back " + i, Kind.ETCD);
                 }
                 migration.finish();
-                for (MemberProcess member : cluster.members()) {
+                for (Server member : cluster.members()) {
                     Preload.requireAll(member);
                 }
                 requireRestored(cluster, snapshot, here.resolve("restored"));
@@ -131,10 +146,10 @@ class MigrationTest {
     /** One after the other, beginning with the leader, which then leads the others as what it has become. */
     private static void takeOverAll(String way, Migration migration, Kind kind) throws IOException {
         Cluster cluster = migration.cluster();
-        MemberProcess first = cluster.leader();
+        Server first = cluster.leader();
         migration.takeOver(way + " " + first.name(), first, kind);
         migration.lead("lead", first);
-        for (MemberProcess member : cluster.members()) {
+        for (Server member : cluster.members()) {
             if (member != first) {
                 migration.takeOver(way + " " + member.name(), member, kind);
             }
@@ -167,7 +182,7 @@ class MigrationTest {
                 .isTrue();
     }
 
-    private static boolean wasCaughtUpBySnapshot(MemberProcess member) throws IOException {
+    private static boolean wasCaughtUpBySnapshot(Server member) throws IOException {
         return member.printed("applied snapshot");
     }
 }

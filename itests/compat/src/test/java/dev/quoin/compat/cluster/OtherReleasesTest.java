@@ -2,13 +2,17 @@ package dev.quoin.compat.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Release;
-import dev.quoin.compat.Seeds;
-import dev.quoin.compat.Server.Kind;
+import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Http;
+import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.Release;
+import dev.quoin.itests.support.Seeds;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import dev.quoin.rpc.etcdserverpb.DowngradeRequest;
 import dev.quoin.rpc.etcdserverpb.DowngradeRequest.DowngradeAction;
+import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,17 +47,16 @@ class OtherReleasesTest {
     @Test
     void aMemberRestartsAtTheLowerLevelOnlyAfterADowngradeIsEnabled() throws IOException {
         try (ReleaseCluster cluster = new ReleaseCluster(directory)) {
-            ReleaseMember member = cluster.bootstrap(V3_7, List.of(Kind.QUOIN), "--downgrade-check-time=100ms")
+            Server member = cluster.bootstrap(V3_7, List.of(Kind.QUOIN), "--downgrade-check-time=100ms")
                     .get(0);
             cluster.verify();
             member.stop();
-            member.start(Kind.QUOIN, V3_6);
-            Await.until("the refusal", member::exited);
+            member.at(V3_6).launch().awaitExit();
             assertThat(member.log()).contains("invalid downgrade", "--compatibility-level=3.7");
 
             cluster.restart(member, Kind.QUOIN, V3_7);
             downgrade(cluster, List.of(member), V3_6);
-            assertThat(member.status().getVersion()).startsWith("3.6.");
+            assertThat(status(member).getVersion()).startsWith("3.6.");
         }
     }
 
@@ -102,7 +105,7 @@ class OtherReleasesTest {
 
     /** Quoin starts first, so that it publishes itself while the cluster version is undecided. */
     private static void bootstrapTogether(ReleaseCluster cluster, Release release) throws IOException {
-        for (ReleaseMember member : cluster.bootstrap(release, List.of(Kind.QUOIN, Kind.ETCD, Kind.ETCD))) {
+        for (Server member : cluster.bootstrap(release, List.of(Kind.QUOIN, Kind.ETCD, Kind.ETCD))) {
             cluster.lead(member);
             cluster.verify();
         }
@@ -117,12 +120,11 @@ class OtherReleasesTest {
                     case 5 -> new String[] {"--snapshot-count=5", "--experimental-snapshot-catchup-entries=2"};
                     default -> new String[] {"--snapshot-count=5", "--snapshot-catchup-entries=2"};
                 };
-        ReleaseMember first =
-                cluster.bootstrap(release, List.of(founder), flags).get(0);
+        Server first = cluster.bootstrap(release, List.of(founder), flags).get(0);
         for (int i = 0; i < 20; i++) {
             cluster.verify();
         }
-        ReleaseMember second = cluster.join(other, release, flags);
+        Server second = cluster.join(other, release);
         cluster.lead(second);
         cluster.verify();
         cluster.restart(first, other, release);
@@ -130,7 +132,7 @@ class OtherReleasesTest {
     }
 
     private static void downgrade(ReleaseCluster cluster, Release release, Kind leader) throws IOException {
-        List<ReleaseMember> members = cluster.bootstrap(release, List.of(Kind.QUOIN, Kind.ETCD));
+        List<Server> members = cluster.bootstrap(release, List.of(Kind.QUOIN, Kind.ETCD));
         cluster.lead(members.get(leader == Kind.QUOIN ? 0 : 1));
         cluster.verify();
         Release lower = new Release(release.minor() - 1);
@@ -141,34 +143,43 @@ class OtherReleasesTest {
     }
 
     /** The procedure of {@code upgrades.md}. */
-    private static void downgrade(ReleaseCluster cluster, List<ReleaseMember> members, Release target)
-            throws IOException {
-        ReleaseMember first = members.get(0);
+    private static void downgrade(ReleaseCluster cluster, List<Server> members, Release target) throws IOException {
+        Server first = members.get(0);
         DowngradeRequest enable = DowngradeRequest.newBuilder()
                 .setAction(DowngradeAction.ENABLE)
                 .setVersion(target.toString())
                 .build();
-        cluster.await(
-                "the downgrade is enabled",
-                () -> downgrading(first)
-                        || first.client().maintenance().downgrade(enable).hasHeader());
+        try (Client client = new Client(first)) {
+            cluster.await(
+                    "the downgrade is enabled",
+                    () -> client.status().getDowngradeInfo().getEnabled()
+                            || client.maintenance().downgrade(enable).hasHeader());
+        }
         if (target.minor() >= 5) {
             cluster.awaitPage("/version", "\"storage\":\"" + target + ".0\"");
-            assertThat(first.status().getDowngradeInfo().getTargetVersion()).isEqualTo(target + ".0");
+            assertThat(status(first).getDowngradeInfo().getTargetVersion()).isEqualTo(target + ".0");
         }
-        for (ReleaseMember member : members) {
+        for (Server member : members) {
             cluster.restart(member, member.kind(), target);
         }
         cluster.awaitVersion(target);
         cluster.await("the end of the downgrade", () -> first.printed("downgrade ended"));
     }
 
-    private static boolean downgrading(ReleaseMember member) {
-        return member.status().getDowngradeInfo().getEnabled();
+    private static StatusResponse status(Server member) {
+        try (Client client = new Client(member)) {
+            return client.status();
+        }
+    }
+
+    private static boolean putV2(Server member, String key, String value) throws IOException {
+        return Http.send("PUT", member.endpoint() + "/v2/keys/" + key, "value=" + value)
+                .body()
+                .contains(value);
     }
 
     private static void downgradeTo34(ReleaseCluster cluster) throws IOException {
-        List<ReleaseMember> members = cluster.bootstrap(V3_5, List.of(Kind.QUOIN, Kind.QUOIN));
+        List<Server> members = cluster.bootstrap(V3_5, List.of(Kind.QUOIN, Kind.QUOIN));
         cluster.verify();
         downgrade(cluster, members, V3_4);
         cluster.join(Kind.ETCD, V3_4);
@@ -177,7 +188,7 @@ class OtherReleasesTest {
 
     /** The log of a cluster that began at 3.5 holds v2 entries, which etcd 3.7 must never see. */
     private static void raiseTo37(ReleaseCluster cluster) throws IOException {
-        ReleaseMember member = cluster.bootstrap(V3_5, List.of(Kind.QUOIN)).get(0);
+        Server member = cluster.bootstrap(V3_5, List.of(Kind.QUOIN)).get(0);
         for (Release release : List.of(V3_6, V3_7)) {
             cluster.restart(member, Kind.QUOIN, release);
             cluster.awaitVersion(release);
@@ -187,20 +198,20 @@ class OtherReleasesTest {
     }
 
     private static void raiseFrom33(ReleaseCluster cluster) throws IOException {
-        ReleaseMember first = cluster.bootstrap(V3_3, List.of(Kind.ETCD)).get(0);
-        cluster.await("a v2 write", () -> first.putV2("pear", "green").contains("green"));
-        ReleaseMember second = cluster.join(Kind.QUOIN, V3_3);
-        cluster.await("a v2 write", () -> second.putV2("plum", "blue").contains("blue"));
+        Server first = cluster.bootstrap(V3_3, List.of(Kind.ETCD)).get(0);
+        cluster.await("a v2 write", () -> putV2(first, "pear", "green"));
+        Server second = cluster.join(Kind.QUOIN, V3_3);
+        cluster.await("a v2 write", () -> putV2(second, "plum", "blue"));
         cluster.awaitPage("/v2/keys/plum", "blue");
 
         first.stop();
-        first.startAtDefaultLevel();
+        first.as(Kind.QUOIN).at(null).launch();
         cluster.verify();
         cluster.awaitPage("/version", "{\"etcdserver\":\"3.3.15\",\"etcdcluster\":\"3.3.0\"}");
         cluster.awaitPage("/v2/keys/pear", "green");
 
-        first.addFlags("--enable-v2");
-        second.addFlags("--enable-v2");
+        first.flags("--enable-v2");
+        second.flags("--enable-v2");
         for (Release release : List.of(V3_4, V3_5)) {
             cluster.restart(first, Kind.QUOIN, release);
             cluster.restart(second, Kind.QUOIN, release);
@@ -211,21 +222,12 @@ class OtherReleasesTest {
     }
 
     private static void snapshot(ReleaseCluster cluster, Release release) throws IOException, InterruptedException {
-        ReleaseMember member = cluster.bootstrap(release, List.of(Kind.QUOIN)).get(0);
+        Server member = cluster.bootstrap(release, List.of(Kind.QUOIN)).get(0);
         cluster.verify();
         String file = member.data() + ".db";
-        assertThat(run(release.etcdctl(), "--endpoints=" + member.endpoint(), "snapshot", "save", file))
+        assertThat(Program.output(release.etcdctl(), "--endpoints=" + member.endpoint(), "snapshot", "save", file))
                 .contains("Server version " + release + ".0");
-        assertThat(run(release.program("etcdutl"), "snapshot", "status", "-w", "json", file))
+        assertThat(Program.output(release.program("etcdutl"), "snapshot", "status", "-w", "json", file))
                 .contains("\"version\":\"" + release + ".0\"");
-    }
-
-    private static String run(Path program, String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(program.toString()));
-        command.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(output).isZero();
-        return output;
     }
 }

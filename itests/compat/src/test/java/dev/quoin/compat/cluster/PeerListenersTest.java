@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.compat.Authority;
 import dev.quoin.compat.Authority.Issued;
-import dev.quoin.compat.Server.Kind;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Release;
+import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Iterator;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -66,16 +69,16 @@ class PeerListenersTest {
 
     @Test
     void withCertificatesThatTheyMakeThemselves() throws Exception {
-        try (DirectCluster cluster = DirectCluster.start(directory, KINDS, urls("https", 1), "--peer-auto-tls")) {
-            cluster.putThroughEachAndCompare();
-            assertThat(directory.resolve("m0/fixtures/peer/cert.pem")).isRegularFile();
+        try (Cluster cluster = start(urls("https", 1), "--peer-auto-tls")) {
+            putThroughEachAndCompare(cluster);
+            assertThat(directory.resolve("m1/fixtures/peer/cert.pem")).isRegularFile();
         }
     }
 
     @Test
     void atSeveralUrlsEach() throws Exception {
-        try (DirectCluster cluster = DirectCluster.start(directory, KINDS, urls("http", 2))) {
-            cluster.putThroughEachAndCompare();
+        try (Cluster cluster = start(urls("http", 2))) {
+            putThroughEachAndCompare(cluster);
         }
     }
 
@@ -83,14 +86,30 @@ class PeerListenersTest {
     @Test
     void overSockets() throws Exception {
         List<List<String>> urls = urls("unix", 1);
-        try (DirectCluster cluster = DirectCluster.start(directory, KINDS, urls)) {
-            cluster.putThroughEachAndCompare();
+        try (Cluster cluster = start(urls)) {
+            putThroughEachAndCompare(cluster);
             assertThat(urls).allSatisfy(own -> assertThat(socket(own)).exists());
         } finally {
             for (List<String> own : urls) {
                 Files.deleteIfExists(socket(own));
             }
         }
+    }
+
+    private Cluster start(List<List<String>> peerUrls, String... flags) throws IOException {
+        Iterator<List<String>> urls = peerUrls.iterator();
+        return Cluster.of(
+                        directory,
+                        KINDS,
+                        member -> member.at(Release.INSTALLED)
+                                .peerUrl(String.join(",", urls.next()))
+                                .flags(flags))
+                .start();
+    }
+
+    private static void putThroughEachAndCompare(Cluster cluster) {
+        cluster.members().forEach(member -> Cluster.put(member, member.name(), "value"));
+        cluster.hash();
     }
 
     private static Path socket(List<String> urls) {
@@ -107,8 +126,8 @@ class PeerListenersTest {
                                 "--peer-client-cert-auth"),
                         Stream.of(options))
                 .toArray(String[]::new);
-        try (DirectCluster cluster = DirectCluster.start(directory, KINDS, urls, all)) {
-            cluster.putThroughEachAndCompare();
+        try (Cluster cluster = start(urls, all)) {
+            putThroughEachAndCompare(cluster);
             for (int i = 0; i < KINDS.size(); i++) {
                 String page = urls.get(i).get(0) + "/version";
                 assertThat(curl(member, page)).as("%s, a member", KINDS.get(i)).isZero();

@@ -3,7 +3,9 @@ package dev.quoin.compat.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.compat.Client;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
@@ -26,7 +28,7 @@ final class Preload {
 
     private Preload() {}
 
-    static void write(MemberProcess member) throws IOException {
+    static void write(Server member) throws IOException {
         ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
         try (Client client = new Client(member.clientPort())) {
             List<Future<?>> ends = new ArrayList<>();
@@ -58,7 +60,7 @@ final class Preload {
     }
 
     /** Fails where a member lacks one of them. */
-    static void requireAll(MemberProcess member) throws IOException {
+    static void requireAll(Server member) throws IOException {
         RangeRequest all = RangeRequest.newBuilder()
                 .setKey(FIRST)
                 .setRangeEnd(LAST)

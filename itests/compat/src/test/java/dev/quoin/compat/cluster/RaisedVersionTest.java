@@ -2,9 +2,12 @@ package dev.quoin.compat.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Etcdutl;
-import dev.quoin.compat.Server.Kind;
-import dev.quoin.env.fixture.Etcdctl;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Etcdutl;
+import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,8 +42,8 @@ class RaisedVersionTest {
     @Test
     void theVersionRisesWithTheLastMemberAndThenEtcd34IsKeptOut() throws IOException {
         try (Cluster cluster = Cluster.start(directory, List.of(Kind.QUOIN, Kind.QUOIN, Kind.QUOIN))) {
-            MemberProcess first = cluster.members().get(0);
-            MemberProcess last = cluster.members().get(2);
+            Server first = cluster.members().get(0);
+            Server last = cluster.members().get(2);
             putThroughEach(cluster, "before");
             String before = cluster.hash();
             awaitVersion(cluster, "3.4.0");
@@ -66,20 +69,20 @@ class RaisedVersionTest {
     }
 
     private static void putThroughEach(Cluster cluster, String value) throws IOException {
-        for (MemberProcess member : cluster.members()) {
+        for (Server member : cluster.members()) {
             Cluster.put(member, member.name(), value);
         }
     }
 
-    private static void raise(Cluster cluster, MemberProcess member) throws IOException {
+    private static void raise(Cluster cluster, Server member) throws IOException {
         member.stop();
-        member.restart(RAISED);
+        member.launch(RAISED);
         cluster.awaitServing(member);
     }
 
     private void awaitVersion(Cluster cluster, String version) throws IOException {
         Await.until(
-                Await.PATIENCE,
+                Await.LIMIT,
                 () -> "version " + version + " on all; " + cluster.logs(),
                 () -> versions(cluster).equals(Set.of(version)));
     }
@@ -87,15 +90,15 @@ class RaisedVersionTest {
     /** What the members say that the cluster's version is. */
     private Set<String> versions(Cluster cluster) throws IOException {
         Set<String> versions = new TreeSet<>();
-        for (MemberProcess member : cluster.members()) {
+        for (Server member : cluster.members()) {
             versions.add(pages.clusterVersion(member));
         }
         return versions;
     }
 
     /** Announced as the page says, it ends before it is one of them. */
-    private static void requireThatNoEtcdJoins(Cluster cluster, MemberProcess through) throws IOException {
-        MemberProcess etcd = cluster.announceLearner(Kind.ETCD, through);
+    private static void requireThatNoEtcdJoins(Cluster cluster, Server through) throws IOException {
+        Server etcd = cluster.announceLearner(Kind.ETCD, through);
         cluster.startAnnounced(etcd);
         assertThat(lastWords(etcd)).containsExactly("incompatible with current running cluster");
         // The same words would come if no member had told it a version.
@@ -107,19 +110,19 @@ class RaisedVersionTest {
     }
 
     /** On the log of a raised member it ends at each start, though the directory is in etcd's form. */
-    private static void requireThatNoEtcdGoesOn(MemberProcess member) throws IOException {
+    private static void requireThatNoEtcdGoesOn(Server member) throws IOException {
         member.stop();
-        Etcdctl.Output written = Etcdutl.writeBack(member.data(), "3.5");
+        Output written = Etcdutl.writeBack(member.data(), "3.5");
         assertThat(written.status()).as(written.text()).isZero();
-        member.start(Kind.ETCD);
+        member.as(Kind.ETCD).launch();
         assertThat(lastWords(member)).containsExactly(DOWNGRADE);
-        member.start(Kind.ETCD);
+        member.as(Kind.ETCD).launch();
         assertThat(lastWords(member)).containsExactly(DOWNGRADE, DOWNGRADE);
     }
 
     /** Waits until etcd has ended by itself; why, at this start and those before. */
-    private static List<String> lastWords(MemberProcess etcd) throws IOException {
-        assertThat(etcd.awaitEnd()).as(etcd.log()).isEqualTo(1);
+    private static List<String> lastWords(Server etcd) throws IOException {
+        assertThat(etcd.awaitExit()).as(etcd.log()).isEqualTo(1);
         return etcd.lines(LAST_WORDS);
     }
 }

@@ -3,11 +3,14 @@ package dev.quoin.compat.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.compat.Client;
-import dev.quoin.compat.Etcdutl;
-import dev.quoin.compat.Seeds;
-import dev.quoin.compat.Server.Kind;
-import dev.quoin.env.fixture.Etcdctl;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Etcdutl;
+import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Seeds;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import io.grpc.StatusRuntimeException;
@@ -54,7 +57,7 @@ class RebuildTest {
     /** What is done with a cluster and the member of it that is to become wrong. */
     @FunctionalInterface
     private interface Steps {
-        void take(Cluster cluster, MemberProcess wrong) throws IOException;
+        void take(Cluster cluster, Server wrong) throws IOException;
     }
 
     private void among(List<Kind> kinds, Steps steps) throws IOException {
@@ -69,54 +72,53 @@ class RebuildTest {
         }
     }
 
-    private void runs(Cluster cluster, MemberProcess wrong) throws IOException {
+    private void runs(Cluster cluster, Server wrong) throws IOException {
         becomesFenced(cluster, wrong);
         wrong.kill();
-        wrong.restart();
+        wrong.launch();
         Await.until("still fenced after a restart", () -> pages.ready(wrong).contains("fenced: "));
         assertThat(put(wrong, "x", "y")).contains("etcdserver: corrupt cluster");
-        Etcdctl.Output done =
-                Etcdutl.run("rebuild", "--data-dir=" + wrong.data(), "--endpoints=" + cluster.endpoints());
+        Output done = Etcdutl.run("rebuild", "--data-dir=" + wrong.data(), "--endpoints=" + cluster.endpoints());
         assertThat(done.status()).as(done.text()).isZero();
         assertThat(done.text()).contains("is fenced and is running", "fetched ", "is serving again; hash ");
         isWhole(cluster, wrong);
     }
 
-    private void doesNotRun(Cluster cluster, MemberProcess wrong) throws IOException {
+    private void doesNotRun(Cluster cluster, Server wrong) throws IOException {
         becomesFenced(cluster, wrong);
         wrong.stop();
-        Etcdctl.Output done = Etcdutl.run(
+        Output done = Etcdutl.run(
                 "rebuild",
                 "--data-dir=" + wrong.data(),
                 "--endpoints=" + cluster.members().get(0).endpoint());
         assertThat(done.status()).as(done.text()).isZero();
         assertThat(done.text()).contains("is fenced and is not running", "Start member " + wrong.name());
-        wrong.restart();
+        wrong.launch();
         isWhole(cluster, wrong);
     }
 
-    private void hasLostItsLog(Cluster cluster, MemberProcess wrong) throws IOException {
+    private void hasLostItsLog(Cluster cluster, Server wrong) throws IOException {
         String id = Long.toHexString(
                 Cluster.entry(wrong, cluster.members().get(0)).orElseThrow().getID());
         wrong.kill();
         wrong.wipe();
         String[] command = {"rebuild", "--data-dir=" + wrong.data(), "--endpoints=" + cluster.endpoints()};
-        Etcdctl.Output unsure = Etcdutl.run(command);
+        Output unsure = Etcdutl.run(command);
         assertThat(unsure.status()).isEqualTo(1);
         assertThat(unsure.text()).contains("--member NAME is required");
-        Etcdctl.Output done = Etcdutl.run(command[0], command[1], command[2], "--member=" + wrong.name());
+        Output done = Etcdutl.run(command[0], command[1], command[2], "--member=" + wrong.name());
         assertThat(done.status()).as(done.text()).isZero();
         assertThat(done.text()).contains("(" + id + ") from the cluster", "Start it with its usual flags");
-        wrong.restart();
+        wrong.launch();
         isWhole(cluster, wrong);
         assertThat(Cluster.entry(wrong, cluster.members().get(0)).orElseThrow().getID())
                 .isNotEqualTo(Long.parseUnsignedLong(id, 16));
     }
 
-    private void becomesFenced(Cluster cluster, MemberProcess wrong) throws IOException {
+    private void becomesFenced(Cluster cluster, Server wrong) throws IOException {
         wrong.stop();
         WrongRecord.of(KEY, wrong.data());
-        wrong.restart();
+        wrong.launch();
         Await.until(
                 "fenced", () -> pages.ready(wrong).contains("fenced: this member's data differs from the majority's"));
         // Written down when it no longer answers, which is after it has said so.
@@ -125,7 +127,7 @@ class RebuildTest {
         Cluster.put(cluster.members().get(0), "x", "y");
     }
 
-    private void isWhole(Cluster cluster, MemberProcess member) throws IOException {
+    private void isWhole(Cluster cluster, Server member) throws IOException {
         cluster.awaitServing(member);
         Await.until("ready", () -> pages.isReady(member));
         Cluster.put(member, "after", member.name());
@@ -134,14 +136,14 @@ class RebuildTest {
         assertThat(Await.answer(KEY, () -> get(member))).isEqualTo("v7");
     }
 
-    private static void putMany(MemberProcess through) throws IOException {
+    private static void putMany(Server through) throws IOException {
         for (int i = 0; i < 150; i++) {
             Cluster.put(through, "k" + i % 50, "v" + i % 50);
         }
     }
 
     /** Puts a key; what it was refused with, or the empty string. */
-    private static String put(MemberProcess member, String key, String value) {
+    private static String put(Server member, String key, String value) {
         try (Client client = new Client(member.clientPort())) {
             client.keyValues()
                     .put(PutRequest.newBuilder()
@@ -154,7 +156,7 @@ class RebuildTest {
         }
     }
 
-    private static String get(MemberProcess member) {
+    private static String get(Server member) {
         try (Client client = new Client(member.clientPort())) {
             return client.keyValues()
                     .range(RangeRequest.newBuilder()

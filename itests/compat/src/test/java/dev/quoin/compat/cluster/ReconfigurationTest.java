@@ -2,8 +2,12 @@ package dev.quoin.compat.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Server.Kind;
-import dev.quoin.env.fixture.Etcdctl;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Commands;
+import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import dev.quoin.rpc.etcdserverpb.Member;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +18,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Which changes of membership are refused where {@code --strict-reconfig-check} is on, as it is by default. The member that is
  * asked decides by what it sees itself, so that the others may be etcd's.
  */
+@Tag("long")
 class ReconfigurationTest {
 
     /** Nobody else is elected meanwhile, so that no answer is lost. */
@@ -54,9 +60,9 @@ class ReconfigurationTest {
     private List<String> life(Kind kind) throws IOException {
         Path here = Files.createTempDirectory(directory, kind.toString());
         try (Cluster cluster = Cluster.start(here, List.of(kind, Kind.ETCD, Kind.ETCD), OPTIONS)) {
-            MemberProcess asked = cluster.members().get(0);
-            MemberProcess living = cluster.members().get(1);
-            MemberProcess dying = cluster.members().get(2);
+            Server asked = cluster.members().get(0);
+            Server living = cluster.members().get(1);
+            Server dying = cluster.members().get(2);
             cluster.moveLeaderTo(asked);
             cluster.awaitClientUrls(asked);
             Told told = new Told(cluster);
@@ -88,12 +94,12 @@ class ReconfigurationTest {
                 .orElse("");
     }
 
-    private static String id(MemberProcess member, MemberProcess asked) {
+    private static String id(Server member, Server asked) {
         Member listed = Cluster.entry(member, asked).orElseThrow();
         return Long.toHexString(listed.getID());
     }
 
-    private static void awaitUnreachable(String id, MemberProcess asked) throws IOException {
+    private static void awaitUnreachable(String id, Server asked) throws IOException {
         Pages pages = new Pages();
         Await.until(
                 "the death of " + id,
@@ -107,7 +113,7 @@ class ReconfigurationTest {
     /** Members count as healthy once they have been connected for five seconds; until then this is refused. */
     private static String accepted(Cluster cluster, Told told, String... command) throws IOException {
         List<String> answers = new ArrayList<>();
-        Await.until(Await.PATIENCE, () -> String.join(" ", command) + ": " + answers, () -> {
+        Await.until(Await.LIMIT, () -> String.join(" ", command) + ": " + answers, () -> {
             answers.add(0, answer(cluster, told, command));
             return answers.get(0).startsWith("0\n");
         });
@@ -116,7 +122,7 @@ class ReconfigurationTest {
 
     /** The status and what was printed; the members of a list come in the order of their ids, which are any. */
     private static String answer(Cluster cluster, Told told, String... command) throws IOException {
-        Etcdctl.Output output = cluster.etcdctl(cluster.members().get(0), command);
+        Output output = cluster.etcdctl(cluster.members().get(0), command);
         String text = told.of(Commands.withoutRetries(output.text()));
         return output.status() + "\n"
                 + Arrays.stream(text.split("[\",\n]")).sorted().collect(Collectors.joining("\n"));

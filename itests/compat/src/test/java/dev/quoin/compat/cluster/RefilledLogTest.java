@@ -3,7 +3,11 @@ package dev.quoin.compat.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.compat.LogSegment;
-import dev.quoin.compat.Server.Kind;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Links;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -41,8 +45,8 @@ class RefilledLogTest {
     private void loseAndRefill(List<Kind> kinds) throws IOException {
         try (Cluster cluster = Cluster.start(directory, kinds)) {
             try {
-                MemberProcess loser = cluster.members().get(0);
-                MemberProcess other = cluster.members().get(1);
+                Server loser = cluster.members().get(0);
+                Server other = cluster.members().get(1);
                 lose(cluster, loser, other);
                 waits(cluster, loser);
                 cluster.links().heal();
@@ -58,14 +62,14 @@ class RefilledLogTest {
     }
 
     /** Its backend is one of before the later half of the entries, one of which is damaged. */
-    private void lose(Cluster cluster, MemberProcess loser, MemberProcess other) throws IOException {
+    private void lose(Cluster cluster, Server loser, Server other) throws IOException {
         put(other, "early");
         cluster.hash();
         loser.stop();
         Path backend = loser.data().resolve("member/snap/backend");
         Path early = loser.data().resolveSibling("early");
         copy(backend, early);
-        loser.restart();
+        loser.launch();
         cluster.awaitServing(loser);
         put(other, "late");
         cluster.hash();
@@ -77,13 +81,13 @@ class RefilledLogTest {
     }
 
     /** Nobody can reach it: what it lacks stays lacking, and it neither leads nor says that it is well. */
-    private void waits(Cluster cluster, MemberProcess loser) throws IOException {
-        for (MemberProcess member : cluster.members()) {
+    private void waits(Cluster cluster, Server loser) throws IOException {
+        for (Server member : cluster.members()) {
             if (member != loser) {
                 cluster.links().setBoth(loser.name(), member.name(), Links.Fate.CUT);
             }
         }
-        loser.restart();
+        loser.launch();
         Await.until("not ready", () -> pages.ready(loser, "log_disk").contains("[-]log_disk failed: entries up to "));
         assertThat(note(loser)).exists();
         assertThat(pages.metrics(loser)).contains("quoin_server_log_owes_entries 1");
@@ -94,11 +98,11 @@ class RefilledLogTest {
         }
     }
 
-    private static void leadsAgain(Cluster cluster, MemberProcess loser) throws IOException {
+    private static void leadsAgain(Cluster cluster, Server loser) throws IOException {
         String id = Long.toHexString(
                 Cluster.entry(loser, cluster.members().get(1)).orElseThrow().getID());
         Await.until("leads", () -> {
-            for (MemberProcess member : cluster.members()) {
+            for (Server member : cluster.members()) {
                 cluster.etcdctl(member, "move-leader", id);
             }
             return cluster.etcdctl(loser, "endpoint", "status", "-w", "fields")
@@ -109,13 +113,13 @@ class RefilledLogTest {
         cluster.hash();
     }
 
-    private static void put(MemberProcess member, String name) throws IOException {
+    private static void put(Server member, String name) throws IOException {
         for (int i = 0; i < KEYS; i++) {
             Cluster.put(member, "k" + name + i, "v" + i);
         }
     }
 
-    private static Path note(MemberProcess member) {
+    private static Path note(Server member) {
         return member.data().resolve("member/snap/owed");
     }
 

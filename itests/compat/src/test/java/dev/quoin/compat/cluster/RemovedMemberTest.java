@@ -2,7 +2,9 @@ package dev.quoin.compat.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Server.Kind;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,7 +31,7 @@ class RemovedMemberTest {
     void endsAsEtcdsDoesAndAgainWhenItIsStartedAgain() throws IOException {
         List<Kind> kinds = List.of(Kind.ETCD, Kind.ETCD, Kind.QUOIN, Kind.ETCD, Kind.QUOIN);
         try (Cluster cluster = Cluster.start(directory, kinds)) {
-            MemberProcess stays = cluster.members().get(0);
+            Server stays = cluster.members().get(0);
             cluster.moveLeaderTo(stays);
             Ending etcds = remove(cluster, cluster.members().get(1));
             assertThat(etcds.said())
@@ -47,24 +49,24 @@ class RemovedMemberTest {
     /** The exit status, and what it said of why. */
     private record Ending(int status, List<String> said) {}
 
-    private static Ending remove(Cluster cluster, MemberProcess member) throws IOException {
+    private static Ending remove(Cluster cluster, Server member) throws IOException {
         cluster.remove(member, cluster.members().get(0));
         return ending(member);
     }
 
-    private static Ending removeLeader(Cluster cluster, MemberProcess member) throws IOException {
+    private static Ending removeLeader(Cluster cluster, Server member) throws IOException {
         cluster.moveLeaderTo(member);
         return remove(cluster, member);
     }
 
-    private static Ending startAgain(MemberProcess member) throws IOException {
-        member.restart();
+    private static Ending startAgain(Server member) throws IOException {
+        member.launch();
         return ending(member);
     }
 
     /** With what it said before, if it was started again. */
-    private static Ending ending(MemberProcess member) throws IOException {
-        int status = member.awaitEnd();
+    private static Ending ending(Server member) throws IOException {
+        int status = member.awaitExit();
         return new Ending(
                 status,
                 member.lines(LAST_WORDS).stream()

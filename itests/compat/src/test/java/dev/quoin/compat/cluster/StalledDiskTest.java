@@ -2,11 +2,15 @@ package dev.quoin.compat.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Server.Kind;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -29,8 +33,8 @@ class StalledDiskTest {
     @Test
     void theLeaderStepsDownAndSaysWhyWhileTheOthersGoOn() throws IOException {
         try (Cluster cluster = Cluster.start(directory, List.of(Kind.QUOIN, Kind.QUOIN, Kind.QUOIN))) {
-            MemberProcess slow = cluster.members().get(0);
-            MemberProcess other = cluster.members().get(1);
+            Server slow = cluster.members().get(0);
+            Server other = cluster.members().get(1);
             cluster.moveLeaderTo(slow);
             try (Stall stall = Stall.of(slow.pid())) {
                 Await.until("another leader", () -> {
@@ -59,9 +63,9 @@ class StalledDiskTest {
     }
 
     /** Waits until a page says all of this at once. */
-    private static void awaitAll(Cluster.Question<String> page, String... lines) throws IOException {
+    private static void awaitAll(Callable<String> page, String... lines) throws IOException {
         Await.until(String.join("", lines), () -> {
-            String text = page.ask();
+            String text = page.call();
             return Stream.of(lines).allMatch(text::contains);
         });
     }

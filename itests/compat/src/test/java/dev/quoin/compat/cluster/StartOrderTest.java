@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.compat.Authority;
 import dev.quoin.compat.Authority.Issued;
-import dev.quoin.compat.Server;
-import dev.quoin.compat.Server.Kind;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Release;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
@@ -35,7 +35,7 @@ final class StartOrderTest {
                 "--peer-client-cert-auth");
         String first = "https://127.0.0.1:" + Ports.free();
         String second = "https://127.0.0.1:" + Ports.free();
-        try (Server founder = launch("a", first, tls, "--initial-cluster=a=" + first)) {
+        try (Server founder = launch("a", first, tls)) {
             awaitReadyLines(founder);
             assertThat(founder.etcdctl("--command-timeout=60s", "put", "k", "v").status())
                     .isZero();
@@ -56,21 +56,20 @@ final class StartOrderTest {
     }
 
     private Server launch(String name, String peerUrl, List<String> tls, String... more) throws IOException {
-        List<String> options = new ArrayList<>(tls);
-        options.addAll(List.of("--name=" + name, "--listen-peer-urls=" + peerUrl));
-        options.add("--initial-advertise-peer-urls=" + peerUrl);
-        options.addAll(List.of(more));
-        return Server.launch(
-                Kind.QUOIN, directory.resolve(name), Server.asInstalled("400m"), options.toArray(String[]::new));
+        return Server.of(Kind.QUOIN, directory.resolve(name))
+                .at(Release.INSTALLED)
+                .named(name)
+                .peerUrl(peerUrl)
+                .variables(Server.asInstalled("400m"))
+                .flags(tls.toArray(String[]::new))
+                .launch(more);
     }
 
     private static void awaitReadyLines(Server server) throws IOException {
-        Await.until(
-                "the ready lines",
-                () -> !server.process().isAlive()
-                        || (server.log().contains(PUBLISHED) && server.log().contains(CAPABILITIES)));
+        server.awaitLine(PUBLISHED);
+        server.awaitLine(CAPABILITIES);
         String log = server.log();
-        assertThat(log).contains(PUBLISHED, CAPABILITIES);
+
         String before = log.substring(0, Math.min(log.indexOf(PUBLISHED), log.indexOf(CAPABILITIES)));
         assertThat(before).contains("serving peer traffic", "serving client traffic");
     }

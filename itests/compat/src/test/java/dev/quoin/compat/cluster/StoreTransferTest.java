@@ -2,8 +2,11 @@ package dev.quoin.compat.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Seeds;
-import dev.quoin.compat.Server.Kind;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Seeds;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,12 +34,12 @@ class StoreTransferTest {
     @Test
     void aMemberOfTheSameKindGetsFilesAndOneOfEtcdABboltFile() throws IOException {
         try (Cluster cluster = Cluster.start(directory, List.of(Kind.QUOIN), "--snapshot-count=1000")) {
-            MemberProcess leader = cluster.members().get(0);
+            Server leader = cluster.members().get(0);
             Preload.write(leader);
-            MemberProcess same = cluster.add(Kind.QUOIN, leader);
+            Server same = cluster.add(Kind.QUOIN, leader);
             Preload.requireAll(same);
             assertThat(transfers(cluster, same)).containsOnly(FILES).isNotEmpty();
-            MemberProcess other = cluster.add(Kind.ETCD, leader);
+            Server other = cluster.add(Kind.ETCD, leader);
             Preload.requireAll(other);
             assertThat(transfers(cluster, other)).contains(DATABASE);
             cluster.hash();
@@ -47,12 +50,12 @@ class StoreTransferTest {
     void aMemberTakesTheDatabaseOfAnEtcdLeader() throws IOException {
         try (Cluster cluster =
                 Cluster.start(directory, List.of(Kind.ETCD), "--snapshot-count=1000", "--log-level=debug")) {
-            MemberProcess leader = cluster.members().get(0);
+            Server leader = cluster.members().get(0);
             Preload.write(leader);
             // etcd cuts its log in its own time, and 3.6 tells it for debugging only; until then a new member gets the
             // entries.
             Await.until("a log that is cut", () -> leader.printed("compacted Raft logs"));
-            MemberProcess quoin = cluster.add(Kind.QUOIN, leader);
+            Server quoin = cluster.add(Kind.QUOIN, leader);
             Preload.requireAll(quoin);
             assertThat(quoin.printed("\"applied snapshot\"")).as(quoin.log()).isTrue();
             cluster.hash();
@@ -66,8 +69,8 @@ class StoreTransferTest {
         try (Cluster cluster =
                 Cluster.start(directory, List.of(Kind.QUOIN, Kind.QUOIN, Kind.QUOIN), "--snapshot-count=1000")) {
             Preload.write(cluster.members().get(0));
-            MemberProcess leader = cluster.leader();
-            MemberProcess victim = another(cluster, leader);
+            Server leader = cluster.leader();
+            Server victim = another(cluster, leader);
             for (int i = 0; i < KILLS; i++) {
                 int transfers = transfers(cluster, victim).size();
                 victim.kill();
@@ -77,7 +80,7 @@ class StoreTransferTest {
                 Await.until("a transfer", () -> transfers(cluster, victim).size() > transfers);
                 Await.millis(random.nextInt(WINDOW_MILLIS));
                 victim.kill();
-                victim.restart();
+                victim.launch();
                 cluster.awaitServing(victim);
                 Cluster.put(victim, "after", "kill " + i);
                 cluster.hash();
@@ -89,15 +92,15 @@ class StoreTransferTest {
     }
 
     /** In what form the others have sent a store: any of them may have led. */
-    private static List<String> transfers(Cluster cluster, MemberProcess receiver) throws IOException {
+    private static List<String> transfers(Cluster cluster, Server receiver) throws IOException {
         List<String> forms = new ArrayList<>();
-        for (MemberProcess member : cluster.members()) {
+        for (Server member : cluster.members()) {
             forms.addAll(member == receiver ? List.of() : member.lines(FORM));
         }
         return forms;
     }
 
-    private static MemberProcess another(Cluster cluster, MemberProcess one) {
+    private static Server another(Cluster cluster, Server one) {
         return cluster.members().stream()
                 .filter(member -> member != one)
                 .findFirst()

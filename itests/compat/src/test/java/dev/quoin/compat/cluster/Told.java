@@ -1,5 +1,7 @@
 package dev.quoin.compat.cluster;
 
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.etcdserverpb.Member;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,7 +36,7 @@ final class Told {
     private final List<List<String>> names = new ArrayList<>();
 
     Told(Cluster cluster) {
-        for (MemberProcess member : cluster.members()) {
+        for (Server member : cluster.members()) {
             Member listed = Cluster.entry(member, cluster.members().get(0)).orElseThrow();
             names.add(List.of(member.endpoint(), "CLIENT-" + member.name(), member.peerUrl(), "PEER-" + member.name()));
             names.add(List.of(

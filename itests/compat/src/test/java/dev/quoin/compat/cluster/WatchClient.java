@@ -1,6 +1,7 @@
 package dev.quoin.compat.cluster;
 
 import dev.quoin.history.WatchLog;
+import dev.quoin.itests.support.Await;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import dev.quoin.rpc.mvccpb.Event;
 import java.io.IOException;

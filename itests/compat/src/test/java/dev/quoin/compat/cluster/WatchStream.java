@@ -1,7 +1,7 @@
 package dev.quoin.compat.cluster;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.compat.Client;
+import dev.quoin.itests.support.Client;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.rpc.etcdserverpb.WatchRequest;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;

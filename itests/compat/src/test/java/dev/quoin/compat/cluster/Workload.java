@@ -5,6 +5,7 @@ import dev.quoin.history.History;
 import dev.quoin.history.Linearizability;
 import dev.quoin.history.Revisions;
 import dev.quoin.history.WatchLog;
+import dev.quoin.itests.support.Await;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -181,7 +182,7 @@ final class Workload implements AutoCloseable {
             String name = WatchClient.name(i);
             Future<?> end = watchers.get(i);
             Await.until(
-                    Await.PATIENCE,
+                    Await.LIMIT,
                     () -> name + " to see revision " + last + ", its last is " + watched.last(name),
                     () -> watched.last(name) >= last || end.isDone());
         }

@@ -3,13 +3,13 @@ package dev.quoin.compat.crash;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.compat.Client;
-import dev.quoin.compat.Etcdutl;
 import dev.quoin.compat.LogSegment;
-import dev.quoin.compat.Seeds;
-import dev.quoin.compat.Server;
-import dev.quoin.env.fixture.EtcdLevel;
-import dev.quoin.env.fixture.Etcdctl;
+import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.EtcdLevel;
+import dev.quoin.itests.support.Etcdutl;
+import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Seeds;
+import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.mvccpb.KeyValue;
@@ -58,8 +58,8 @@ class RepairedLogTest {
                 Files.copy(file, copy.resolve(data.relativize(file).toString()), LinkOption.NOFOLLOW_LINKS);
             }
         }
-        Files.copy(data.resolveSibling(data.getFileName() + ".peer-port"), Path.of(copy + ".peer-port"));
-        Etcdctl.Output written = Etcdutl.writeBack(copy, EtcdLevel.NAME);
+
+        Output written = Etcdutl.writeBack(copy, EtcdLevel.NAME);
         assertThat(written.status()).as(written.text()).isZero();
         for (int start = 0; start < 2; start++) {
             try (Server etcd = Server.start(Server.Kind.ETCD, copy)) {

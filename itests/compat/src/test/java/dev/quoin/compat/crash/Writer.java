@@ -3,7 +3,7 @@ package dev.quoin.compat.crash;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.compat.Client;
+import dev.quoin.itests.support.Client;
 import dev.quoin.rpc.etcdserverpb.LeaseLeasesRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseStatus;
 import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveRequest;

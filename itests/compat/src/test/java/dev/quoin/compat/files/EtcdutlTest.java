@@ -4,18 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import dev.quoin.compat.Etcdutl;
-import dev.quoin.compat.Release;
-import dev.quoin.compat.Seeds;
-import dev.quoin.compat.Server;
 import dev.quoin.env.LocalDisk;
-import dev.quoin.env.fixture.EtcdLevel;
-import dev.quoin.env.fixture.Etcdctl;
+import dev.quoin.itests.support.EtcdLevel;
+import dev.quoin.itests.support.Etcdctl;
+import dev.quoin.itests.support.Etcdutl;
+import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Release;
+import dev.quoin.itests.support.Seeds;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +68,7 @@ class EtcdutlTest {
 
     @ParameterizedTest
     @MethodSource("migrations")
+    @Tag("long")
     void migratesTheStorageVersionAndV2Keys(String engine, int snapshotCount) throws Exception {
         Path data = directory.resolve("data");
         String[] flags = {"--storage-backend=" + engine, "--snapshot-count=" + snapshotCount, "--enable-v2"};
@@ -161,7 +164,7 @@ class EtcdutlTest {
     }
 
     private static String done(String... arguments) throws IOException {
-        Etcdctl.Output output = Etcdutl.run(arguments);
+        Output output = Etcdutl.run(arguments);
         assertThat(output.status()).as(output.text()).isZero();
         return output.text();
     }

@@ -2,10 +2,10 @@ package dev.quoin.compat.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Client;
-import dev.quoin.compat.Server;
 import dev.quoin.compat.State;
-import dev.quoin.env.fixture.Etcdctl;
+import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -109,12 +109,12 @@ class FilesTest {
             Workload.write(client);
             before = State.above(server, 0);
             assertThat(server.etcdctl("snapshot", "save", file.toString()))
-                    .extracting(Etcdctl.Output::status)
+                    .extracting(Output::status)
                     .isEqualTo(0);
-            Etcdctl.Output status = server.etcdctl("snapshot", "status", file.toString());
+            Output status = server.etcdctl("snapshot", "status", file.toString());
             assertThat(status.status()).as(status.text()).isEqualTo(0);
             assertThat(status.text()).contains(", " + revision(before) + ", ");
-            Etcdctl.Output restored = server.etcdctl(
+            Output restored = server.etcdctl(
                     "snapshot",
                     "restore",
                     file.toString(),

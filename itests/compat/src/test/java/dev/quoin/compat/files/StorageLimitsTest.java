@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.compat.Client;
-import dev.quoin.compat.Etcdutl;
-import dev.quoin.compat.Server;
-import dev.quoin.env.fixture.Etcdctl;
+import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Etcdutl;
+import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.etcdserverpb.CompactionRequest;
 import dev.quoin.rpc.etcdserverpb.DefragmentRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
@@ -82,7 +82,7 @@ class StorageLimitsTest {
         }
         assertThat(wal.resolve("lost+found")).isDirectory();
 
-        Etcdctl.Output written = Etcdutl.run("write-back", "--data-dir=" + data, "--wal-dir=" + wal);
+        Output written = Etcdutl.run("write-back", "--data-dir=" + data, "--wal-dir=" + wal);
         assertThat(written.status()).as(written.text()).isZero();
         try (Server etcd = Server.start(Server.Kind.ETCD, data, flags);
                 Client client = new Client(etcd)) {

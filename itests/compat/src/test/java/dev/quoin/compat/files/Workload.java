@@ -1,7 +1,7 @@
 package dev.quoin.compat.files;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.compat.Client;
+import dev.quoin.itests.support.Client;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.quoin.rpc.etcdserverpb.AlarmType;

@@ -2,12 +2,12 @@ package dev.quoin.compat.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Client;
-import dev.quoin.compat.Etcdutl;
-import dev.quoin.compat.Server;
 import dev.quoin.compat.State;
-import dev.quoin.env.fixture.EtcdLevel;
-import dev.quoin.env.fixture.Etcdctl;
+import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.EtcdLevel;
+import dev.quoin.itests.support.Etcdutl;
+import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -32,7 +32,7 @@ class WriteBackTest {
                 Client client = new Client(quoin)) {
             Workload.write(client);
             before = State.above(quoin, 0);
-            Etcdctl.Output refused = Etcdutl.writeBack(data, EtcdLevel.NAME);
+            Output refused = Etcdutl.writeBack(data, EtcdLevel.NAME);
             assertThat(refused.status()).isEqualTo(1);
             assertThat(refused.text()).contains("in use");
             quoin.stop();
@@ -40,7 +40,7 @@ class WriteBackTest {
         if (backend.equals("memory") && !EtcdLevel.from3(6)) {
             assertThat(Etcdutl.writeBack(data, "3.7").text()).contains("v2 entries, which etcd 3.7 cannot read");
         }
-        Etcdctl.Output done = Etcdutl.writeBack(data, EtcdLevel.NAME);
+        Output done = Etcdutl.writeBack(data, EtcdLevel.NAME);
         assertThat(done.status()).as(done.text()).isZero();
         assertThat(data.resolve("member/snap/backend")).doesNotExist();
         assertThat(goOn(Server.Kind.ETCD, data)).isEqualTo(before);
@@ -61,7 +61,7 @@ class WriteBackTest {
         assertThat(goOn(Server.Kind.QUOIN, data, log)).isEqualTo(before);
         String[] command = {"write-back", "--data-dir=" + data, "--target-version=" + EtcdLevel.NAME, log};
         assertThat(Etcdutl.run(command[0], command[1], command[2]).text()).contains("check --data-dir and --wal-dir");
-        Etcdctl.Output done = Etcdutl.run(command);
+        Output done = Etcdutl.run(command);
         assertThat(done.status()).as(done.text()).isZero();
         assertThat(goOn(Server.Kind.ETCD, data, log)).isEqualTo(before);
     }
@@ -80,7 +80,7 @@ class WriteBackTest {
             quoin.awaitAnswer("/version", "\"etcdcluster\":\"3.5.0\"");
             quoin.stop();
         }
-        Etcdctl.Output refused = Etcdutl.writeBack(data, "3.4");
+        Output refused = Etcdutl.writeBack(data, "3.4");
         assertThat(refused.status()).isEqualTo(1);
         assertThat(refused.text()).contains("the cluster version is 3.5, which etcd 3.4 does not support");
         try (Server quoin = Server.start(Server.Kind.QUOIN, data, raised)) {

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonParser;
-import dev.quoin.compat.Distribution;
-import dev.quoin.compat.Server;
-import dev.quoin.env.fixture.Etcdctl;
+import dev.quoin.itests.support.Etcdctl;
+import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.Server;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -25,6 +25,7 @@ import java.util.Iterator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -35,14 +36,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class GatewayTest {
 
-    private Path data;
     private Server server;
     private Web web;
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
-        data = directory.resolve("data");
-        server = Server.start(Server.Kind.QUOIN, data);
+
+        server = Server.start(Server.Kind.QUOIN, directory.resolve("data"));
         web = new Web(server.endpoint());
     }
 
@@ -98,7 +98,7 @@ class GatewayTest {
 
     @Test
     void servesHttp2() throws Exception {
-        String out = Command.run(
+        String out = Program.output(
                 "curl",
                 "-sS",
                 "--http2-prior-knowledge",
@@ -196,6 +196,7 @@ class GatewayTest {
     }
 
     @Test
+    @Tag("long")
     void stopsAndStartsOnTheOpenPort() throws Exception {
         try (Stream<String> body = lines("/v3/watch", json("{'create_request':{'key':%s}}", "swap"))) {
             Iterator<String> watch = body.iterator();
@@ -212,7 +213,7 @@ class GatewayTest {
     }
 
     private void quoin(String verb) throws Exception {
-        Command.run(Distribution.program("quoin"), "--data-dir=" + data, "bundle", verb, "v3.gateway");
+        server.quoin("bundle", verb, "v3.gateway");
     }
 
     private Stream<String> lines(String path, String body) throws Exception {

@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
 import dev.quoin.compat.Authority;
-import dev.quoin.compat.Server;
-import dev.quoin.compat.proxy.Program;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.compat.proxy.CommandLines;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.Server;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -120,7 +121,7 @@ class IdentityTest {
 
     @Test
     void aV2ProxyDoesNotLendItsCertificate(@TempDir Path directory) throws Exception {
-        try (Program proxy = Program.start(
+        try (Server proxy = CommandLines.start(
                 Server.Kind.QUOIN,
                 directory,
                 "--proxy=on",
@@ -131,7 +132,7 @@ class IdentityTest {
                 "--key-file=" + own.key(),
                 "--trusted-ca-file=" + authority.certificate())) {
             proxy.awaitLine("endpoints found");
-            Web proxied = new Web(proxy.url());
+            Web proxied = new Web(proxy.endpoint());
             assertThat(proxied.post("/v3/kv/put", OWN).body()).contains("user name is empty");
             assertThat(proxied.get("/debug/pprof/threads?debug=1").statusCode()).isEqualTo(401);
             proxied.ok("/v3/kv/put", OWN, "Authorization", alice);
@@ -141,7 +142,7 @@ class IdentityTest {
     @Test
     void aGrpcProxyDoesNotRotateToACertificateThatNamesAUser(@TempDir Path directory) throws Exception {
         Authority.Issued unnamed = authority.issue("", new GeneralNames(new GeneralName(GeneralName.dNSName, "proxy")));
-        try (Program proxy = Program.grpcProxy(
+        try (Server proxy = CommandLines.grpcProxy(
                 Server.Kind.QUOIN,
                 directory,
                 secureEndpoint,
@@ -153,7 +154,7 @@ class IdentityTest {
             Files.copy(own.key(), unnamed.key(), StandardCopyOption.REPLACE_EXISTING);
 
             // This makes a new connection to the member.
-            assertThat(new Web(proxy.url()).get("/metrics").statusCode()).isEqualTo(200);
+            assertThat(new Web(proxy.endpoint()).get("/metrics").statusCode()).isEqualTo(200);
             proxy.awaitLine("not using a certificate that has a common name");
         }
     }
@@ -211,7 +212,7 @@ class IdentityTest {
     }
 
     private String withCertificate(String put, String header) throws Exception {
-        return Command.run(
+        return Program.output(
                 "curl",
                 "-sS",
                 "--cacert",

@@ -9,8 +9,8 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import com.google.protobuf.UnknownFieldSet;
-import dev.quoin.compat.Release;
-import dev.quoin.compat.Server;
+import dev.quoin.itests.support.Release;
+import dev.quoin.itests.support.Server;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,6 +121,7 @@ class MonitoringTest {
     }
 
     @Test
+    @Tag("long")
     void defragmentsAtStartWithoutGatewayOrProfiles(@TempDir Path directory) throws Exception {
         Path data = directory.resolve("data");
         String threshold = "--bootstrap-defrag-threshold-megabytes=2";

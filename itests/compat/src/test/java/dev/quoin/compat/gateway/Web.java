@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quoin.itests.support.Http;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
@@ -22,8 +22,6 @@ final class Web {
 
     static final long PATIENCE_SECONDS = 60;
 
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final String endpoint;
 
     Web(String endpoint) {
@@ -56,7 +54,7 @@ final class Web {
 
     <T> HttpResponse<T> post(String path, String body, HttpResponse.BodyHandler<T> reader, String... headers)
             throws IOException, InterruptedException {
-        return http.send(
+        return Http.CLIENT.send(
                 request(path, headers)
                         .POST(HttpRequest.BodyPublishers.ofString(body))
                         .build(),
@@ -71,7 +69,7 @@ final class Web {
     }
 
     HttpResponse<byte[]> get(String path, String... headers) throws IOException, InterruptedException {
-        return http.send(request(path, headers).build(), HttpResponse.BodyHandlers.ofByteArray());
+        return Http.CLIENT.send(request(path, headers).build(), HttpResponse.BodyHandlers.ofByteArray());
     }
 
     private HttpRequest.Builder request(String path, String... headers) {
@@ -83,7 +81,7 @@ final class Web {
     /** Opens a WebSocket; a token is passed as browsers pass it. */
     Socket open(String path, String token) throws Exception {
         Socket socket = new Socket();
-        WebSocket.Builder builder = http.newWebSocketBuilder();
+        WebSocket.Builder builder = Http.CLIENT.newWebSocketBuilder();
         if (!token.isEmpty()) {
             builder.subprotocols("Bearer", token);
         }

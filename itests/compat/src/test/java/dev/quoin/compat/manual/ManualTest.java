@@ -2,8 +2,8 @@ package dev.quoin.compat.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Distribution;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Distribution;
+import dev.quoin.itests.support.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

@@ -4,20 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.compat.Server;
-import dev.quoin.compat.Server.Kind;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Http;
+import dev.quoin.itests.support.Release;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.StringJoiner;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,15 +26,12 @@ class ClusterMemoryTest {
     private static final int MEMBERS = 3;
     private static final int ROUNDS = 12;
 
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final List<Server> members = new ArrayList<>();
+    private Cluster cluster;
+    private List<Server> members;
 
     @AfterEach
-    void stop() throws IOException {
-        for (Server member : members) {
-            member.close();
-        }
+    void stop() {
+        cluster.close();
     }
 
     @Test
@@ -59,27 +53,13 @@ class ClusterMemoryTest {
     }
 
     private void start(Path directory) throws IOException {
-        List<String> urls = new ArrayList<>();
-        StringJoiner cluster = new StringJoiner(",");
-        for (int i = 0; i < MEMBERS; i++) {
-            urls.add("http://127.0.0.1:" + Ports.free());
-            cluster.add("m" + i + "=" + urls.get(i));
-        }
-        for (int i = 0; i < MEMBERS; i++) {
-            members.add(Server.launch(
-                    Kind.QUOIN,
-                    directory.resolve("m" + i),
-                    MemoryBudgetTest.SIZES,
-                    "--enable-v2",
-                    "--election-timeout=3000",
-                    "--name=m" + i,
-                    "--listen-peer-urls=" + urls.get(i),
-                    "--initial-advertise-peer-urls=" + urls.get(i),
-                    "--initial-cluster=" + cluster));
-        }
-        for (Server member : members) {
-            member.awaitHealthy();
-        }
+        cluster = Cluster.of(
+                directory,
+                Collections.nCopies(MEMBERS, Kind.QUOIN),
+                member -> member.at(Release.INSTALLED)
+                        .variables(MemoryBudgetTest.SIZES)
+                        .flags("--enable-v2", "--election-timeout=3000"));
+        members = cluster.start().members();
     }
 
     private void putThroughAll() throws IOException {
@@ -102,11 +82,7 @@ class ClusterMemoryTest {
     }
 
     private int putV2(Server member, String key, String value) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(
-                        URI.create(member.endpoint() + "/v2/keys/" + key + "?noValueOnSuccess=true"))
-                .header("Content-Type", "application/x-www-form-urlencoded")
-                .PUT(HttpRequest.BodyPublishers.ofString("value=" + value))
-                .build();
-        return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+        return Http.send("PUT", member.endpoint() + "/v2/keys/" + key + "?noValueOnSuccess=true", "value=" + value)
+                .statusCode();
     }
 }

@@ -3,8 +3,8 @@ package dev.quoin.compat.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.compat.Seeds;
-import dev.quoin.compat.Server;
+import dev.quoin.itests.support.Seeds;
+import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.rpc.etcdserverpb.WatchRequest;

@@ -4,10 +4,10 @@ import static dev.quoin.compat.memory.Connection.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.compat.Client;
-import dev.quoin.compat.Seeds;
-import dev.quoin.compat.Server;
-import dev.quoin.compat.Server.Kind;
+import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Seeds;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import dev.quoin.rpc.etcdserverpb.CompactionRequest;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import dev.quoin.compat.Client;
-import dev.quoin.compat.Seeds;
-import dev.quoin.compat.Server;
-import dev.quoin.compat.Server.Kind;
-import dev.quoin.env.fixture.EtcdProcess;
+import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Seeds;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
+import dev.quoin.itests.support.SystemEtcd;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeResponse;
 import dev.quoin.rpc.etcdserverpb.HashKVRequest;
@@ -43,12 +43,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One member whose values take more than its heap and its direct memory. With {@code -Dfull} it lists 1.2 GB. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class LargeResponsesTest {
     private static final int KEYS = 100;
     private static final int VALUE_BYTES = 1_000_000;
@@ -232,7 +234,7 @@ class LargeResponsesTest {
             }
             // Not this JVM's client: its heap is too small.
             ProcessBuilder get = new ProcessBuilder(
-                    EtcdProcess.CLIENT.toString(),
+                    SystemEtcd.CLIENT.toString(),
                     "--endpoints=" + server.endpoint(),
                     "--command-timeout=10m",
                     "--keepalive-timeout=10m",

@@ -8,13 +8,14 @@ import com.google.common.base.Suppliers;
 import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
 import dev.quoin.api.memory.MemoryBudget;
-import dev.quoin.compat.Client;
-import dev.quoin.compat.Distribution;
-import dev.quoin.compat.Seeds;
-import dev.quoin.compat.Server;
-import dev.quoin.compat.Server.Kind;
-import dev.quoin.compat.proxy.Program;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.compat.proxy.CommandLines;
+import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Distribution;
+import dev.quoin.itests.support.Http;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Seeds;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
@@ -27,7 +28,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -56,6 +56,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -84,10 +85,8 @@ class MemoryBudgetTest {
     private static final Pattern ROUTE =
             Pattern.compile("quoin_http_route_served\\{listener=\"(\\w+)\",path=\"(.*)\"} 1");
     private static final Pattern USED = Pattern.compile("\nquoin_memory_budget_used_bytes (\\S+)");
-    private static final HttpClient HTTP =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    private static final List<Program> proxies = new ArrayList<>();
+    private static final List<Server> proxies = new ArrayList<>();
     private static final Map<String, Integer> ports = new HashMap<>();
     private static Path directory;
     private static Server member;
@@ -133,28 +132,28 @@ class MemoryBudgetTest {
                                 .build());
             }
         }
-        assertThat(http("PUT", member.endpoint() + "/v2/keys/big", "value=" + "x".repeat(1_000_000))
+        assertThat(Http.send("PUT", member.endpoint() + "/v2/keys/big", "value=" + "x".repeat(1_000_000))
                         .statusCode())
                 .isEqualTo(201);
-        assertThat(http("POST", member.endpoint() + "/v3/auth/role/add", "{\"name\":\"big\"}")
+        assertThat(Http.send("POST", member.endpoint() + "/v3/auth/role/add", "{\"name\":\"big\"}")
                         .statusCode())
                 .isEqualTo(200);
         String grant = "{\"name\":\"big\",\"perm\":{\"key\":\"" + "a2tr".repeat(350_000) + "\"}}";
-        assertThat(http("POST", member.endpoint() + "/v3/auth/role/grant", grant)
+        assertThat(Http.send("POST", member.endpoint() + "/v3/auth/role/grant", grant)
                         .statusCode())
                 .isEqualTo(200);
     }
 
     @AfterAll
     static void stop() throws IOException {
-        proxies.forEach(Program::close);
+        proxies.forEach(Server::close);
         member.close();
     }
 
     @Test
     @Order(1)
     void theTableHasARowForEveryDoor() throws Exception {
-        String metrics = http("GET", member.endpoint() + "/metrics", "").body();
+        String metrics = Http.send("GET", member.endpoint() + "/metrics", "").body();
         assertThat(METHOD.matcher(metrics).results().map(found -> found.group(2) + "/" + found.group(1)))
                 .containsExactlyInAnyOrderElementsOf(
                         Doors.GRPC.stream().map(Door::name).toList());
@@ -235,6 +234,7 @@ class MemoryBudgetTest {
 
     @Test
     @Order(5)
+    @Tag("long")
     void manyGatewayWatchersGetOneLargeEvent() throws Exception {
         HttpRequest watch = HttpRequest.newBuilder(URI.create(member.endpoint() + "/v3/watch"))
                 .POST(HttpRequest.BodyPublishers.ofString("{\"create_request\":{\"key\":\"dw==\"}}"))
@@ -242,7 +242,7 @@ class MemoryBudgetTest {
         List<CompletableFuture<Integer>> lengths = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
             Stream<String> lines =
-                    HTTP.send(watch, HttpResponse.BodyHandlers.ofLines()).body();
+                    Http.CLIENT.send(watch, HttpResponse.BodyHandlers.ofLines()).body();
             lengths.add(CompletableFuture.supplyAsync(
                     () -> {
                         try (lines) {
@@ -280,8 +280,9 @@ class MemoryBudgetTest {
                                 .setValue(value)
                                 .build());
             }
-            try (InputStream events =
-                    HTTP.send(watch, HttpResponse.BodyHandlers.ofInputStream()).body()) {
+            try (InputStream events = Http.CLIENT
+                    .send(watch, HttpResponse.BodyHandlers.ofInputStream())
+                    .body()) {
                 client.keyValues()
                         .deleteRange(DeleteRangeRequest.newBuilder()
                                 .setKey(bytes("d/"))
@@ -366,7 +367,7 @@ class MemoryBudgetTest {
         }
         int port = URI.create(target.metrics()).getPort();
         // Its check may time out behind the load, but it is not refused.
-        assertThat(http("GET", "http://127.0.0.1:" + port + "/health", "").body())
+        assertThat(Http.send("GET", "http://127.0.0.1:" + port + "/health", "").body())
                 .contains("\"health\"");
         try (Client client = new Client(port)) {
             assertThat(client.keyValues()
@@ -401,7 +402,7 @@ class MemoryBudgetTest {
 
     private static boolean puts(Target target) throws Exception {
         if (target.metrics().isEmpty()) {
-            return http("PUT", "http://127.0.0.1:" + target.port() + "/v2/keys/other", "value=v")
+            return Http.send("PUT", "http://127.0.0.1:" + target.port() + "/v2/keys/other", "value=v")
                                     .statusCode()
                             / 100
                     == 2;
@@ -423,7 +424,7 @@ class MemoryBudgetTest {
         if (metrics.isEmpty()) {
             return 0;
         }
-        HttpResponse<String> page = http("GET", metrics, "");
+        HttpResponse<String> page = Http.send("GET", metrics, "");
         Matcher value = USED.matcher(page.body());
         assertThat(value.find()).as("%d %.200s", page.statusCode(), page.body()).isTrue();
         return (long) Double.parseDouble(value.group(1));
@@ -433,11 +434,15 @@ class MemoryBudgetTest {
     private static Supplier<Target> proxy(String name, String metrics, String... arguments) {
         return Suppliers.memoize(() -> {
             try {
-                Program proxy = new Program(
+                Server proxy = CommandLines.start(
                         Kind.QUOIN, directory.resolve(name.replace(' ', '-')), PROXY_SIZES, List.of(arguments));
                 proxies.add(proxy);
                 Target target = new Target(
-                        name, proxy.port(), metrics.isEmpty() ? "" : proxy.url() + metrics, proxy::isAlive, proxy::log);
+                        name,
+                        proxy.clientPort(),
+                        metrics.isEmpty() ? "" : proxy.endpoint() + metrics,
+                        proxy::isAlive,
+                        proxy::log);
                 await().atMost(PATIENCE).ignoreExceptions().until(() -> used(target.metrics()) >= 0 && puts(target));
                 return target;
             } catch (IOException e) {
@@ -462,14 +467,5 @@ class MemoryBudgetTest {
                     .map(found -> found.group(1))
                     .toList();
         }
-    }
-
-    private static HttpResponse<String> http(String method, String url, String form) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(url))
-                .header("Content-Type", "application/x-www-form-urlencoded")
-                .timeout(PATIENCE)
-                .method(method, HttpRequest.BodyPublishers.ofString(form))
-                .build();
-        return HTTP.send(request, HttpResponse.BodyHandlers.ofString());
     }
 }

@@ -2,19 +2,17 @@ package dev.quoin.compat.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Server;
-import dev.quoin.compat.Server.Kind;
-import dev.quoin.env.fixture.Ports;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Http;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,9 +21,6 @@ class ReplicatedStateTest {
     private static final Map<String, String> SMALL = Map.of("QUOIN_HEAP", "96m");
     private static final String NO_SPACE = "database space exceeded";
     private static final int VALUE_BYTES = 500_000;
-
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     @TempDir
     Path directory;
@@ -72,6 +67,7 @@ class ReplicatedStateTest {
 
     /** JSON has six bytes for each of these characters, so the snapshot takes half of the small heap. */
     @Test
+    @Tag("long")
     void writesReadsSendsAndReceivesASnapshotThatTheHeapCannotCopy() throws Exception {
         String value = "<".repeat(VALUE_BYTES);
         String first = "http://127.0.0.1:" + Ports.free();
@@ -85,9 +81,7 @@ class ReplicatedStateTest {
         }
         try (Server server = member("a", first, "a=" + first, "new", SMALL)) {
             // The log that a start has read counts towards the next snapshot.
-            Awaitility.await()
-                    .atMost(Duration.ofMinutes(1))
-                    .until(() -> server.log().contains("saved snapshot"));
+            server.awaitLine("saved snapshot");
             server.kill();
         }
         try (Server leader = member("a", first, "a=" + first, "new", SMALL)) {
@@ -98,7 +92,7 @@ class ReplicatedStateTest {
                 assertThat(send(follower, "GET", "/v2/keys/k15?quorum=true", "").body())
                         .contains("\\u003c".repeat(VALUE_BYTES));
                 assertThat(follower.log()).contains("applied snapshot");
-                Awaitility.await().until(() -> !hasTemporaryFiles("a") && !hasTemporaryFiles("b"));
+                Await.that("no temporary files").until(() -> !hasTemporaryFiles("a") && !hasTemporaryFiles("b"));
             }
         }
     }
@@ -134,11 +128,6 @@ class ReplicatedStateTest {
     }
 
     private HttpResponse<String> send(Server server, String method, String target, String body) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.clientPort() + target))
-                .header("Content-Type", "application/x-www-form-urlencoded")
-                .timeout(Duration.ofSeconds(30))
-                .method(method, HttpRequest.BodyPublishers.ofString(body))
-                .build();
-        return http.send(request, HttpResponse.BodyHandlers.ofString());
+        return Http.send(method, server.endpoint() + target, body);
     }
 }

@@ -3,10 +3,10 @@ package dev.quoin.compat.process;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Server.Kind;
-import dev.quoin.env.fixture.EtcdProcess;
-import dev.quoin.env.fixture.Etcdctl;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Etcdctl;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Server.Kind;
+import dev.quoin.itests.support.SystemEtcd;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -39,7 +39,7 @@ final class CertificateTableTest {
 
     @BeforeAll
     static void needsEtcd() {
-        EtcdProcess.assumeInstalled();
+        SystemEtcd.assumeInstalled();
     }
 
     @ParameterizedTest

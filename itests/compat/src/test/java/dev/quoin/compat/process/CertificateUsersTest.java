@@ -3,8 +3,9 @@ package dev.quoin.compat.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.compat.Authority;
-import dev.quoin.compat.Server;
-import dev.quoin.env.fixture.Etcdctl;
+import dev.quoin.itests.support.Etcdctl;
+import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -66,7 +67,7 @@ class CertificateUsersTest {
                 "--cert=" + client.certificate(),
                 "--key=" + client.key()));
         words.addAll(List.of(command.split(" ")));
-        Etcdctl.Output output = Etcdctl.run("", words.toArray(String[]::new));
+        Output output = Etcdctl.run("", words.toArray(String[]::new));
         return output.status() + " " + output.text();
     }
 }

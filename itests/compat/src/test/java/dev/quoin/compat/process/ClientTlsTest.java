@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.compat.Authority;
 import dev.quoin.compat.Authority.Issued;
-import dev.quoin.compat.Server;
-import dev.quoin.compat.Server.Kind;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +19,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The flags of the client listener's TLS, with {@code etcdctl} and {@code curl}. */
-@Tag("long")
 class ClientTlsTest {
 
     private static final int NO_TLS = 35;
@@ -50,6 +49,7 @@ class ClientTlsTest {
 
     @ParameterizedTest
     @EnumSource(Kind.class)
+    @Tag("long")
     void showsItsCertificate(Kind kind) throws Exception {
         try (SecureServer secure = start(kind)) {
             assertThat(secure.admitsEtcdctl("--cacert", authority.certificate()))
@@ -77,6 +77,7 @@ class ClientTlsTest {
 
     @ParameterizedTest
     @EnumSource(Kind.class)
+    @Tag("long")
     void refusesARevokedCertificate(Kind kind) throws Exception {
         Issued revoked = authority.issue("revoked", LOOPBACK);
         try (SecureServer secure = start(
@@ -93,6 +94,7 @@ class ClientTlsTest {
 
     @ParameterizedTest
     @EnumSource(Kind.class)
+    @Tag("long")
     void admitsTheHostNameItIsToldAlone(Kind kind) throws Exception {
         GeneralNames hosts = new GeneralNames(new GeneralName[] {
             new GeneralName(GeneralName.dNSName, "wanted.example"), new GeneralName(GeneralName.iPAddress, "127.0.0.1")
@@ -112,6 +114,7 @@ class ClientTlsTest {
 
     @ParameterizedTest
     @EnumSource(Kind.class)
+    @Tag("long")
     void makesACertificateOfItsOwn(Kind kind) throws Exception {
         Path data = directory.resolve("data");
         try (SecureServer secure = SecureServer.start(kind, data, "--auto-tls")) {
@@ -125,6 +128,7 @@ class ClientTlsTest {
 
     @ParameterizedTest
     @EnumSource(Kind.class)
+    @Tag("long")
     void allowsTheCipherSuitesItIsTold(Kind kind) throws Exception {
         // Without this one Go does not speak HTTP/2.
         try (SecureServer secure = start(kind, "--cipher-suites=TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256")) {
@@ -135,6 +139,7 @@ class ClientTlsTest {
 
     @ParameterizedTest
     @EnumSource(Kind.class)
+    @Tag("long")
     void refusesACipherSuiteThatThereIsNot(Kind kind) throws Exception {
         try (Server refusing = Server.launch(
                 kind,
@@ -151,6 +156,7 @@ class ClientTlsTest {
 
     /** Flags of etcd 3.5. */
     @Test
+    @Tag("long")
     void refusesOlderAndNewerTlsThanItIsTold() throws Exception {
         try (SecureServer secure = start(Kind.QUOIN, "--compatibility-level=3.5", "--tls-min-version=TLS1.3")) {
             assertThat(secure.curl("--cacert", authority.certificate(), "--tlsv1.3"))

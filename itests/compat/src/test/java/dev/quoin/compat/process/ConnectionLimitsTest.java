@@ -2,9 +2,9 @@ package dev.quoin.compat.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Server;
-import dev.quoin.compat.Server.Kind;
 import dev.quoin.compat.process.RawHttp2.Frame;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

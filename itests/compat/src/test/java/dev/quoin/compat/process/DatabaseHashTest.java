@@ -2,20 +2,22 @@ package dev.quoin.compat.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Client;
-import dev.quoin.compat.Server;
-import dev.quoin.compat.Server.Kind;
-import dev.quoin.env.fixture.EtcdLevel;
-import dev.quoin.env.fixture.Etcdctl;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.EtcdLevel;
+import dev.quoin.itests.support.Etcdctl;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import dev.quoin.rpc.etcdserverpb.HashKVRequest;
 import dev.quoin.rpc.etcdserverpb.HashRequest;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The hash of the whole database, over one snapshot that both were restored from. */
+@Tag("long")
 class DatabaseHashTest {
 
     private static final int KEYS = 200;

@@ -3,8 +3,8 @@ package dev.quoin.compat.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quoin.compat.Server;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Server;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.compat.Client;
-import dev.quoin.compat.Server;
-import dev.quoin.compat.Server.Kind;
+import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
+import dev.quoin.itests.support.SharedServers;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
@@ -61,8 +62,8 @@ class LostPredecessorTest {
                 Client client = new Client(etcd)) {
             ofEtcd = refusal(client, deletingFirst(new byte[] {'c'}));
         }
-        try (Server quoin = Server.start(Kind.QUOIN, directory.resolve("quoin"));
-                Client client = new Client(quoin)) {
+        Server quoin = SharedServers.quoin();
+        try (Client client = new Client(quoin)) {
             client.keyValues().put(PUT);
             StatusRuntimeException refusal = refusal(client, deletingFirst(new byte[] {0}));
             assertThat(refusal.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);

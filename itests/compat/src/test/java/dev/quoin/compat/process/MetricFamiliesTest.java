@@ -2,14 +2,10 @@ package dev.quoin.compat.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Release;
-import dev.quoin.compat.Server;
-import dev.quoin.compat.Server.Kind;
+import dev.quoin.itests.support.Release;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
@@ -53,7 +49,7 @@ class MetricFamiliesTest {
     Path directory;
 
     @ParameterizedTest
-    @MethodSource("dev.quoin.compat.Release#tested")
+    @MethodSource("dev.quoin.itests.support.Release#tested")
     void haveEtcdsNamesAndTypesAndAllAreExplained(Release release) throws Exception {
         Map<String, String> etcd = families(Kind.ETCD, release);
         Map<String, String> quoin = families(Kind.QUOIN, release);
@@ -75,13 +71,10 @@ class MetricFamiliesTest {
             server.etcdctl("put", "k", "v");
             server.etcdctl("get", "k");
             server.awaitAnswer("/readyz", "");
-            HttpRequest request = HttpRequest.newBuilder(URI.create(server.endpoint() + "/metrics"))
-                    .build();
-            HttpClient http = HttpClient.newHttpClient();
+
             // The handler of the page counts its answers from the second on.
-            http.send(request, HttpResponse.BodyHandlers.discarding());
-            String page =
-                    http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+            server.page("/metrics");
+            String page = server.page("/metrics");
             Map<String, String> types = page.lines()
                     .filter(line -> line.startsWith("# TYPE "))
                     .map(line -> line.split(" "))

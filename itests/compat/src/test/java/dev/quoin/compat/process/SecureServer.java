@@ -1,26 +1,20 @@
 package dev.quoin.compat.process;
 
-import dev.quoin.compat.Server;
-import dev.quoin.compat.Server.Kind;
-import dev.quoin.env.fixture.Etcdctl;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Etcdctl;
+import dev.quoin.itests.support.Http;
+import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /** A server whose clients use TLS; that it serves is seen on a listener for metrics without. */
 final class SecureServer implements AutoCloseable {
-
-    private static final Duration READY_MAX = Duration.ofSeconds(60);
 
     private final Server server;
     private final String endpoint;
@@ -39,32 +33,13 @@ final class SecureServer implements AutoCloseable {
         all.addAll(List.of(options));
         Server server = Server.launch(kind, data, Map.of(), all.toArray(String[]::new));
         try {
-            awaitHealthy(server, URI.create(metrics + "/health"));
-        } catch (IOException e) {
+            server.await(
+                    "health", () -> Http.tryGet(metrics + "/health").orElse("").contains("\"health\":\"true\""));
+        } catch (AssertionError e) {
             server.close();
             throw e;
         }
         return new SecureServer(server, endpoint);
-    }
-
-    private static void awaitHealthy(Server server, URI health) throws IOException, InterruptedException {
-        HttpClient http = HttpClient.newHttpClient();
-        HttpRequest request = HttpRequest.newBuilder(health).build();
-        for (long begun = System.nanoTime(); System.nanoTime() - begun < READY_MAX.toNanos(); ) {
-            try {
-                String body =
-                        http.send(request, HttpResponse.BodyHandlers.ofString()).body();
-                if (body.contains("\"health\":\"true\"")) {
-                    return;
-                }
-            } catch (IOException e) {
-                // Not listening yet.
-            }
-            if (server.process().waitFor(20, TimeUnit.MILLISECONDS)) {
-                break;
-            }
-        }
-        throw new IOException("the server does not serve: " + server.log());
     }
 
     String endpoint() {
@@ -97,10 +72,8 @@ final class SecureServer implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of("curl", "--silent", "--show-error", "--max-time", "60"));
         command.addAll(words(options));
         command.add(endpoint + "/version");
-        Process curl = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String text = new String(curl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        int status = curl.waitFor();
-        return status == 0 && !text.contains("\"etcdserver\"") ? -1 : status;
+        Output curl = Program.run(new ProcessBuilder(command), "");
+        return curl.status() == 0 && !curl.text().contains("\"etcdserver\"") ? -1 : curl.status();
     }
 
     private static List<String> words(Object... options) {

@@ -2,8 +2,8 @@ package dev.quoin.compat.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Distribution;
-import dev.quoin.compat.Server;
+import dev.quoin.itests.support.Distribution;
+import dev.quoin.itests.support.Server;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -3,8 +3,8 @@ package dev.quoin.compat.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.compat.Server;
-import dev.quoin.compat.Server.Kind;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
@@ -28,10 +28,12 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A watcher that does not read costs the server no memory and the writers no time. */
+@Tag("long")
 class SlowWatcherTest {
 
     private static final int PUTS = 25_000;

@@ -2,9 +2,10 @@ package dev.quoin.compat.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Server;
-import dev.quoin.env.fixture.DnsServer;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.DnsServer;
+import dev.quoin.itests.support.Http;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,8 +39,8 @@ final class DiscoveryTest {
         service.close();
     }
 
-    private Program member(Server.Kind kind, String name, String... flags) throws IOException {
-        return new Program(kind, directory, "", Program.member(name, Ports.free(), flags));
+    private Server member(Server.Kind kind, String name, String... flags) throws IOException {
+        return CommandLines.start(kind, directory, "", CommandLines.member(name, Ports.free(), flags));
     }
 
     private static String token(String name, int size) throws Exception {
@@ -51,15 +52,15 @@ final class DiscoveryTest {
     @Test
     void quoinAndEtcdFoundAClusterAndALatecomerBecomesAProxy() throws Exception {
         String discovery = token("mixed", 2);
-        try (Program quoin = member(Server.Kind.QUOIN, "q", discovery, "--enable-v2");
-                Program etcd = member(Server.Kind.ETCD, "e", discovery, "--enable-v2")) {
+        try (Server quoin = member(Server.Kind.QUOIN, "q", discovery, "--enable-v2");
+                Server etcd = member(Server.Kind.ETCD, "e", discovery, "--enable-v2")) {
             quoin.awaitLine(READY);
             etcd.awaitLine(READY);
-            quoin.etcdctl("put", "k", "v");
-            assertThat(etcd.etcdctl("get", "k")).isEqualToIgnoringWhitespace("k v");
-            try (Program late = member(Server.Kind.QUOIN, "late", discovery)) {
+            quoin.print("put", "k", "v");
+            assertThat(etcd.print("get", "k")).isEqualToIgnoringWhitespace("k v");
+            try (Server late = member(Server.Kind.QUOIN, "late", discovery)) {
                 late.awaitLine("httpproxy: endpoints found");
-                assertThat(Http.send("PUT", late.url() + "/v2/keys/k", "value=v")
+                assertThat(Http.send("PUT", late.endpoint() + "/v2/keys/k", "value=v")
                                 .statusCode())
                         .isEqualTo(201);
                 assertThat(directory.resolve("late.etcd/member")).doesNotExist();
@@ -69,7 +70,7 @@ final class DiscoveryTest {
 
     @Test
     void aMemberThatWaitsForOthersStopsOnASignal() throws Exception {
-        try (Program waiting = member(Server.Kind.QUOIN, "q", token("waiting", 3))) {
+        try (Server waiting = member(Server.Kind.QUOIN, "q", token("waiting", 3))) {
             waiting.awaitLine("waiting for more");
             assertThat(waiting.stop()).isZero();
         }
@@ -79,16 +80,16 @@ final class DiscoveryTest {
     void v3DiscoveryFoundsAClusterAndRefusesALatecomer() throws Exception {
         service.etcdctl("put", "/_etcd/registry/three/_config/size", "1");
         List<String> flags = List.of("--discovery-endpoints=" + service.endpoint(), "--discovery-token=three");
-        try (Program first =
-                Program.atLevel("3.6", directory, Program.member("a", Ports.free(), flags.toArray(String[]::new)))) {
+        try (Server first = CommandLines.atLevel(
+                "3.6", directory, CommandLines.member("a", Ports.free(), flags.toArray(String[]::new)))) {
             first.awaitLine(READY);
-            String id = first.etcdctl("member", "list").split(",", -1)[0];
+            String id = first.print("member", "list").split(",", -1)[0];
             assertThat(service.etcdctl("get", "/_etcd/registry/three/members/" + id)
                             .text())
                     .contains("a=http://127.0.0.1:");
         }
-        try (Program late =
-                Program.atLevel("3.6", directory, Program.member("b", Ports.free(), flags.toArray(String[]::new)))) {
+        try (Server late = CommandLines.atLevel(
+                "3.6", directory, CommandLines.member("b", Ports.free(), flags.toArray(String[]::new)))) {
             assertThat(late.awaitExit()).isOne();
             assertThat(late.log()).contains("discovery: cluster is full");
         }
@@ -102,14 +103,14 @@ final class DiscoveryTest {
         try (DnsServer dns = new DnsServer()) {
             String resolver = "-Ddns.server=127.0.0.1:" + dns.address().getPort() + " -Djdk.net.hosts.file=" + hosts;
             dns.add("_etcd-server-blue._tcp.example.test", 0, 0, peerPort, "m.example.test");
-            try (Program member = new Program(
+            try (Server member = CommandLines.start(
                     Server.Kind.QUOIN,
                     directory,
                     resolver,
-                    Program.member("m", peerPort, "--discovery-srv=example.test.", "--discovery-srv-name=blue"))) {
+                    CommandLines.member("m", peerPort, "--discovery-srv=example.test.", "--discovery-srv-name=blue"))) {
                 dns.add("_etcd-client._tcp.example.test", 0, 0, Ports.free(), "m.example.test");
-                dns.add("_etcd-client._tcp.example.test", 1, 0, member.port(), "m.example.test");
-                try (Program gateway = new Program(
+                dns.add("_etcd-client._tcp.example.test", 1, 0, member.clientPort(), "m.example.test");
+                try (Server gateway = CommandLines.start(
                         Server.Kind.QUOIN,
                         directory,
                         resolver,
@@ -122,7 +123,7 @@ final class DiscoveryTest {
                                 "--endpoints=127.0.0.1:" + Ports.free()))) {
                     member.awaitLine(READY);
                     gateway.awaitLine("ready to proxy client requests");
-                    assertThat(gateway.etcdctl("member", "list")).contains("http://m.example.test:" + peerPort);
+                    assertThat(gateway.print("member", "list")).contains("http://m.example.test:" + peerPort);
                     assertThat(gateway.log()).contains("deactivated endpoint");
                     assertThat(gateway.stop()).isZero();
                 }

@@ -3,9 +3,10 @@ package dev.quoin.compat.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.compat.Authority;
-import dev.quoin.compat.Server;
-import dev.quoin.env.fixture.Etcdctl;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Etcdctl;
+import dev.quoin.itests.support.Http;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Server;
 import java.nio.file.Path;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
@@ -26,18 +27,18 @@ final class GrpcProxyProcessTest {
         String ca = authority.certificate().toString();
         String member = "https://127.0.0.1:" + Ports.free();
         String metrics = "http://127.0.0.1:" + Ports.free();
-        try (Program etcd = new Program(
+        try (Server etcd = CommandLines.start(
                         Server.Kind.ETCD,
                         directory,
                         "",
-                        Program.member(
+                        CommandLines.member(
                                 "m",
                                 Ports.free(),
                                 "--listen-client-urls=" + member,
                                 "--advertise-client-urls=" + member,
                                 certFile,
                                 keyFile));
-                Program proxy = Program.grpcProxy(
+                Server proxy = CommandLines.grpcProxy(
                         Server.Kind.QUOIN,
                         directory,
                         member,
@@ -52,7 +53,7 @@ final class GrpcProxyProcessTest {
                         "--experimental-enable-grpc-logging")) {
             etcd.awaitLine("ready to serve client requests");
             proxy.awaitLine("started gRPC proxy");
-            String endpoint = "--endpoints=https://127.0.0.1:" + proxy.port();
+            String endpoint = "--endpoints=https://127.0.0.1:" + proxy.clientPort();
             Etcdctl.print(
                     endpoint,
                     "--cacert=" + ca,
@@ -85,7 +86,7 @@ final class GrpcProxyProcessTest {
     @Test
     void refusesACertificateThatWouldNameAUser(@TempDir Path directory) throws Exception {
         Authority.Issued root = Authority.create(directory, "ca").issue("root", LOOPBACK);
-        try (Program proxy = Program.grpcProxy(
+        try (Server proxy = CommandLines.grpcProxy(
                 Server.Kind.QUOIN,
                 directory,
                 "127.0.0.1:" + Ports.free(),

@@ -7,10 +7,11 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonParser;
 import com.sun.net.httpserver.HttpServer;
 import dev.quoin.compat.Authority;
-import dev.quoin.compat.Seeds;
-import dev.quoin.compat.Server;
-import dev.quoin.env.fixture.Etcdctl;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Etcdctl;
+import dev.quoin.itests.support.Http;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Seeds;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -46,22 +47,22 @@ final class Level33FlagsTest {
     private static Path shared;
 
     private static Authority authority;
-    private static Program member;
+    private static Server member;
     private static String etcdsClusterId;
 
     @BeforeAll
     static void start() throws Exception {
-        try (Program etcd =
-                new Program(Server.Kind.ETCD, shared.resolve("etcd"), "", Program.member("m", PEER_PORT, TOKEN))) {
+        try (Server etcd = CommandLines.start(
+                Server.Kind.ETCD, shared.resolve("etcd"), "", CommandLines.member("m", PEER_PORT, TOKEN))) {
             etcd.awaitLine("ready to serve client requests");
             etcdsClusterId = clusterId(etcd);
         }
         authority = Authority.create(shared.resolve("tls"), "authority");
         Authority.Issued own = authority.issue("server", LOOPBACK);
-        member = Program.atLevel(
+        member = CommandLines.atLevel(
                 "3.3",
                 shared,
-                Program.member(
+                CommandLines.member(
                         "m",
                         PEER_PORT,
                         TOKEN,
@@ -88,8 +89,8 @@ final class Level33FlagsTest {
         member.close();
     }
 
-    private static String clusterId(Program program) throws IOException {
-        return JsonParser.parseString(program.etcdctl("get", "none", "-w", "json"))
+    private static String clusterId(Server program) throws IOException {
+        return JsonParser.parseString(program.print("get", "none", "-w", "json"))
                 .getAsJsonObject()
                 .getAsJsonObject("header")
                 .get("cluster_id")
@@ -106,7 +107,7 @@ final class Level33FlagsTest {
         assertThat(shared.resolve("separate")).isDirectoryContaining("glob:**.wal");
         assertThat(shared.resolve("m.etcd/member/wal")).doesNotExist();
         await().atMost(Duration.ofMinutes(2)).until(() -> {
-            Http.send("PUT", member.url() + "/v2/keys/k", "value=v");
+            Http.send("PUT", member.endpoint() + "/v2/keys/k", "value=v");
             return member.log().split("saved snapshot", -1).length > 5;
         });
         if (Seeds.full()) {
@@ -127,7 +128,7 @@ final class Level33FlagsTest {
 
     @Test
     void requestsAreLimited() throws IOException {
-        String endpoint = "--endpoints=" + member.url();
+        String endpoint = "--endpoints=" + member.endpoint();
         String timeout = "--command-timeout=60s";
         assertThat(Etcdctl.run("\nget a\nget b\n\n\n", endpoint, timeout, "txn").text())
                 .startsWith("SUCCESS");
@@ -146,7 +147,7 @@ final class Level33FlagsTest {
     }
 
     private static List<String> allowedOrigin(String origin) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(member.url() + "/v2/keys"))
+        HttpRequest request = HttpRequest.newBuilder(URI.create(member.endpoint() + "/v2/keys"))
                 .header("Origin", origin)
                 .build();
         return Http.CLIENT
@@ -157,17 +158,17 @@ final class Level33FlagsTest {
 
     @Test
     void monitoringFollowsItsFlags() throws Exception {
-        member.etcdctl("get", "none");
+        member.print("get", "none");
         assertThat(Http.get(METRICS_URL + "/metrics"))
                 .contains("grpc_server_handling_seconds_bucket", "etcd_server_quota_backend_bytes 5e+07");
-        assertThat(Http.send("GET", member.url() + "/debug/pprof/", "").statusCode())
+        assertThat(Http.send("GET", member.endpoint() + "/debug/pprof/", "").statusCode())
                 .isEqualTo(200);
     }
 
     /** Creating a role is logged at level info. */
     @Test
     void onePackageHasItsOwnLogLevel() throws Exception {
-        HttpRequest create = HttpRequest.newBuilder(URI.create(member.url() + "/v2/auth/roles/unlogged"))
+        HttpRequest create = HttpRequest.newBuilder(URI.create(member.endpoint() + "/v2/auth/roles/unlogged"))
                 .PUT(HttpRequest.BodyPublishers.ofString("{\"role\":\"unlogged\"}"))
                 .build();
         assertThat(Http.CLIENT
@@ -212,12 +213,13 @@ final class Level33FlagsTest {
                     "--proxy-refresh-interval=20",
                     "--proxy-read-timeout=200",
                     "--proxy-failure-wait=0");
-            try (Program proxy = Program.atLevel("3.3", directory, flags)) {
+            try (Server proxy = CommandLines.atLevel("3.3", directory, flags)) {
                 proxy.awaitLine("httpproxy: endpoints found");
                 await().atMost(Duration.ofMinutes(2)).until(() -> refreshes.get() > 10);
                 // A member that is still avoided would give 503 the second time.
                 for (int i = 0; i < 2; i++) {
-                    assertThat(Http.send("GET", proxy.url() + "/v2/keys/k", "").statusCode())
+                    assertThat(Http.send("GET", proxy.endpoint() + "/v2/keys/k", "")
+                                    .statusCode())
                             .isEqualTo(502);
                 }
             }

@@ -2,8 +2,9 @@ package dev.quoin.compat.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Server;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Http;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -43,8 +44,8 @@ final class V2ProxyTest {
     private static final Set<String> COMPARED_HEADERS =
             Set.of("content-type", "allow", "x-etcd-index", "content-length");
 
-    private static Program proxy(Server.Kind kind, Path directory, String mode, String peer) throws IOException {
-        return Program.start(
+    private static Server proxy(Server.Kind kind, Path directory, String mode, String peer) throws IOException {
+        return CommandLines.start(
                 kind,
                 directory,
                 "--proxy=" + mode,
@@ -53,45 +54,46 @@ final class V2ProxyTest {
                 "--initial-cluster=m=" + peer);
     }
 
-    private static Program member(Path directory, int peerPort) throws Exception {
-        Program member = new Program(Server.Kind.ETCD, directory, "", Program.member("m", peerPort, "--enable-v2"));
+    private static Server member(Path directory, int peerPort) throws Exception {
+        Server member =
+                CommandLines.start(Server.Kind.ETCD, directory, "", CommandLines.member("m", peerPort, "--enable-v2"));
         member.awaitLine("enabled capabilities for version");
         member.awaitLine("ready to serve client requests");
         return member;
     }
 
-    private static String describe(HttpResponse<String> response, Program member) {
+    private static String describe(HttpResponse<String> response, Server member) {
         Map<String, List<String>> headers = new TreeMap<>(response.headers().map());
         headers.keySet().retainAll(COMPARED_HEADERS);
         if (response.body().length() > 1000 || response.uri().toString().contains("wait=true")) {
             headers.remove("content-length"); // Either may send a long body or a watch in chunks.
         }
-        String body = response.body().replace(member.url(), "MEMBER");
+        String body = response.body().replace(member.endpoint(), "MEMBER");
         return response.statusCode() + " " + headers + " " + (body.length() > 1000 ? body.hashCode() : body);
     }
 
     private static List<String> session(Server.Kind kind, Path directory) throws Exception {
         int peerPort = Ports.free();
         List<String> answers = new ArrayList<>();
-        try (Program member = member(directory, peerPort);
-                Program proxy = proxy(kind, directory, "on", "http://127.0.0.1:" + peerPort)) {
+        try (Server member = member(directory, peerPort);
+                Server proxy = proxy(kind, directory, "on", "http://127.0.0.1:" + peerPort)) {
             proxy.awaitLine("endpoints found");
             proxy.awaitLine("listening");
             for (String request : REQUESTS) {
                 String[] words = (request + " ").split(" ", 3);
                 answers.add(words[0] + " " + words[1] + ": "
-                        + describe(Http.send(words[0], proxy.url() + words[1], words[2].strip()), member));
+                        + describe(Http.send(words[0], proxy.endpoint() + words[1], words[2].strip()), member));
             }
             answers.add(
                     Files.readString(directory.resolve("proxy/proxy/cluster")).replace(":" + peerPort, ":PEER"));
-            answers.addAll(Http.get(proxy.url() + "/metrics")
+            answers.addAll(Http.get(proxy.endpoint() + "/metrics")
                     .lines()
                     .filter(line -> line.matches("etcd_proxy_(requests|handled).*"))
                     .sorted()
                     .toList());
             member.stop();
-            answers.add(describe(Http.send("GET", proxy.url() + "/v2/keys/a", ""), member));
-            answers.add(describe(Http.send("GET", proxy.url() + "/v2/keys/a", ""), member));
+            answers.add(describe(Http.send("GET", proxy.endpoint() + "/v2/keys/a", ""), member));
+            answers.add(describe(Http.send("GET", proxy.endpoint() + "/v2/keys/a", ""), member));
         }
         return answers;
     }
@@ -108,22 +110,22 @@ final class V2ProxyTest {
         int peerPort = Ports.free();
         Path file = Files.createDirectories(directory.resolve("proxy/proxy")).resolve("cluster");
         Files.writeString(file, "{\"PeerURLs\":[\"http://127.0.0.1:" + peerPort + "\"]}");
-        try (Program proxy = proxy(Server.Kind.QUOIN, directory, "readonly", "http://127.0.0.1:" + Ports.free())) {
+        try (Server proxy = proxy(Server.Kind.QUOIN, directory, "readonly", "http://127.0.0.1:" + Ports.free())) {
             proxy.awaitLine("listening");
-            assertThat(Http.send("GET", proxy.url() + "/v2/keys/", "").statusCode())
+            assertThat(Http.send("GET", proxy.endpoint() + "/v2/keys/", "").statusCode())
                     .isEqualTo(503);
-            try (Program member = member(directory, peerPort)) {
+            try (Server member = member(directory, peerPort)) {
                 proxy.awaitLine("httpproxy: endpoints found");
-                assertThat(Http.send("PUT", proxy.url() + "/v2/keys/a", "value=1")
+                assertThat(Http.send("PUT", proxy.endpoint() + "/v2/keys/a", "value=1")
                                 .statusCode())
                         .isEqualTo(501);
-                var watch = Http.request("GET", proxy.url() + "/v2/keys/a?wait=true&stream=true", "");
+                var watch = Http.request("GET", proxy.endpoint() + "/v2/keys/a?wait=true&stream=true", "");
                 try (Stream<String> lines = Http.CLIENT
                         .send(watch, HttpResponse.BodyHandlers.ofLines())
                         .body()) {
                     Iterator<String> events = lines.iterator();
                     for (String value : List.of("first", "second")) {
-                        Http.send("PUT", member.url() + "/v2/keys/a", "value=" + value);
+                        Http.send("PUT", member.endpoint() + "/v2/keys/a", "value=" + value);
                         assertThat(events.next()).contains("\"value\":\"" + value + "\"");
                     }
                 }

@@ -1,5 +1,6 @@
 package dev.quoin.compat.session;
 
+import dev.quoin.itests.support.Http;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -19,8 +20,6 @@ final class Pages {
 
     private static final Set<String> LEFT_OUT = Set.of("date", "content-length", "transfer-encoding", "connection");
 
-    private final HttpClient client =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final String endpoint;
 
     Pages(String endpoint) {
@@ -40,7 +39,7 @@ final class Pages {
             String[] parts = header.split(": ", 2);
             request.header(parts[0], parts[1]);
         }
-        HttpResponse<String> response = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        HttpResponse<String> response = Http.CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofString());
         String headers = response.headers().map().entrySet().stream()
                 .filter(header -> !LEFT_OUT.contains(header.getKey().toLowerCase(Locale.ROOT)))
                 .map(header -> header.getKey().toLowerCase(Locale.ROOT) + ": " + String.join(", ", header.getValue()))
@@ -79,11 +78,7 @@ final class Pages {
 
     /** Names and types of the metrics that begin with a prefix. */
     String metrics(String prefix) throws IOException, InterruptedException {
-        HttpRequest request =
-                HttpRequest.newBuilder(URI.create(endpoint + "/metrics")).build();
-        return client
-                .send(request, HttpResponse.BodyHandlers.ofString())
-                .body()
+        return Http.get(endpoint + "/metrics")
                 .lines()
                 .filter(line -> line.startsWith("# TYPE " + prefix))
                 .map(line -> line.substring("# TYPE ".length()))

@@ -2,10 +2,10 @@ package dev.quoin.compat.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Release;
-import dev.quoin.compat.Seeds;
-import dev.quoin.compat.Server;
-import dev.quoin.compat.proxy.Program;
+import dev.quoin.compat.proxy.CommandLines;
+import dev.quoin.itests.support.Release;
+import dev.quoin.itests.support.Seeds;
+import dev.quoin.itests.support.Server;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,12 +54,13 @@ final class ProxySessionTest {
                 .toArray(String[]::new);
         try (Server server =
                         Server.start(Server.Kind.ETCD, data, script.options().toArray(String[]::new));
-                Program proxy =
-                        proxyKind == null ? null : Program.grpcProxy(proxyKind, directory, server.endpoint(), limit)) {
+                Server proxy = proxyKind == null
+                        ? null
+                        : CommandLines.grpcProxy(proxyKind, directory, server.endpoint(), limit)) {
             if (proxy != null) {
                 proxy.awaitLine("started gRPC proxy");
             }
-            try (Session session = new Session(server, proxy == null ? server.clientPort() : proxy.port())) {
+            try (Session session = new Session(server, proxy == null ? server.clientPort() : proxy.clientPort())) {
                 return session.take(script.steps());
             }
         }

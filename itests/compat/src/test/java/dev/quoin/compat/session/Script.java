@@ -1,6 +1,6 @@
 package dev.quoin.compat.session;
 
-import dev.quoin.compat.Release;
+import dev.quoin.itests.support.Release;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

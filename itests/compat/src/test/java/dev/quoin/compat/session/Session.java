@@ -2,8 +2,8 @@ package dev.quoin.compat.session;
 
 import com.google.protobuf.Message;
 import dev.quoin.compat.Credentials;
-import dev.quoin.compat.Server;
-import dev.quoin.env.fixture.Etcdctl;
+import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.etcdserverpb.AuthenticateRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
 import io.grpc.CallOptions;
@@ -159,7 +159,7 @@ final class Session implements AutoCloseable {
         while (matcher.find()) {
             words.add(matcher.group(1) == null ? matcher.group(2) : matcher.group(1));
         }
-        Etcdctl.Output output = server.etcdctlWithInput(input, words.toArray(String[]::new));
+        Output output = server.etcdctlWithInput(input, words.toArray(String[]::new));
         return "exit " + output.status() + "\n" + Normal.text(output.text());
     }
 

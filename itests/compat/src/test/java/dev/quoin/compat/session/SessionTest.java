@@ -2,8 +2,8 @@ package dev.quoin.compat.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Release;
-import dev.quoin.compat.Server;
+import dev.quoin.itests.support.Release;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

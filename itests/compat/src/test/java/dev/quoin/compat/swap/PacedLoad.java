@@ -1,6 +1,6 @@
 package dev.quoin.compat.swap;
 
-import dev.quoin.compat.Client;
+import dev.quoin.itests.support.Client;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;

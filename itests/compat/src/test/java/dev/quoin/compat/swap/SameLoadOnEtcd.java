@@ -1,7 +1,7 @@
 package dev.quoin.compat.swap;
 
-import dev.quoin.compat.Client;
-import dev.quoin.compat.Server;
+import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;

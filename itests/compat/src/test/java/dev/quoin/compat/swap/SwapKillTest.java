@@ -2,9 +2,9 @@ package dev.quoin.compat.swap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Client;
-import dev.quoin.compat.Seeds;
-import dev.quoin.compat.Server;
+import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Seeds;
+import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.admin.OperationEvent;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.compat.Client;
-import dev.quoin.compat.Seeds;
-import dev.quoin.compat.Server;
+import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Seeds;
+import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.admin.OperationEvent;
 import java.io.IOException;
 import java.nio.file.Path;

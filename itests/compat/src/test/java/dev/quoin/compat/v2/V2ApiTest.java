@@ -3,7 +3,7 @@ package dev.quoin.compat.v2;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
-import dev.quoin.compat.Seeds;
+import dev.quoin.itests.support.Seeds;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -2,16 +2,18 @@ package dev.quoin.compat.v2;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Etcdutl;
-import dev.quoin.compat.Server;
-import dev.quoin.compat.Server.Kind;
+import dev.quoin.itests.support.Etcdutl;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A v2 backup of a member that was not shut down holds its last write. */
+@Tag("long")
 class V2BackupTest {
 
     @Test

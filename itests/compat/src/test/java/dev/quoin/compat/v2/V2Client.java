@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.quoin.compat.Server;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.time.Duration;
 import org.awaitility.Awaitility;

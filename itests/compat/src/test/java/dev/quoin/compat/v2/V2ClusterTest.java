@@ -3,9 +3,9 @@ package dev.quoin.compat.v2;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
-import dev.quoin.compat.Server;
-import dev.quoin.compat.Server.Kind;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

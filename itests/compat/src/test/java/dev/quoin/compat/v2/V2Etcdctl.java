@@ -1,6 +1,6 @@
 package dev.quoin.compat.v2;
 
-import dev.quoin.env.fixture.Etcdctl;
+import dev.quoin.itests.support.Etcdctl;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 

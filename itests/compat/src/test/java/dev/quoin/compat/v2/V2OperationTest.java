@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.compat.Authority;
-import dev.quoin.compat.Seeds;
-import dev.quoin.compat.Server;
-import dev.quoin.compat.Server.Kind;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Seeds;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -133,12 +133,12 @@ class V2OperationTest {
     void isStoppedAndStartedOnTheOpenPort() throws Exception {
         client.ok("PUT", "/v2/keys/swap", "value=kept");
         try (Call waiting = client.open("/v2/keys/swap?wait=true")) {
-            QuoinCommand.run(data, "bundle", "stop", "v2");
+            server.quoin("bundle", "stop", "v2");
             assertThat(waiting.body()).isEmpty();
         }
         assertThat(client.send("GET", "/v2/keys/swap", "").status()).isEqualTo(503);
         assertThat(client.get("/health").body()).contains("true");
-        QuoinCommand.run(data, "bundle", "start", "v2");
+        server.quoin("bundle", "start", "v2");
         client.await("/v2/keys/swap", "kept");
     }
 

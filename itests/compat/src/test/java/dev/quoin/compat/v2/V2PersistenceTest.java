@@ -2,9 +2,9 @@ package dev.quoin.compat.v2;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Etcdutl;
-import dev.quoin.compat.Server;
-import dev.quoin.compat.Server.Kind;
+import dev.quoin.itests.support.Etcdutl;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -37,7 +37,7 @@ class V2PersistenceTest {
         try (Server quoin = Server.start(Kind.QUOIN, data, OPTIONS)) {
             V2Client client = verify(quoin);
             write(client, "taken-over", 15);
-            QuoinCommand.run(data, "backend", "switch", "mvstore");
+            quoin.quoin("backend", "switch", "mvstore");
             verify(quoin);
             write(client, "switched", 15);
             quoin.kill();

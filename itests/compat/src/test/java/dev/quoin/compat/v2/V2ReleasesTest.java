@@ -2,16 +2,14 @@ package dev.quoin.compat.v2;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.compat.Release;
-import dev.quoin.compat.Seeds;
-import dev.quoin.compat.Server;
-import dev.quoin.compat.Server.Kind;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Release;
+import dev.quoin.itests.support.Seeds;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,30 +53,26 @@ class V2ReleasesTest {
     @ParameterizedTest
     @MethodSource("releases")
     void aMixedClusterAndATakeOverKeepOneTree(Release release, @TempDir Path directory) throws IOException {
-        String[] peers = {"http://127.0.0.1:" + Ports.free(), "http://127.0.0.1:" + Ports.free()};
-        try (Server quoinServer = launch(Kind.QUOIN, release, directory, 1, peers)) {
-            V2Client quoin;
-            try (Server etcdServer = launch(Kind.ETCD, release, directory, 0, peers)) {
-                etcdServer.awaitHealthy();
-                quoinServer.awaitHealthy();
-                V2Client etcd = V2Client.of(etcdServer);
-                quoin = V2Client.of(quoinServer);
-                write(DIRECTORY_UPDATES, 0, etcd, quoin);
-                for (long seed : Seeds.of(Seeds.full() ? 50 : 2).toArray()) {
-                    write(
-                            new RandomScript(seed).lines(100),
-                            etcd.get("/v2/keys?quorum=true").index(),
-                            etcd,
-                            quoin);
-                    assertThat(quoin.tree()).as("-Dseed=%d", seed).isEqualTo(etcd.tree());
-                }
-                etcdServer.stop();
+        try (Cluster cluster = Cluster.of(
+                        directory,
+                        List.of(Kind.ETCD, Kind.QUOIN),
+                        member -> member.at(release).flags("--enable-v2"))
+                .start()) {
+            Server first = cluster.member(0);
+            V2Client etcd = V2Client.of(first);
+            V2Client quoin = V2Client.of(cluster.member(1));
+            write(DIRECTORY_UPDATES, 0, etcd, quoin);
+            for (long seed : Seeds.of(Seeds.full() ? 50 : 2).toArray()) {
+                write(
+                        new RandomScript(seed).lines(100),
+                        etcd.get("/v2/keys?quorum=true").index(),
+                        etcd,
+                        quoin);
+                assertThat(quoin.tree()).as("-Dseed=%d", seed).isEqualTo(etcd.tree());
             }
+            first.stop();
             // There is no snapshot yet, so the successor builds its tree from the entries in etcd's log.
-            try (Server successor = launch(Kind.QUOIN, release, directory, 0, peers)) {
-                successor.awaitHealthy();
-                assertThat(V2Client.of(successor).tree()).isEqualTo(quoin.tree());
-            }
+            assertThat(V2Client.of(first.as(Kind.QUOIN).start()).tree()).isEqualTo(quoin.tree());
         }
     }
 
@@ -91,14 +85,5 @@ class V2ReleasesTest {
                 members[turn++ % members.length].send(words[0], words[1], words.length > 2 ? words[2] : "");
             }
         }
-    }
-
-    private static Server launch(Kind kind, Release release, Path directory, int member, String[] peers)
-            throws IOException {
-        List<String> options = new ArrayList<>(List.of("--enable-v2", "--name=m" + member));
-        options.add("--listen-peer-urls=" + peers[member]);
-        options.add("--initial-advertise-peer-urls=" + peers[member]);
-        options.add("--initial-cluster=m0=" + peers[0] + ",m1=" + peers[1]);
-        return Server.launch(kind, release, directory.resolve("m" + member), Map.of(), options.toArray(new String[0]));
     }
 }

@@ -15,10 +15,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.jar.Attributes;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The store moves under load, by command. */
+@Tag("long")
 final class BackendCommandTest {
     private static final int KEYS = Extent.of(200, 1_000);
 

@@ -2,7 +2,7 @@ package dev.quoin.itests.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.itests.operations.LiveMember.Output;
+import dev.quoin.itests.support.Output;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,6 +2,7 @@ package dev.quoin.itests.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,7 +48,7 @@ final class CollectionTest {
 
     /** Threads of the versions that run now end a moment after their last work; one that was left behind never does. */
     private static void assertNoMoreThan(List<String> threads, LiveMember member) {
-        Patience.await("no more threads than before")
+        Await.that("no more threads than before")
                 .untilAsserted(() -> assertThat(more(member.threads(), threads)).isEmpty());
     }
 

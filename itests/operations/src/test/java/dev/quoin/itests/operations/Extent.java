@@ -1,12 +1,13 @@
 package dev.quoin.itests.operations;
 
+import dev.quoin.itests.support.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 /** How much is tried: what CI has time for, or all of it with {@code -Dfull}. */
 public final class Extent {
-    private static final boolean FULL = !System.getProperty("full", "no").equals("no");
+    private static final boolean FULL = Seeds.full();
 
     private Extent() {}
 

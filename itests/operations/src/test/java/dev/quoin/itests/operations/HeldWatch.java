@@ -3,6 +3,7 @@ package dev.quoin.itests.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.itests.support.Await;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.rpc.etcdserverpb.WatchRequest;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
@@ -72,7 +73,7 @@ final class HeldWatch implements StreamObserver<WatchResponse>, AutoCloseable {
     /** Waits until it has seen each revision up to the member's present one; fails where it cannot. */
     void awaitPresent() {
         long present = LiveCluster.status(member).getHeader().getRevision();
-        Patience.await("the watch sees revision " + present)
+        Await.that("the watch sees revision " + present)
                 .failFast(() -> assertThat(complaint).isEmpty())
                 .until(() -> last >= present);
     }

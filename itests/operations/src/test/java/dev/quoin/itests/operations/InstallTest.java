@@ -2,7 +2,8 @@ package dev.quoin.itests.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.itests.operations.LiveMember.Output;
+import dev.quoin.itests.support.Etcdutl;
+import dev.quoin.itests.support.Output;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,8 +35,7 @@ final class InstallTest {
             member.kill();
             assertOnlyFilesAndTheSocket(data);
             assertThat(member.quoin("status").text()).contains("is not running");
-            Output offline = LiveMember.run(
-                    new ProcessBuilder(LiveMember.HOME.resolve("bin/etcdutl").toString(), "hashkv", data.toString()));
+            Output offline = Etcdutl.run("hashkv", data.toString());
             assertThat(offline.status()).as(offline.text()).isZero();
             // As after an upgrade that an installed bundle does not fit.
             Files.move(unresolvable(), data.resolve("quoin.bundles/old.jar"));

@@ -1,21 +1,18 @@
 package dev.quoin.itests.operations;
 
-import dev.quoin.env.fixture.Ports;
-import dev.quoin.rpc.etcdserverpb.StatusRequest;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.etcdserverpb.StatusResponse;
-import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
-import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** Three members, each in a process of its own. */
 public final class LiveCluster implements AutoCloseable {
@@ -40,31 +37,21 @@ public final class LiveCluster implements AutoCloseable {
     /** As {@link #start(Path)}, with options for all members and environment variables for each. */
     public static LiveCluster start(Path directory, List<String> options, IntFunction<Map<String, String>> environment)
             throws IOException {
-        LiveCluster cluster = new LiveCluster();
+        LiveCluster live = new LiveCluster();
+        Cluster cluster = Cluster.of(directory, Collections.nCopies(MEMBERS, Server.Kind.QUOIN), member -> {
+            live.members.add(new LiveMember(member));
+            member.flags(options.toArray(String[]::new)).variables(environment.apply(live.members.size() - 1));
+        });
         try {
-            cluster.launch(directory, options, environment);
-            for (LiveMember member : cluster.members) {
+            cluster.start();
+            for (LiveMember member : live.members) {
                 member.awaitReady();
             }
         } catch (IOException | RuntimeException | Error e) {
-            cluster.close();
+            live.close();
             throw e;
         }
-        return cluster;
-    }
-
-    private void launch(Path directory, List<String> options, IntFunction<Map<String, String>> environment)
-            throws IOException {
-        List<Integer> ports =
-                IntStream.range(0, MEMBERS).mapToObj(i -> Ports.free()).toList();
-        String initial = IntStream.range(0, MEMBERS)
-                .mapToObj(i -> "m" + i + "=http://127.0.0.1:" + ports.get(i))
-                .collect(Collectors.joining(","));
-        for (int i = 0; i < MEMBERS; i++) {
-            List<String> all = new ArrayList<>(List.of("--name=m" + i, "--initial-cluster=" + initial));
-            all.addAll(options);
-            members.add(LiveMember.launched(directory.resolve("data" + i), ports.get(i), all, environment.apply(i)));
-        }
+        return live;
     }
 
     public List<LiveMember> members() {
@@ -73,7 +60,7 @@ public final class LiveCluster implements AutoCloseable {
 
     /** The member that leads now, by its own word; waits until there is one. */
     LiveMember leader() {
-        return Patience.await("a leader")
+        return Await.that("a leader")
                 .until(() -> members.stream().filter(LiveCluster::leads).findFirst(), Optional::isPresent)
                 .orElseThrow();
     }
@@ -85,16 +72,11 @@ public final class LiveCluster implements AutoCloseable {
 
     /** Waits until the member answers. */
     static StatusResponse status(LiveMember member) {
-        ManagedChannel channel = ManagedChannelBuilder.forAddress("127.0.0.1", member.port())
-                .usePlaintext()
-                .build();
-        try {
-            return Load.answered(() -> MaintenanceGrpc.newBlockingStub(channel)
-                    .withWaitForReady()
-                    .withDeadlineAfter(Patience.LIMIT.toNanos(), TimeUnit.NANOSECONDS)
-                    .status(StatusRequest.getDefaultInstance()));
-        } finally {
-            channel.shutdownNow();
+        try (Client client = new Client(member.port())) {
+            return Await.answer("the status", () -> {
+                client.reconnect();
+                return client.status();
+            });
         }
     }
 

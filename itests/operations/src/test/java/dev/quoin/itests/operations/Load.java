@@ -3,6 +3,7 @@ package dev.quoin.itests.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.itests.support.Await;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
@@ -132,7 +133,7 @@ final class Load implements AutoCloseable {
                 return request.get();
             } catch (StatusRuntimeException e) {
                 boolean away = e.getStatus().getCode() == Status.Code.UNAVAILABLE;
-                if (!away || System.nanoTime() - begun > Patience.LIMIT.toNanos()) {
+                if (!away || System.nanoTime() - begun > Await.LIMIT.toNanos()) {
                     throw e;
                 }
             }
@@ -148,7 +149,7 @@ final class Load implements AutoCloseable {
     /** Waits until so many more writes are acknowledged than at the time of the call. */
     void awaitMore(int count) {
         int target = acknowledged.size() + count;
-        Patience.await("more writes are acknowledged")
+        Await.that("more writes are acknowledged")
                 .untilAsserted(() -> assertThat(acknowledged.size())
                         .as("errors: %s, unavailable: %s", errors, unavailable)
                         .isGreaterThanOrEqualTo(target));
@@ -179,7 +180,7 @@ final class Load implements AutoCloseable {
         closed = true;
         for (Thread thread : threads) {
             try {
-                thread.join(Patience.LIMIT.toMillis());
+                thread.join(Await.LIMIT.toMillis());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

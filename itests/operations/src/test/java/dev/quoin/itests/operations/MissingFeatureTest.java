@@ -2,12 +2,9 @@ package dev.quoin.itests.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.env.fixture.EtcdProcess;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,13 +15,10 @@ final class MissingFeatureTest {
     @TempDir
     Path directory;
 
-    private EtcdProcess launch(String features, String... flags) throws IOException {
-        return EtcdProcess.launch(
-                LiveMember.HOME.resolve("bin/etcd"),
-                directory.resolve("data"),
-                Ports.free(),
-                Map.of("QUOIN_FEATURES", features, "QUOIN_HEAP", "300m", "QUOIN_SHARE_CLASSES", "use"),
-                List.of(flags));
+    private Server launch(String features, String... flags) throws IOException {
+        return Server.of(Server.Kind.QUOIN, directory.resolve("data"))
+                .variable("QUOIN_FEATURES", features)
+                .launch(flags);
     }
 
     @ParameterizedTest
@@ -34,17 +28,16 @@ final class MissingFeatureTest {
         "api-v3, no storage engine is installed, add storage-xodus"
     })
     void exitsAndSaysWhatToAdd(String features, String missing, String remedy) throws IOException {
-        try (EtcdProcess etcd = launch(features)) {
-            Patience.await("the exit").until(() -> !etcd.process().isAlive());
-            assertThat(etcd.process().exitValue()).isEqualTo(1);
+        try (Server etcd = launch(features)) {
+            assertThat(etcd.awaitExit()).isEqualTo(1);
             assertThat(etcd.log()).contains(missing, remedy);
         }
     }
 
     @Test
     void warnsOfAFlagWhoseFeatureIsMissingAndLogsNoError() throws IOException {
-        try (EtcdProcess etcd = launch("api-v3,storage-memory", "--enable-v2")) {
-            etcd.awaitAnswer("/health", "\"health\":\"true\"");
+        try (Server etcd = launch("api-v3,storage-memory", "--enable-v2")) {
+            etcd.awaitHealthy();
             assertThat(etcd.stop()).isZero();
             assertThat(etcd.log())
                     .contains("--enable-v2 has no effect", "add the feature api-v2")

@@ -2,6 +2,7 @@ package dev.quoin.itests.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,7 +115,7 @@ final class PausesTest {
                     .map(end -> Long.toString(end.getElapsedMillis()))
                     .orElse("");
             long reached = LiveCluster.status(other).getRaftAppliedIndex();
-            Patience.await("it has caught up")
+            Await.that("it has caught up")
                     .until(() -> LiveCluster.status(leader).getRaftAppliedIndex() >= reached);
             long caughtUp = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
             load.awaitMore(20);

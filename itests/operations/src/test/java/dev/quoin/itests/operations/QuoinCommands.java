@@ -3,7 +3,7 @@ package dev.quoin.itests.operations;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quoin.ctl.quoin.Quoin;
-import dev.quoin.itests.operations.LiveMember.Output;
+import dev.quoin.itests.support.Output;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;

@@ -2,6 +2,7 @@ package dev.quoin.itests.operations;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quoin.itests.support.Distribution;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -33,7 +34,7 @@ public final class Repacked {
 
     /** Every bundle of the product. */
     public static List<String> ours() throws IOException {
-        Path ours = LiveMember.HOME.resolve("system/dev/quoin");
+        Path ours = Distribution.HOME.resolve("system/dev/quoin");
         try (Stream<Path> files = Files.walk(ours)) {
             return files.filter(file -> file.toString().endsWith(".jar"))
                     .map(file -> ours.relativize(file).getName(0).toString())
@@ -44,7 +45,7 @@ public final class Repacked {
 
     /** The distribution's jar of an artifact. */
     static Path original(String artifact) throws IOException {
-        try (Stream<Path> files = Files.walk(LiveMember.HOME.resolve("system"))) {
+        try (Stream<Path> files = Files.walk(Distribution.HOME.resolve("system"))) {
             return files.filter(file -> file.getFileName().toString().matches(artifact + "-[0-9].*\\.jar"))
                     .findFirst()
                     .orElseThrow(() -> new AssertionError("no " + artifact + " in the distribution"));

@@ -2,11 +2,13 @@ package dev.quoin.itests.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.env.fixture.Etcdctl;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Etcdctl;
+import dev.quoin.itests.support.Http;
+import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Server.Kind;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -22,19 +24,20 @@ import org.junit.jupiter.api.io.TempDir;
 final class TransitionsTest {
     private static final String WAITS = "waiting for a leader";
 
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-
     @TempDir
     private Path directory;
 
     @Test
     void aMemberWithoutAQuorumSaysSoAndItsClientsWaitOrFailOver(LiveMember serving) throws IOException {
-        int[] ports = {Ports.free(), Ports.free()};
-        try (LiveMember first = launch(0, ports)) {
+        try (Cluster cluster = Cluster.of(
+                directory,
+                List.of(Kind.QUOIN, Kind.QUOIN),
+                member -> member.flags("--enable-v2", "--enable-console"))) {
+            LiveMember first = new LiveMember(cluster.member(0));
+            cluster.member(0).launch();
             first.awaitAnswer("/readyz", "the member is starting: " + WAITS);
             CompletableFuture<String> v3 = send(first, "/v3/kv/range", "{\"key\":\"aw==\",\"serializable\":true}");
-            CompletableFuture<String> v2 = send(first, "/v2/keys/", null);
+            CompletableFuture<String> v2 = send(first, "/v2/keys/", "");
 
             assertThat(get(first, "/livez")).isEqualTo("200 ok\n");
             assertThat(get(first, "/health")).startsWith("503 ").contains("RAFT NO LEADER");
@@ -42,19 +45,16 @@ final class TransitionsTest {
             assertThat(get(first, "/metrics")).contains("\nquoin_server_ready 0\n");
             assertThat(get(first, "/console/")).startsWith("200 ");
             assertThat(get(first, "/console/api/session")).startsWith("503 ").contains(WAITS);
-            Patience.await("the status")
-                    .until(() -> first.quoin("status").text().contains(WAITS));
+            Await.that("the status").until(() -> first.quoin("status").text().contains(WAITS));
             for (int i = 0; i < 4; i++) {
                 assertThat(put("k", first, serving).text()).isEqualTo("OK\n");
             }
             assertThat(v3).isNotDone();
             assertThat(v2).isNotDone();
 
-            try (LiveMember second = launch(1, ports)) {
-                second.awaitReady();
-                assertThat(v3.join()).startsWith("200 {\"header\"");
-                assertThat(v2.join()).startsWith("200 {\"action\":\"get\"");
-            }
+            cluster.member(1).launch();
+            assertThat(v3.join()).startsWith("200 {\"header\"");
+            assertThat(v2.join()).startsWith("200 {\"action\":\"get\"");
         }
     }
 
@@ -88,19 +88,8 @@ final class TransitionsTest {
         assertThat(put("forgotten", member).text()).isEqualTo("OK\n");
     }
 
-    private LiveMember launch(int index, int[] ports) throws IOException {
-        return LiveMember.launched(
-                directory.resolve("data" + index),
-                ports[index],
-                List.of(
-                        "--name=m" + index,
-                        "--initial-cluster=m0=http://127.0.0.1:" + ports[0] + ",m1=http://127.0.0.1:" + ports[1],
-                        "--enable-v2",
-                        "--enable-console"));
-    }
-
     /** With Go's client, which spreads its calls over the endpoints that are ready. */
-    private static Etcdctl.Output put(String key, LiveMember... members) throws IOException {
+    private static Output put(String key, LiveMember... members) throws IOException {
         List<String> endpoints = List.of(members).stream()
                 .map(member -> "127.0.0.1:" + member.port())
                 .toList();
@@ -116,17 +105,15 @@ final class TransitionsTest {
     }
 
     private String get(LiveMember member, String path) {
-        return send(member, path, null).join();
+        return send(member, path, "").join();
     }
 
     /** Status and body. */
     private CompletableFuture<String> send(LiveMember member, String path, String body) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + member.port() + path))
-                .timeout(Patience.LIMIT);
-        if (body != null) {
-            request.POST(HttpRequest.BodyPublishers.ofString(body));
-        }
-        return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
+        HttpRequest request =
+                Http.request(body.isEmpty() ? "GET" : "POST", "http://127.0.0.1:" + member.port() + path, body);
+        return Http.CLIENT
+                .sendAsync(request, HttpResponse.BodyHandlers.ofString())
                 .thenApply(response -> response.statusCode() + " " + response.body());
     }
 }

@@ -14,7 +14,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Distributions of one's own: by the command of an unpacked one, and by a project of somebody's. */
 @Tag("felix")
-@Tag("long")
 final class CustomDistributionTest {
     private static final int LINES_MAX = 30;
 
@@ -28,10 +27,16 @@ final class CustomDistributionTest {
     @TempDir
     Path folder;
 
+    @Test
+    void aSmallOneServes() throws Exception {
+        servesWithTheChosenFeaturesAlone("memory", "api-v3,storage-memory");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
-            value = {"memory|api-v3,storage-memory", "xodus|api-v3,storage-xodus", "everything|quoin"})
+            value = {"xodus|api-v3,storage-xodus", "everything|quoin"})
+    @Tag("long")
     void servesWithTheChosenFeaturesAlone(String name, String features) throws Exception {
         new Shell(folder).run("""
                         '%s/bin/quoin-distribution' --features %s --output %s.tar.gz
@@ -44,6 +49,7 @@ final class CustomDistributionTest {
     }
 
     @Test
+    @Tag("long")
     void aProjectOfThirtyLinesAddsBundlesOfItsOwn() throws Exception {
         Path example = Path.of(System.getProperty("quoin.examples"), "custom-distribution");
         assertThat(Files.readAllLines(example.resolve("distribution/pom.xml"))).hasSizeLessThanOrEqualTo(LINES_MAX);

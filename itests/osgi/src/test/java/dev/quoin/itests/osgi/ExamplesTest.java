@@ -45,6 +45,7 @@ final class ExamplesTest {
 
     @ParameterizedTest
     @MethodSource("jupiters")
+    @Tag("long")
     void theExtensionWorksWithTheProjectsOwnJupiter(String jupiter) throws Exception {
         copy("junit");
         String[] versionAndPlace = jupiter.split(" ", -1);

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.quoin.env.fixture.Etcdctl;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Etcdctl;
+import dev.quoin.itests.support.Ports;
 import io.grpc.Status;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

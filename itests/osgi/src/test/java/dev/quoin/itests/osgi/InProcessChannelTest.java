@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Ports;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
 import io.grpc.Status;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
@@ -25,8 +25,6 @@ final class InProcessChannelTest {
     private static final String CHANNEL = "io.grpc.Channel";
     private static final String KV = "dev.quoin.rpc.grpc.etcdserverpb.KVGrpc";
     private static final String NOT_FOR_LEARNERS = "etcdserver: rpc not supported for learner";
-    private static final long WAIT_NANOS = 60_000_000_000L;
-    private static final long PAUSE_NANOS = 10_000_000;
 
     @TempDir
     Path data;
@@ -94,13 +92,7 @@ final class InProcessChannelTest {
     }
 
     private static void awaitChannel(QuoinFramework framework, boolean there) throws InvalidSyntaxException {
-        long end = System.nanoTime() + WAIT_NANOS;
-        while ((reference(framework) != null) != there) {
-            assertThat(System.nanoTime())
-                    .as("channel " + (there ? "comes" : "goes"))
-                    .isLessThan(end);
-            LockSupport.parkNanos(PAUSE_NANOS);
-        }
+        Await.until("the channel " + (there ? "comes" : "goes"), () -> (reference(framework) != null) == there);
     }
 
     /** By names and bytes: stub, channel and messages are the framework's classes, not the test's. */

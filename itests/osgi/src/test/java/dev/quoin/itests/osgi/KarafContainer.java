@@ -1,6 +1,6 @@
 package dev.quoin.itests.osgi;
 
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Ports;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;

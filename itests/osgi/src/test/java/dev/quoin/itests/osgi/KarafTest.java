@@ -3,8 +3,9 @@ package dev.quoin.itests.osgi;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quoin.env.fixture.EtcdProcess;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.SystemEtcd;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -209,18 +210,18 @@ final class KarafTest {
     @Order(20)
     @Tag("long")
     void runsTheGrpcProxyAndTheGatewayWithoutAMember(@TempDir Path directory) throws Exception {
-        EtcdProcess.assumeInstalled();
+        SystemEtcd.assumeInstalled();
         karaf.shell("feature:uninstall quoin-api-v3 quoin-storage-xodus quoin-storage-mvstore quoin-commands");
         int gatewayPort = Ports.free();
-        try (EtcdProcess etcd = EtcdProcess.start(directory);
+        try (Server etcd = SystemEtcd.start(directory);
                 Client viaGateway = new Client(gatewayPort)) {
             karaf.configure(
                     MemberSettings.ENDPOINT,
                     Map.of("listen-client-urls", "http://127.0.0.1:" + port, "listen-peer-urls", ""));
-            karaf.write("dev.quoin.proxy.grpc", Map.of("endpoints", etcd.url(), "namespace", "ns/"));
+            karaf.write("dev.quoin.proxy.grpc", Map.of("endpoints", etcd.endpoint(), "namespace", "ns/"));
             karaf.write(
                     "dev.quoin.proxy.gateway",
-                    Map.of("endpoints", etcd.url(), "listen-addr", "127.0.0.1:" + gatewayPort));
+                    Map.of("endpoints", etcd.endpoint(), "listen-addr", "127.0.0.1:" + gatewayPort));
             karaf.shell("feature:install proxy");
             client.putWhenServed("proxied", "1");
             viaGateway.putWhenServed("ns/forwarded", "2");

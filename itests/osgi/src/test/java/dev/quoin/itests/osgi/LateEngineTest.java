@@ -2,20 +2,17 @@ package dev.quoin.itests.osgi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Ports;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
 
 /** A member whose store is on an engine that comes later than everything else. */
 final class LateEngineTest {
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     @TempDir
     Path data;
@@ -96,10 +93,6 @@ final class LateEngineTest {
     }
 
     private static void awaitFailure(QuoinFramework framework) {
-        long begun = System.nanoTime();
-        while (framework.failures().isEmpty()) {
-            assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Client.PATIENCE);
-            LockSupport.parkNanos(POLL_NANOS);
-        }
+        Await.until("a failure", () -> !framework.failures().isEmpty());
     }
 }

@@ -3,7 +3,7 @@ package dev.quoin.itests.osgi;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Ports;
 import io.grpc.ConnectivityState;
 import java.nio.file.Path;
 import java.util.List;

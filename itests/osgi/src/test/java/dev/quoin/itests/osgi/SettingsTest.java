@@ -3,7 +3,7 @@ package dev.quoin.itests.osgi;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Ports;
 import io.grpc.Status;
 import java.io.IOException;
 import java.io.InputStream;

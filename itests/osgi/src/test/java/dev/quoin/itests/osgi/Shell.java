@@ -1,7 +1,7 @@
 package dev.quoin.itests.osgi;
 
-import dev.quoin.env.fixture.EtcdProcess;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.SystemEtcd;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ final class Shell {
                 "'" + System.getProperty("maven.home") + "/bin/mvn' -B" + offline + " '-Dmaven.repo.local="
                         + System.getProperty("maven.repo.local") + "'");
         // By itself it gives up after five seconds, which a member's very first request may take.
-        command("etcdctl", "'" + EtcdProcess.CLIENT + "' --dial-timeout=60s --command-timeout=60s");
+        command("etcdctl", "'" + SystemEtcd.CLIENT + "' --dial-timeout=60s --command-timeout=60s");
     }
 
     /** Gives the scripts a command: a program, with arguments that come before theirs. */

@@ -1,5 +1,6 @@
 package dev.quoin.itests.osgi;
 
+import dev.quoin.itests.support.Await;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,24 +50,12 @@ final class Writers implements AutoCloseable {
     /** Waits until so many more writes are acknowledged than at the time of the call. */
     void awaitMore(int count) {
         int target = acknowledged.size() + count;
-        long end = System.nanoTime() + Client.PATIENCE.toNanos();
-        while (acknowledged.size() < target) {
-            if (System.nanoTime() > end) {
-                throw new AssertionError("no more writes are acknowledged; refusals: " + refusals);
-            }
-            LockSupport.parkNanos(PAUSE_NANOS);
-        }
+        Await.until(Await.LIMIT, () -> "more writes; refusals: " + refusals, () -> acknowledged.size() >= target);
     }
 
     /** Waits until a writer has been told this. */
     void awaitRefusal(String text) {
-        long end = System.nanoTime() + Client.PATIENCE.toNanos();
-        while (!refusals.contains(text)) {
-            if (System.nanoTime() > end) {
-                throw new AssertionError("nobody is told " + text + "; refusals: " + refusals);
-            }
-            LockSupport.parkNanos(PAUSE_NANOS);
-        }
+        Await.until(Await.LIMIT, () -> text + "; refusals: " + refusals, () -> refusals.contains(text));
     }
 
     /** Every key whose put was acknowledged, with its value. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.client.Client;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Ports;
 import dev.quoin.proxy.grpc.call.Backend;
 import dev.quoin.proxy.grpc.call.Caller;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;

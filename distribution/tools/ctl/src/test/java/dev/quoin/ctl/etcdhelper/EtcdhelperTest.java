@@ -8,7 +8,8 @@ import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import dev.quoin.client.Client;
 import dev.quoin.client.Keys;
-import dev.quoin.env.fixture.EtcdProcess;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.SystemEtcd;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -55,9 +56,9 @@ class EtcdhelperTest {
 
     @Test
     void listsGetsAndDumpsAcrossPages(@TempDir Path directory) throws IOException {
-        EtcdProcess.assumeInstalled();
-        try (EtcdProcess etcd = EtcdProcess.start(directory, "--max-txn-ops=3000");
-                Client client = Client.builder().endpoints(etcd.url()).build()) {
+        SystemEtcd.assumeInstalled();
+        try (Server etcd = SystemEtcd.start(directory, "--max-txn-ops=3000");
+                Client client = Client.builder().endpoints(etcd.endpoint()).build()) {
             Map<String, ByteString> stored = new TreeMap<>();
             IntStream.range(0, 2101).forEach(i -> stored.put("/registry/widgets/" + i, Keys.of(CUSTOM)));
             stored.put("/registry/namespaces/test", NAMESPACE);
@@ -69,11 +70,13 @@ class EtcdhelperTest {
                     .setValue(value));
             client.txn(txn.build()).join();
 
-            assertThat(run(0, "-endpoint", etcd.url(), "get", "/registry/namespaces/test"))
+            assertThat(run(0, "-endpoint", etcd.endpoint(), "get", "/registry/namespaces/test"))
                     .isEqualTo(NAMESPACE_TEXT);
-            assertThat(run(0, "--endpoint=" + etcd.url(), "ls").lines()).containsExactlyElementsOf(stored.keySet());
-            assertThat(run(0, "-endpoint", etcd.url(), "ls", "/registry/s")).isEqualTo("/registry/secrets/a\n");
-            List<JsonElement> dump = JsonParser.parseString(run(0, "-endpoint", etcd.url(), "dump"))
+            assertThat(run(0, "--endpoint=" + etcd.endpoint(), "ls").lines())
+                    .containsExactlyElementsOf(stored.keySet());
+            assertThat(run(0, "-endpoint", etcd.endpoint(), "ls", "/registry/s"))
+                    .isEqualTo("/registry/secrets/a\n");
+            List<JsonElement> dump = JsonParser.parseString(run(0, "-endpoint", etcd.endpoint(), "dump"))
                     .getAsJsonArray()
                     .asList();
             stored.remove("/registry/secrets/a");

@@ -8,10 +8,12 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.ctl.offline.NewCluster;
 import dev.quoin.ctl.offline.OfflineMember;
 import dev.quoin.env.LocalDisk;
-import dev.quoin.env.fixture.EtcdLevel;
-import dev.quoin.env.fixture.EtcdProcess;
-import dev.quoin.env.fixture.Etcdctl;
 import dev.quoin.env.fixture.FaultyDisk;
+import dev.quoin.itests.support.EtcdLevel;
+import dev.quoin.itests.support.Etcdctl;
+import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.SystemEtcd;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -43,11 +45,11 @@ class BesideEtcdTest {
 
     @BeforeAll
     static void runEtcd() throws IOException {
-        EtcdProcess.assumeInstalled();
+        SystemEtcd.assumeInstalled();
         assumeFalse(EtcdLevel.from3(6), "etcdctl has no snapshot status and restore");
         data = shared.resolve("data");
         snapshot = shared.resolve("snapshot.db");
-        try (EtcdProcess etcd = start(data, "--snapshot-count=5")) {
+        try (Server etcd = start(data, "--snapshot-count=5")) {
             for (String line :
                     List.of("put a 1", "put b 2", "put a 3", "del b", "put c 4", "put a 5", "del c", "put d 6")) {
                 ctl(etcd, line);
@@ -97,7 +99,7 @@ class BesideEtcdTest {
                 .isPresent()
                 .isEqualTo(OfflineMember.at(directory.resolve("theirs"), null).identity());
         assertThat(utl("snapshot restore --data-dir=" + ours + flags).text()).contains("not empty");
-        try (EtcdProcess etcd = start(ours, "--wal-dir=" + wal)) {
+        try (Server etcd = start(ours, "--wal-dir=" + wal)) {
             assertThat(ctl(etcd, "get a z")).isEqualTo(keys);
             assertThat(ctl(etcd, "role list")).isEqualTo("readers\n");
             assertThat(ctl(etcd, "member list").lines())
@@ -105,7 +107,7 @@ class BesideEtcdTest {
                     .asString()
                     .contains(PEER);
             assertThat(ctl(etcd, "put e 7 -w fields")).contains("\"Revision\" : 1010");
-            assertThat(Etcdctl.run("", "--endpoints=" + etcd.url(), "get", "a", "--rev=9")
+            assertThat(Etcdctl.run("", "--endpoints=" + etcd.endpoint(), "get", "a", "--rev=9")
                             .text())
                     .contains("compacted");
         }
@@ -174,7 +176,7 @@ class BesideEtcdTest {
         Path backup = directory.resolve("backup");
         done("backup --data-dir=" + data + " --backup-dir=" + backup + " --with-v3=true --");
         done("defrag --data-dir=" + backup + " --");
-        try (EtcdProcess etcd = start(backup, "--force-new-cluster")) {
+        try (Server etcd = start(backup, "--force-new-cluster")) {
             assertThat(ctl(etcd, "get a z")).isEqualTo(keys);
             assertThat(ctl(etcd, "member list").lines()).hasSize(1);
         }
@@ -198,7 +200,7 @@ class BesideEtcdTest {
     @Test
     void migrateRefusesADatabaseOf34AsEtcdDoes() {
         assumeFalse(EtcdLevel.from3(5), "the database has a term");
-        Etcdctl.Output refused = utl("migrate --force --target-version=3.6 --data-dir=" + data);
+        Output refused = utl("migrate --force --target-version=3.6 --data-dir=" + data);
         assertThat(refused.status()).isOne();
         assertThat(refused.text()).startsWith("Error: missing term information");
     }
@@ -221,58 +223,58 @@ class BesideEtcdTest {
     void backsUpARunningMembersV2KeysAndMigratesThem() throws IOException {
         Path source = directory.resolve("source");
         Path backup = directory.resolve("backup");
-        try (EtcdProcess etcd = start(source, "--enable-v2")) {
+        try (Server etcd = start(source, "--enable-v2")) {
             v2(etcd, "set /dir/kept value");
             v2(etcd, "set /brief value --ttl 1000");
             ctl(etcd, "put v3 only");
             done("backup --data-dir=" + source + " --backup-dir=" + backup + " --with-v3=false");
         }
         assertThat(utl("check v2store --data-dir=" + source))
-                .isEqualTo(new Etcdctl.Output(1, "Error: detected custom v2 content in WAL records\n"));
+                .isEqualTo(new Output(1, "Error: detected custom v2 content in WAL records\n"));
         assertThat(done("check v2store --data-dir=" + data)).startsWith("No custom content found");
         String migrate = "migrate-v2 --no-ttl=true --data-dir=" + backup;
         assertThat(utl(migrate + " --transformer=false").text()).contains("failed to transform keys", "exit status 1");
         assertThat(utl(migrate + " --transformer=cat").text()).contains("must write KeyValue messages");
         assertThat(done(migrate)).isEqualTo("using default transformer\nfinished transforming keys\n");
-        try (EtcdProcess etcd = start(backup, "--enable-v2", "--force-new-cluster")) {
+        try (Server etcd = start(backup, "--enable-v2", "--force-new-cluster")) {
             assertThat(ctl(etcd, "get / z")).isEqualTo("/dir/kept\nvalue\n");
             assertThat(v2(etcd, "get /brief")).isEqualTo("value\n");
         }
     }
 
-    private static EtcdProcess start(Path dataDirectory, String... flags) throws IOException {
+    private static Server start(Path dataDirectory, String... flags) throws IOException {
         List<String> all = new ArrayList<>(List.of("--heartbeat-interval=10", "--election-timeout=100"));
         all.addAll(List.of(flags));
-        return EtcdProcess.start(dataDirectory, all.toArray(String[]::new));
+        return SystemEtcd.start(dataDirectory, all.toArray(String[]::new));
     }
 
-    private static String ctl(EtcdProcess etcd, String line) throws IOException {
-        return Etcdctl.print(("--command-timeout=60s --endpoints=" + etcd.url() + " " + line).split(" ", -1));
+    private static String ctl(Server etcd, String line) throws IOException {
+        return Etcdctl.print(("--command-timeout=60s --endpoints=" + etcd.endpoint() + " " + line).split(" ", -1));
     }
 
-    private static String v2(EtcdProcess etcd, String line) throws IOException {
+    private static String v2(Server etcd, String line) throws IOException {
         ProcessBuilder builder =
-                Etcdctl.process(("--total-timeout=60s --endpoints=" + etcd.url() + " " + line).split(" ", -1));
+                Etcdctl.process(("--total-timeout=60s --endpoints=" + etcd.endpoint() + " " + line).split(" ", -1));
         builder.environment().put("ETCDCTL_API", "2");
         return new String(builder.start().getInputStream().readAllBytes(), UTF_8);
     }
 
     private static String done(String line) {
-        Etcdctl.Output output = utl(line);
+        Output output = utl(line);
         assertThat(output.status()).as(output.text()).isZero();
         assertThat(output.text()).doesNotContain("Error");
         return output.text();
     }
 
-    private static Etcdctl.Output utl(String line) {
+    private static Output utl(String line) {
         return utl(Map.of("QUOIN_ETCDCTL_LEVEL", "3.5"), line);
     }
 
-    private static Etcdctl.Output utl(Map<String, String> environment, String line) {
+    private static Output utl(Map<String, String> environment, String line) {
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output, true);
         int status =
                 Etcdutl.execute(Etcdutl.commandLine(environment).setOut(writer).setErr(writer), line.split(" ", -1));
-        return new Etcdctl.Output(status, output.toString());
+        return new Output(status, output.toString());
     }
 }

@@ -1,17 +1,19 @@
 package dev.quoin.ctl.etcdutl;
 
-import static dev.quoin.env.fixture.RandomCommandLine.pick;
+import static dev.quoin.itests.support.RandomCommandLine.pick;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quoin.ctl.offline.OfflineMember;
-import dev.quoin.env.fixture.EtcdLevel;
-import dev.quoin.env.fixture.EtcdProcess;
-import dev.quoin.env.fixture.Etcdctl;
-import dev.quoin.env.fixture.Fuzz;
-import dev.quoin.env.fixture.RandomCommandLine;
-import dev.quoin.env.fixture.RandomCommandLine.Option;
+import dev.quoin.itests.support.EtcdLevel;
+import dev.quoin.itests.support.Etcdctl;
+import dev.quoin.itests.support.Fuzz;
+import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.RandomCommandLine;
+import dev.quoin.itests.support.RandomCommandLine.Option;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.SystemEtcd;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -32,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * effect here. Beside etcd 3.4, which has no such tool, those of {@code etcdctl snapshot} are compared.
  */
 class PermutedOptionsTest {
-    private static final Path REAL = EtcdProcess.CLIENT.resolveSibling(EtcdLevel.from3(5) ? "etcdutl" : "etcdctl");
+    private static final Path REAL = SystemEtcd.CLIENT.resolveSibling(EtcdLevel.from3(5) ? "etcdutl" : "etcdctl");
     private static final String PEER = "http://127.0.0.1:1";
 
     @TempDir
@@ -43,11 +45,11 @@ class PermutedOptionsTest {
 
     @BeforeAll
     static void saveSnapshot() throws IOException {
-        EtcdProcess.assumeInstalled();
+        SystemEtcd.assumeInstalled();
         assumeTrue(Files.isExecutable(REAL), "no etcdutl beside etcdctl");
-        try (EtcdProcess etcd = EtcdProcess.start(shared.resolve("data"))) {
-            Etcdctl.print("--endpoints=" + etcd.url(), "put", "a", "1");
-            Etcdctl.print("--endpoints=" + etcd.url(), "snapshot", "save", shared + "/snapshot");
+        try (Server etcd = SystemEtcd.start(shared.resolve("data"))) {
+            Etcdctl.print("--endpoints=" + etcd.endpoint(), "put", "a", "1");
+            Etcdctl.print("--endpoints=" + etcd.endpoint(), "snapshot", "save", shared + "/snapshot");
         }
     }
 
@@ -92,7 +94,7 @@ class PermutedOptionsTest {
         }
         Path theirs = Files.createDirectory(directory.resolve("theirs"));
         Path ours = Files.createDirectory(directory.resolve("ours"));
-        Etcdctl.Output expected = real(into(theirs, line));
+        Output expected = real(into(theirs, line));
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int status = Etcdutl.execute(
@@ -126,11 +128,11 @@ class PermutedOptionsTest {
         }
     }
 
-    private static Etcdctl.Output real(List<String> words) throws IOException, InterruptedException {
+    private static Output real(List<String> words) throws IOException, InterruptedException {
         ProcessBuilder builder = Etcdctl.process(words.toArray(new String[0]));
         builder.command().set(0, REAL.toString());
         Process process = builder.start();
         String text = new String(process.getInputStream().readAllBytes(), UTF_8);
-        return new Etcdctl.Output(process.waitFor(), text);
+        return new Output(process.waitFor(), text);
     }
 }

@@ -3,7 +3,8 @@ package dev.quoin.ctl.quoin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.client.Client;
-import dev.quoin.env.fixture.EtcdProcess;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.SystemEtcd;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -14,17 +15,17 @@ import org.junit.jupiter.api.io.TempDir;
 class UsageTest {
     @Test
     void countsARunningAndAStoppedMemberAlike(@TempDir Path data) throws IOException {
-        EtcdProcess.assumeInstalled();
+        SystemEtcd.assumeInstalled();
         String table;
-        try (EtcdProcess etcd = EtcdProcess.start(data);
-                Client client = Client.builder().endpoints(etcd.url()).build()) {
+        try (Server etcd = SystemEtcd.start(data);
+                Client client = Client.builder().endpoints(etcd.endpoint()).build()) {
             client.put("/a/b/1", "1234").join();
             client.put("/a/b/1", "12").join();
             client.put("/a/b/2", "1").join();
             client.delete("/a/b/2").join();
             client.put("/a/c/1", "").join();
             client.put("x\033", "1").join();
-            table = run(0, "usage", "--endpoints=" + etcd.url());
+            table = run(0, "usage", "--endpoints=" + etcd.endpoint());
             assertThat(run(1, "usage", "--data-dir=" + data)).contains("--endpoints");
         }
         assertThat(table.lines().map(line -> line.replaceAll("  +", "|")))

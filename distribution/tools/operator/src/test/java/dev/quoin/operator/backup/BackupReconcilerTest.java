@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.quoin.env.fixture.EtcdProcess;
-import dev.quoin.env.fixture.Etcdctl;
+import dev.quoin.itests.support.Etcdctl;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.SystemEtcd;
 import dev.quoin.operator.fixture.MockApiServer;
 import dev.quoin.operator.fixture.MockS3;
 import dev.quoin.operator.runtime.Metrics;
@@ -39,8 +40,8 @@ final class BackupReconcilerTest {
     private static final String HOURLY = "{backupIntervalInSecond: 3600, maxBackups: 2}";
     private static final String OLD = "etcd/db_v900_2020-01-01-00:00:00";
 
-    private static EtcdProcess etcd;
-    private static EtcdProcess lagging;
+    private static Server etcd;
+    private static Server lagging;
 
     @TempDir
     Path directory;
@@ -51,9 +52,9 @@ final class BackupReconcilerTest {
 
     @BeforeAll
     static void start(@TempDir Path data) throws IOException {
-        EtcdProcess.assumeInstalled();
-        etcd = EtcdProcess.start(data.resolve("a"));
-        lagging = EtcdProcess.start(data.resolve("b"));
+        SystemEtcd.assumeInstalled();
+        etcd = SystemEtcd.start(data.resolve("a"));
+        lagging = SystemEtcd.start(data.resolve("b"));
         etcd.post("/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"YQ==\"}");
         etcd.post("/v3/kv/put", "{\"key\":\"Yg==\",\"value\":\"Yg==\"}");
     }
@@ -62,7 +63,7 @@ final class BackupReconcilerTest {
     static void stop() throws IOException {
         API.close();
         S3.close();
-        for (EtcdProcess server : Arrays.asList(etcd, lagging)) {
+        for (Server server : Arrays.asList(etcd, lagging)) {
             if (server != null) {
                 server.close();
             }
@@ -79,7 +80,8 @@ final class BackupReconcilerTest {
     @Test
     void singleBackupIsTakenOnceFromTheMemberWithTheHighestRevision() throws IOException {
         create("b", "{}");
-        API.apply("EtcdBackup", "b", "spec: {etcdEndpoints: ['" + lagging.url() + "', '" + etcd.url() + "']}");
+        API.apply(
+                "EtcdBackup", "b", "spec: {etcdEndpoints: ['" + lagging.endpoint() + "', '" + etcd.endpoint() + "']}");
         assertThat(reconcile("b")).isEmpty();
 
         JsonNode status = status("b");
@@ -208,13 +210,13 @@ final class BackupReconcilerTest {
 
     @Test
     void authenticatesWithAPassword() throws IOException {
-        try (EtcdProcess guarded = EtcdProcess.start(directory.resolve("guarded"), "--bcrypt-cost=4")) {
-            Etcdctl.print("--endpoints=" + guarded.url(), "user", "add", "root:hunter2");
-            Etcdctl.print("--endpoints=" + guarded.url(), "auth", "enable");
+        try (Server guarded = SystemEtcd.start(directory.resolve("guarded"), "--bcrypt-cost=4")) {
+            Etcdctl.print("--endpoints=" + guarded.endpoint(), "user", "add", "root:hunter2");
+            Etcdctl.print("--endpoints=" + guarded.endpoint(), "auth", "enable");
             create("b", "{}");
-            API.apply("EtcdBackup", "b", "spec: {etcdEndpoints: ['" + guarded.url() + "']}");
+            API.apply("EtcdBackup", "b", "spec: {etcdEndpoints: ['" + guarded.endpoint() + "']}");
             reconcile("b");
-            assertThat(status("b").path("Reason").asText()).contains(guarded.url(), "user name is empty");
+            assertThat(status("b").path("Reason").asText()).contains(guarded.endpoint(), "user name is empty");
             assertThat(S3.objects).isEmpty();
 
             API.secret("root", Map.of("username", "root", "password", "hunter2"));
@@ -285,7 +287,7 @@ final class BackupReconcilerTest {
         API.apply(
                 "EtcdBackup",
                 name,
-                "spec: {etcdEndpoints: ['" + etcd.url() + "'], backupPolicy: " + policy + ", "
+                "spec: {etcdEndpoints: ['" + etcd.endpoint() + "'], backupPolicy: " + policy + ", "
                         + S3.spec("storageType", "etcd/db") + "}");
     }
 

@@ -3,7 +3,8 @@ package dev.quoin.operator.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quoin.env.fixture.EtcdProcess;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.SystemEtcd;
 import dev.quoin.operator.cluster.EtcdAdmin.Login;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,8 +19,8 @@ final class GrpcEtcdAdminTest {
 
     @Test
     void logsInOnceAuthenticationIsOnAndSaysWhyItCannot(@TempDir Path data) throws IOException {
-        EtcdProcess.assumeInstalled();
-        try (EtcdProcess etcd = EtcdProcess.start(data.resolve("data"))) {
+        SystemEtcd.assumeInstalled();
+        try (Server etcd = SystemEtcd.start(data.resolve("data"))) {
             defragment(etcd, ROOT);
             etcd.post("/v3/auth/user/add", "{\"name\":\"root\",\"password\":\"hunter2\"}");
             etcd.post("/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
@@ -33,8 +34,8 @@ final class GrpcEtcdAdminTest {
         }
     }
 
-    private static void defragment(EtcdProcess etcd, @Nullable Login login) throws IOException {
-        try (EtcdAdmin admin = GrpcEtcdAdmin.connect(Map.of("a", etcd.url().toString()), null, login)) {
+    private static void defragment(Server etcd, @Nullable Login login) throws IOException {
+        try (EtcdAdmin admin = GrpcEtcdAdmin.connect(Map.of("a", etcd.endpoint().toString()), null, login)) {
             EtcdAdmin.Survey survey = admin.survey();
             if (survey.errors().containsKey("a")) {
                 throw new IOException(survey.errors().get("a"));

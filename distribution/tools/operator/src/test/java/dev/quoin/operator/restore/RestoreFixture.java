@@ -5,8 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.quoin.env.fixture.EtcdProcess;
-import dev.quoin.env.fixture.Etcdctl;
+import dev.quoin.itests.support.Etcdctl;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.SystemEtcd;
 import dev.quoin.operator.cluster.Labels;
 import dev.quoin.operator.fixture.MockApiServer;
 import dev.quoin.operator.model.EtcdCluster;
@@ -56,10 +57,10 @@ abstract class RestoreFixture {
 
     @BeforeAll
     static void takeSnapshot() throws IOException {
-        EtcdProcess.assumeInstalled();
-        try (EtcdProcess etcd = EtcdProcess.start(shared.resolve("data"))) {
+        SystemEtcd.assumeInstalled();
+        try (Server etcd = SystemEtcd.start(shared.resolve("data"))) {
             etcd.post("/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"YQ==\"}");
-            Etcdctl.print("--endpoints=" + etcd.url(), "snapshot", "save", shared + "/db");
+            Etcdctl.print("--endpoints=" + etcd.endpoint(), "snapshot", "save", shared + "/db");
         }
         snapshot = Files.readAllBytes(shared.resolve("db"));
         identity = ServerIdentity.generate(InetAddress.getLoopbackAddress(), new WorkDirectory(shared.resolve("keys")));

@@ -4,7 +4,7 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static dev.quoin.itests.operations.torture.Waiting.persist;
 
 import com.google.protobuf.Message;
-import dev.quoin.env.fixture.Ports;
+import dev.quoin.itests.support.Ports;
 import dev.quoin.rpc.authpb.Permission;
 import dev.quoin.rpc.etcdserverpb.AuthEnableRequest;
 import dev.quoin.rpc.etcdserverpb.AuthEnableResponse;

@@ -2,7 +2,7 @@ package dev.quoin.itests.operations.torture;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.quoin.env.fixture.Etcdctl;
+import dev.quoin.itests.support.Etcdctl;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.util.ArrayList;

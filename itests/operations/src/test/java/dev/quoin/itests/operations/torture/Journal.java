@@ -2,7 +2,7 @@ package dev.quoin.itests.operations.torture;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.quoin.itests.operations.LiveMember;
+import dev.quoin.itests.support.Distribution;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
@@ -60,6 +60,6 @@ final class Journal {
                 logs: %s
                 replay: mvn -Dtests%s -f itests/operations/pom.xml test -Dtest=TortureTest -Dquoin.home=%s \
                 -Dseed=%d -Dtorture.faults=%d -Dtorture.seconds=0""".formatted(
-                seed, String.join("\n  ", lines), logs, Plan.FULL ? " -Dfull" : "", LiveMember.HOME, seed, faults());
+                seed, String.join("\n  ", lines), logs, Plan.FULL ? " -Dfull" : "", Distribution.HOME, seed, faults());
     }
 }

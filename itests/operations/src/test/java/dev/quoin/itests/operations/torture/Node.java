@@ -4,6 +4,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.quoin.itests.operations.LiveMember;
+import dev.quoin.itests.support.Output;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,7 +83,7 @@ final class Node {
 
     /** Runs a command of {@code bin/quoin} that must succeed; returns its output. */
     String quoin(String... arguments) {
-        LiveMember.Output output = member.quoin(arguments);
+        Output output = member.quoin(arguments);
         if (output.status() != 0) {
             throw new AssertionError(
                     "on " + name + ", quoin " + String.join(" ", arguments) + " failed: " + output.text());

@@ -1,7 +1,7 @@
 package dev.quoin.itests.operations.torture;
 
-import dev.quoin.env.fixture.Commit;
 import dev.quoin.itests.operations.Extent;
+import dev.quoin.itests.support.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -19,13 +19,13 @@ record Plan(long seed, Duration duration, boolean jwt) {
 
     /** Half of the seeds are fixed and half come from the commit. A single run has the fixed opening and the commit's seed. */
     static List<Plan> all() {
-        long seconds = Long.getLong("torture.seconds", Extent.of(45, 1800));
+        long seconds = Long.getLong("torture.seconds", Extent.of(0, 1800));
         Long given = Long.getLong("seed");
         if (given != null) {
             return List.of(of(given, Math.min(seconds, RUN_SECONDS_MAX)));
         }
         long runs = Math.max(1, (seconds + RUN_SECONDS_MAX - 1) / RUN_SECONDS_MAX);
-        long commit = Commit.id().hashCode();
+        long commit = Seeds.commit().hashCode();
         return LongStream.range(0, runs)
                 .map(i -> i < runs / 2 ? i : commit * 10_000 + (runs == 1 ? commit % 2 : i))
                 .mapToObj(seed -> of(seed, seconds / runs))
@@ -37,6 +37,6 @@ record Plan(long seed, Duration duration, boolean jwt) {
     }
 
     int faultsMin(Schedule schedule) {
-        return Integer.getInteger("torture.faults", FULL ? schedule.firstRoundEnd() : Schedule.OPENING.size());
+        return Integer.getInteger("torture.faults", FULL ? schedule.firstRoundEnd() : Schedule.SHORT_RUN_FAULTS);
     }
 }

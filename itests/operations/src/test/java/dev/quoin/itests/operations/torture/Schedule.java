@@ -21,6 +21,9 @@ final class Schedule {
             new Fault(Kind.STOP, 2, "dev.quoin.wal", false),
             new Fault(Kind.KILL_ALL, 2, "", true));
 
+    /** The default run ends after so many of them. */
+    static final int SHORT_RUN_FAULTS = 4;
+
     private static final List<Kind> OTHER_KINDS = List.of(
             Kind.KILL, Kind.KILL, Kind.KILL_ALL, Kind.RESTART, Kind.RESTART, Kind.SWITCH_ENGINE, Kind.SWITCH_ENGINE);
     private static final int OTHER_KINDS_PER_ROUND = 5;

@@ -2,9 +2,9 @@ package dev.quoin.itests.operations.torture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.env.fixture.EtcdProcess;
 import dev.quoin.itests.operations.LiveCluster;
 import dev.quoin.itests.operations.LiveMember;
+import dev.quoin.itests.support.SystemEtcd;
 import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,14 +35,14 @@ final class TortureTest {
     @ParameterizedTest
     @MethodSource("plans")
     void clientsSeeNothingWrongWhileMembersStartStopAndAreUpdated(Plan plan) throws IOException {
-        EtcdProcess.assumeInstalled();
+        SystemEtcd.assumeInstalled();
         Journal journal = new Journal(plan.seed());
         Path logs = Files.createTempDirectory(
                 Files.createDirectories(Path.of("target", "torture").toAbsolutePath()), plan.seed() + "-");
         try (LiveCluster cluster = LiveCluster.start(directory, options(plan), i -> Node.environment(i > 0));
                 Connections connections = new Connections()) {
             for (LiveMember member : cluster.members()) {
-                Node node = new Node("m" + nodes.size(), member);
+                Node node = new Node("m" + (nodes.size() + 1), member);
                 nodes.add(node);
                 sessions.put(node, connections.session(node, "root"));
             }

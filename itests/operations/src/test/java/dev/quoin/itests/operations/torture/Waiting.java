@@ -1,6 +1,6 @@
 package dev.quoin.itests.operations.torture;
 
-import dev.quoin.itests.operations.Patience;
+import dev.quoin.itests.support.Await;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -8,7 +8,7 @@ import org.awaitility.core.ConditionFactory;
 
 /** How the test waits: long enough for three JVMs to start on an overloaded machine, and without adding much load. */
 final class Waiting {
-    private static final Duration LIMIT = Duration.ofSeconds(150);
+
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
 
     @FunctionalInterface
@@ -19,7 +19,7 @@ final class Waiting {
     private Waiting() {}
 
     static ConditionFactory await(String what) {
-        return Patience.await(what).atMost(LIMIT).pollInterval(BETWEEN_LOOKS);
+        return Await.that(what).pollInterval(BETWEEN_LOOKS);
     }
 
     /** Repeats a request until it is answered. */

@@ -1,0 +1,18 @@
+package dev.quoin.itests.support;
+
+import java.nio.file.Path;
+import java.util.Objects;
+
+/** The distribution under test. Its build has made the archive of classes that an installation has. */
+public final class Distribution {
+
+    public static final Path HOME =
+            Path.of(Objects.requireNonNull(System.getProperty("quoin.home"))).normalize();
+
+    private Distribution() {}
+
+    /** A program in its {@code bin}. */
+    public static Path program(String name) {
+        return HOME.resolve("bin").resolve(name);
+    }
+}

@@ -1,0 +1,35 @@
+package dev.quoin.itests.support;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Assumptions;
+
+/** The real etcd that every test run has. */
+public final class SystemEtcd {
+    /** Debian's {@code etcd-server}, or what the environment variable {@code ETCD} names. */
+    public static final Path SERVER = Path.of(System.getenv().getOrDefault("ETCD", "/usr/bin/etcd"));
+
+    /** Debian's {@code etcd-client}, or what the environment variable {@code ETCDCTL} names. */
+    public static final Path CLIENT = Path.of(System.getenv().getOrDefault("ETCDCTL", "/usr/bin/etcdctl"));
+
+    private SystemEtcd() {}
+
+    /** Skips the test if etcd is not installed. In CI that is a failure. */
+    public static void assumeInstalled() {
+        boolean installed = Files.isExecutable(SERVER) && Files.isExecutable(CLIENT);
+        Assertions.assertTrue(
+                installed || System.getenv("CI") == null, "CI needs etcd: apt-get install etcd-server etcd-client");
+        Assumptions.assumeTrue(installed, "etcd is not installed");
+    }
+
+    /**
+     * Starts one member on a new or existing directory, and waits for {@code /version}: its health check would commit an
+     * entry. Closing the member stops it with SIGTERM, so that its files are complete.
+     */
+    public static Server start(Path data, String... flags) throws IOException {
+        Server etcd = Server.of(Server.Kind.ETCD, data).variable("TZ", "UTC").stoppedOnClose();
+        return etcd.flags(flags).launch().awaitOrClose("/version", "etcdserver");
+    }
+}
