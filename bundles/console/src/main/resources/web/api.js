@@ -14,31 +14,44 @@ let loggingIn = null;
 
 /** Asks for a password over the current page, so that an expired token loses no edits. */
 function logIn() {
-  loggingIn = loggingIn || new Promise((resolve) => {
-    const previous = sessionStorage.getItem("user");
-    const name = input("user", { required: true, autocomplete: "username", value: previous || "" });
-    const password = input("password", { type: "password", autocomplete: "current-password" });
-    const outcome = h("div", {}, previous && muted("Your session has ended. Log in again to continue."));
-    const onsubmit = async (event) => {
-      event.preventDefault();
-      try {
-        const body = JSON.stringify({ name: name.value, password: password.value });
-        const response = await send("../v3/auth/authenticate", { method: "POST", body });
-        sessionStorage.setItem("token", (await response.json()).token);
-        sessionStorage.setItem("user", name.value);
-        dialog.remove();
-        loggingIn = null;
-        if (session.user && session.user !== name.value) location.reload();
-        else resolve();
-      } catch (error) {
-        fill(outcome, failure(error));
-      }
-    };
-    const dialog = h("dialog", { "aria-label": "Log in", onclose: () => dialog.isConnected && dialog.showModal() },
-      h("form", { onsubmit }, h("h2", {}, "Log in"), field("User", name), field("Password", password), outcome, h("button", {}, "Log in")));
-    document.body.append(dialog);
-    dialog.showModal();
-  });
+  loggingIn =
+    loggingIn ||
+    new Promise((resolve) => {
+      const previous = sessionStorage.getItem("user");
+      const name = input("user", { required: true, autocomplete: "username", value: previous || "" });
+      const password = input("password", { type: "password", autocomplete: "current-password" });
+      const outcome = h("div", {}, previous && muted("Your session has ended. Log in again to continue."));
+      const onsubmit = async (event) => {
+        event.preventDefault();
+        try {
+          const body = JSON.stringify({ name: name.value, password: password.value });
+          const response = await send("../v3/auth/authenticate", { method: "POST", body });
+          sessionStorage.setItem("token", (await response.json()).token);
+          sessionStorage.setItem("user", name.value);
+          dialog.remove();
+          loggingIn = null;
+          if (session.user && session.user !== name.value) location.reload();
+          else resolve();
+        } catch (error) {
+          fill(outcome, failure(error));
+        }
+      };
+      const dialog = h(
+        "dialog",
+        { "aria-label": "Log in", onclose: () => dialog.isConnected && dialog.showModal() },
+        h(
+          "form",
+          { onsubmit },
+          h("h2", {}, "Log in"),
+          field("User", name),
+          field("Password", password),
+          outcome,
+          h("button", {}, "Log in"),
+        ),
+      );
+      document.body.append(dialog);
+      dialog.showModal();
+    });
   return loggingIn;
 }
 
@@ -63,7 +76,8 @@ export async function send(url, options) {
   const text = await response.text();
   const json = text.startsWith("{") ? JSON.parse(text) : {};
   const off = response.status === 404 && url.startsWith("../v3/");
-  const message = off ? "The console needs the JSON gateway. Start the member without --enable-grpc-gateway=false."
+  const message = off
+    ? "The console needs the JSON gateway. Start the member without --enable-grpc-gateway=false."
     : json.message || (json.error && json.error.message) || text || `HTTP status ${response.status}`;
   throw Object.assign(new Error(message), { status: response.status, body: json });
 }
@@ -81,10 +95,12 @@ async function authorized(url, options) {
   }
 }
 
-const post = (path, body, options) => authorized(`../v3/${path}`, { method: "POST", body: JSON.stringify(body || {}), ...options });
+const post = (path, body, options) =>
+  authorized(`../v3/${path}`, { method: "POST", body: JSON.stringify(body || {}), ...options });
 export const v3 = async (path, body, options) => (await post(path, body, options)).json();
 export const own = async (path, method) => (await authorized(`api/${path}`, { method })).json();
-export const kubernetesJson = async (bytes) => (await authorized("api/kubernetes", { method: "POST", body: toArray(bytes) })).text();
+export const kubernetesJson = async (bytes) =>
+  (await authorized("api/kubernetes", { method: "POST", body: toArray(bytes) })).text();
 
 /** Yields each message of a streamed response. */
 export async function* stream(path, body, signal) {
@@ -136,11 +152,15 @@ export async function watch(request, signal, onEvent, onState) {
 
 export async function metrics() {
   const text = await (await send("../metrics")).text();
-  return text.split("\n").map((line) => /^(\w+)(\{.*\})? (\S+)$/.exec(line)).filter(Boolean)
+  return text
+    .split("\n")
+    .map((line) => /^(\w+)(\{.*\})? (\S+)$/.exec(line))
+    .filter(Boolean)
     .map(([, name, labels, value]) => ({ name, labels: labels || "", value: Number(value) }));
 }
 
-export const total = (samples, name) => samples.reduce((sum, sample) => (sample.name === name ? sum + sample.value : sum), 0);
+export const total = (samples, name) =>
+  samples.reduce((sum, sample) => (sample.name === name ? sum + sample.value : sum), 0);
 
 /** The roles of a user, each with its permissions. */
 export async function rolesOf(name) {
@@ -158,7 +178,10 @@ export async function openSession() {
   session.user = sessionStorage.getItem("user") || session.user;
   const roles = await rolesOf(session.user).catch(() => null);
   if (!roles) return;
-  const ranges = roles.flatMap((role) => role.permissions).filter((permission) => permission.permType !== "WRITE").map(rangeOf);
+  const ranges = roles
+    .flatMap((role) => role.permissions)
+    .filter((permission) => permission.permType !== "WRITE")
+    .map(rangeOf);
   session.readable = [];
   for (const [from, to] of ranges.sort((a, b) => (a[0] < b[0] ? -1 : 1))) {
     const last = session.readable[session.readable.length - 1];
@@ -170,7 +193,8 @@ export async function openSession() {
 /** The parts of a prefix that the user may read. If there are none, the whole prefix, so that the member refuses it. */
 export function readableRanges(prefix) {
   const end = prefixEnd(prefix);
-  const parts = (session.readable || []).map(([from, to]) => [from > prefix ? from : prefix, to < end ? to : end])
+  const parts = (session.readable || [])
+    .map(([from, to]) => [from > prefix ? from : prefix, to < end ? to : end])
     .filter(([from, to]) => from < to);
   return parts.length ? parts : [[prefix, end]];
 }

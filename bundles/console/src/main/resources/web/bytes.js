@@ -7,7 +7,8 @@ const HIDDEN = new RegExp("[\\p{Cc}\\p{Cf}\\\\]", "gu");
 export const END = "\u0100";
 
 export const decode = (base64) => atob(base64 || "");
-export const fromText = (text) => Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join("");
+export const fromText = (text) =>
+  Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join("");
 export const hexByte = (character) => character.charCodeAt(0).toString(16).padStart(2, "0");
 export const hexId = (decimal) => BigInt(decimal || 0).toString(16);
 
@@ -35,18 +36,23 @@ export function plainText(bytes) {
 export function show(bytes) {
   const escape = (part) => (part === "\\" ? "\\\\" : part.replace(/[^]/g, (byte) => `\\x${hexByte(byte)}`));
   const text = toText(bytes);
-  return text === null ? bytes.replace(/[^ -~]|\\/g, escape) : text.replace(HIDDEN, (hidden) => escape(fromText(hidden)));
+  return text === null
+    ? bytes.replace(/[^ -~]|\\/g, escape)
+    : text.replace(HIDDEN, (hidden) => escape(fromText(hidden)));
 }
 
 /** The reverse of `show`. */
 export const parseKey = (text) =>
-  fromText(text).replace(/\\(?:\\|x([0-9a-f]{2}))/gi, (all, hex) => (hex ? String.fromCharCode(parseInt(hex, 16)) : "\\"));
+  fromText(text).replace(/\\(?:\\|x([0-9a-f]{2}))/gi, (all, hex) =>
+    hex ? String.fromCharCode(parseInt(hex, 16)) : "\\",
+  );
 
 export const toHex = (bytes) => bytes.replace(/[^]/g, (byte, at) => hexByte(byte) + (at % 16 === 15 ? "\n" : " "));
 
 export function fromHex(text) {
   const digits = text.replace(/\s/g, "");
-  if (digits.length % 2 || /[^0-9a-f]/i.test(digits)) throw new Error("Not saved: write each byte as two hexadecimal digits.");
+  if (digits.length % 2 || /[^0-9a-f]/i.test(digits))
+    throw new Error("Not saved: write each byte as two hexadecimal digits.");
   return digits.replace(/../g, (pair) => String.fromCharCode(parseInt(pair, 16)));
 }
 

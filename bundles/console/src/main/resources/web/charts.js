@@ -10,7 +10,10 @@ const HEIGHT = 170;
 function latency(before, after, name) {
   const added = new Map();
   let sum = 0;
-  for (const [samples, sign] of [[after, 1], [before, -1]]) {
+  for (const [samples, sign] of [
+    [after, 1],
+    [before, -1],
+  ]) {
     for (const sample of samples.filter((each) => each.name.startsWith(name))) {
       const bound = /\ble="([^"]+)"/.exec(sample.labels);
       if (sample.name === `${name}_sum`) sum += sign * sample.value;
@@ -30,24 +33,39 @@ function chart(title, labels, signal) {
   const area = h("div", { role: "img", "aria-label": `Chart: ${title}` });
   const data = [[], ...labels.map(() => [])];
   const clock = (seconds) => new Date(seconds * 1000).toLocaleTimeString("en-GB");
-  const plot = new uPlot({
-    width: 260,
-    height: HEIGHT,
-    cursor: { drag: { x: false } },
-    scales: {
-      x: { range: () => [Math.min(data[0][0] || Infinity, Date.now() / 1000 - 30), Date.now() / 1000] },
-      y: { range: (self, min, max) => [0, max * 1.1 || 1] },
-    },
-    axes: [{ ...axis, size: 28, space: 80, values: (self, times) => times.map(clock) }, { ...axis, size: 46 }],
-    series: [{ class: "time", value: (self, time) => (time ? clock(time) : "") }, ...labels.map((label, i) => ({
-      label, width: 2, spanGaps: true, stroke: color(i ? "--second" : "--accent"),
-      value: (self, shown, series, at) => {
-        const value = at === null ? data[series][data[series].length - 1] : shown;
-        return typeof value === "number" ? value.toFixed(1) : "–";
+  const plot = new uPlot(
+    {
+      width: 260,
+      height: HEIGHT,
+      cursor: { drag: { x: false } },
+      scales: {
+        x: { range: () => [Math.min(data[0][0] || Infinity, Date.now() / 1000 - 30), Date.now() / 1000] },
+        y: { range: (self, min, max) => [0, max * 1.1 || 1] },
       },
-    }))],
-  }, data, area);
-  const resizing = new window.ResizeObserver(() => requestAnimationFrame(() => plot.setSize({ width: area.clientWidth, height: HEIGHT })));
+      axes: [
+        { ...axis, size: 28, space: 80, values: (self, times) => times.map(clock) },
+        { ...axis, size: 46 },
+      ],
+      series: [
+        { class: "time", value: (self, time) => (time ? clock(time) : "") },
+        ...labels.map((label, i) => ({
+          label,
+          width: 2,
+          spanGaps: true,
+          stroke: color(i ? "--second" : "--accent"),
+          value: (self, shown, series, at) => {
+            const value = at === null ? data[series][data[series].length - 1] : shown;
+            return typeof value === "number" ? value.toFixed(1) : "–";
+          },
+        })),
+      ],
+    },
+    data,
+    area,
+  );
+  const resizing = new window.ResizeObserver(() =>
+    requestAnimationFrame(() => plot.setSize({ width: area.clientWidth, height: HEIGHT })),
+  );
   resizing.observe(area);
   signal.addEventListener("abort", () => {
     resizing.disconnect();

@@ -17,7 +17,11 @@ const GAUGES = [
   ["quoin_server_fenced", "This member is fenced because its data is corrupt.", RESTORE],
   ["quoin_server_scrub_damaged", "This member has found corrupt data on its disk.", RESTORE],
   ["quoin_server_replicas_differing", "Another member's data differs from this one's.", RESTORE],
-  ["quoin_server_log_disk_stalled", "The disk of this member's WAL is stalled.", "Check the disk and what else writes to it."],
+  [
+    "quoin_server_log_disk_stalled",
+    "The disk of this member's WAL is stalled.",
+    "Check the disk and what else writes to it.",
+  ],
 ];
 
 const nameOf = (member) => member.name || member.id;
@@ -30,10 +34,22 @@ function describe(members, status, samples) {
     member.self = member.id === hexId(status.header.member_id);
     if (member.self && member.error) {
       const quota = total(samples, "etcd_server_quota_backend_bytes");
-      Object.assign(member, { error: "", applied: status.raftAppliedIndex, committed: status.raftIndex, size: status.dbSize, quota });
+      Object.assign(member, {
+        error: "",
+        applied: status.raftAppliedIndex,
+        committed: status.raftIndex,
+        size: status.dbSize,
+        quota,
+      });
     }
-    member.connected = member.self || samples.some((sample) =>
-      sample.name === "etcd_network_active_peers" && sample.labels.includes(`Remote="${member.id}"`) && sample.value > 0);
+    member.connected =
+      member.self ||
+      samples.some(
+        (sample) =>
+          sample.name === "etcd_network_active_peers" &&
+          sample.labels.includes(`Remote="${member.id}"`) &&
+          sample.value > 0,
+      );
     member.down = Boolean(member.error) && !member.connected;
   }
   const committed = leader && !leader.error ? leader.committed : status.raftIndex;
@@ -43,21 +59,32 @@ function describe(members, status, samples) {
 function problems(members, status, samples) {
   const found = [];
   if (!Number(status.leader)) {
-    found.push(["The cluster has no leader.", "Writes fail until a majority of members runs and is connected. Start the missing members."]);
+    found.push([
+      "The cluster has no leader.",
+      "Writes fail until a majority of members runs and is connected. Start the missing members.",
+    ]);
   }
   for (const error of (status.errors || []).filter((text) => !text.includes("no leader"))) {
     const [, id, alarm] = /memberID:\s*(\d+)\s+alarm:\s*(\w+)/.exec(error) || [];
     const member = members.find((each) => each.id === hexId(id));
-    found.push(alarm ? [`Alarm ${alarm} on ${member ? nameOf(member) : hexId(id)}.`, ALARMS[alarm]] : [error, "See this member's log."]);
+    found.push(
+      alarm
+        ? [`Alarm ${alarm} on ${member ? nameOf(member) : hexId(id)}.`, ALARMS[alarm]]
+        : [error, "See this member's log."],
+    );
   }
   found.push(...GAUGES.filter(([name]) => total(samples, name) > 0).map((gauge) => gauge.slice(1)));
   for (const member of members) {
     const name = nameOf(member);
-    if (member.down) found.push([`${name} is unreachable.`, "Start it, or check the network. If it is lost for good, replace it."]);
-    if (member.lag > LAG_WARNING) found.push([`${name} is ${count(member.lag)} entries behind.`, "Check its disk, CPU and network."]);
+    if (member.down)
+      found.push([`${name} is unreachable.`, "Start it, or check the network. If it is lost for good, replace it."]);
+    if (member.lag > LAG_WARNING)
+      found.push([`${name} is ${count(member.lag)} entries behind.`, "Check its disk, CPU and network."]);
     if (member.quota > 0 && member.size > QUOTA_WARNING * member.quota) {
-      found.push([`${name} uses ${Math.round((100 * member.size) / member.quota)}% of its quota.`,
-        "Compact and defragment on the Space page, or raise --quota-backend-bytes."]);
+      found.push([
+        `${name} uses ${Math.round((100 * member.size) / member.quota)}% of its quota.`,
+        "Compact and defragment on the Space page, or raise --quota-backend-bytes.",
+      ]);
     }
   }
   return found;
@@ -65,9 +92,14 @@ function problems(members, status, samples) {
 
 function memberRow(member) {
   const role = member.leader ? h("strong", {}, "leader") : member.learner ? "learner" : "follower";
-  const usage = member.quota > 0
-    ? progress(`${size(Number(member.size))} of ${size(Number(member.quota))}`, Number(member.size), Number(member.quota))
-    : size(Number(member.size));
+  const usage =
+    member.quota > 0
+      ? progress(
+          `${size(Number(member.size))} of ${size(Number(member.quota))}`,
+          Number(member.size),
+          Number(member.quota),
+        )
+      : size(Number(member.size));
   return [
     nameOf(member) + (member.self ? " (this)" : ""),
     member.id,
@@ -93,11 +125,25 @@ export async function cluster(main, signal) {
     try {
       const [members, status, samples] = await Promise.all([own("members"), v3("maintenance/status"), metrics()]);
       if (signal.aborted) return;
-      describe(members.sort((a, b) => a.name.localeCompare(b.name)), status, samples);
+      describe(
+        members.sort((a, b) => a.name.localeCompare(b.name)),
+        status,
+        samples,
+      );
       const found = problems(members, status, samples).map(([what, advice]) => bad(h("strong", {}, what), " ", advice));
-      update(health, found.length ? found : good(h("strong", {}, "Healthy."), " The cluster has a leader and no alarms."));
-      update(list, table(["Name", "ID", "Role", "Client URLs", "Lag (entries)", "Size and quota"], members.map(memberRow), "No members."),
-        muted(`Version ${status.version} · revision ${count(status.header.revision)} · term ${count(status.raftTerm)}`));
+      update(
+        health,
+        found.length ? found : good(h("strong", {}, "Healthy."), " The cluster has a leader and no alarms."),
+      );
+      update(
+        list,
+        table(
+          ["Name", "ID", "Role", "Client URLs", "Lag (entries)", "Size and quota"],
+          members.map(memberRow),
+          "No members.",
+        ),
+        muted(`Version ${status.version} · revision ${count(status.header.revision)} · term ${count(status.raftTerm)}`),
+      );
       plot(samples);
     } catch (error) {
       update(health, failure(error));

@@ -19,8 +19,14 @@ export const muted = (...text) => h("p", { class: "muted" }, text);
 export const good = (...text) => h("p", { class: "note good", role: "status" }, text);
 export const bad = (...text) => h("p", { class: "note bad", role: "alert" }, text);
 export const field = (label, control) => h("label", {}, label, control);
-export const input = (name, more) => h("input", { name, autocomplete: "off", autocapitalize: "off", spellcheck: "false", ...more });
-export const select = (name, options) => h("select", { name }, options.map((option) => h("option", { value: option }, option)));
+export const input = (name, more) =>
+  h("input", { name, autocomplete: "off", autocapitalize: "off", spellcheck: "false", ...more });
+export const select = (name, options) =>
+  h(
+    "select",
+    { name },
+    options.map((option) => h("option", { value: option }, option)),
+  );
 export const progress = (text, value, max) =>
   h("p", {}, h("progress", max ? { value, max, "aria-label": text } : { "aria-label": text }), text);
 export const count = (number) => Number(number || 0).toLocaleString("en");
@@ -33,14 +39,41 @@ export function size(bytes) {
 
 export function failure(error) {
   if (error.name === "AbortError") return "";
-  return bad(error.status === 403 ? `Refused: ${error.message}. Log in as a user who has the permission.` : error.message);
+  return bad(
+    error.status === 403 ? `Refused: ${error.message}. Log in as a user who has the permission.` : error.message,
+  );
 }
 
 export function table(headings, rows, empty) {
   if (!rows.length) return muted(empty);
-  return h("div", { class: "scroll" }, h("table", {},
-    h("thead", {}, h("tr", {}, headings.map((heading) => h("th", { scope: "col" }, heading)))),
-    h("tbody", {}, rows.map((cells) => h("tr", {}, cells.map((cell) => h("td", {}, cell)))))));
+  return h(
+    "div",
+    { class: "scroll" },
+    h(
+      "table",
+      {},
+      h(
+        "thead",
+        {},
+        h(
+          "tr",
+          {},
+          headings.map((heading) => h("th", { scope: "col" }, heading)),
+        ),
+      ),
+      h(
+        "tbody",
+        {},
+        rows.map((cells) =>
+          h(
+            "tr",
+            {},
+            cells.map((cell) => h("td", {}, cell)),
+          ),
+        ),
+      ),
+    ),
+  );
 }
 
 /** Shows "Loading…" in an element, then what `produce` returns or why it failed. The latest call wins. */
@@ -73,9 +106,16 @@ export const LINK = { class: "link" };
 /** Asks before a destructive action. Cancel has the focus. */
 export function ask(verb, ...consequences) {
   return new Promise((resolve) => {
-    const dialog = h("dialog", { "aria-label": verb }, h("h2", {}, `${verb}?`),
+    const dialog = h(
+      "dialog",
+      { "aria-label": verb },
+      h("h2", {}, `${verb}?`),
       consequences.map((part) => (typeof part === "string" ? h("p", {}, part) : part)),
-      row(button("Cancel", () => dialog.close(), { autofocus: true }), button(verb, () => dialog.close("yes"), DANGER)));
+      row(
+        button("Cancel", () => dialog.close(), { autofocus: true }),
+        button(verb, () => dialog.close("yes"), DANGER),
+      ),
+    );
     dialog.onclose = () => {
       dialog.remove();
       resolve(dialog.returnValue === "yes");
@@ -104,5 +144,10 @@ export async function paged(page, empty) {
 /** A folder that loads its content each time it is opened. */
 export function folder(label, produce) {
   const content = h("div");
-  return h("details", { ontoggle: (event) => event.target.open && load(content, produce) }, h("summary", {}, label), content);
+  return h(
+    "details",
+    { ontoggle: (event) => event.target.open && load(content, produce) },
+    h("summary", {}, label),
+    content,
+  );
 }

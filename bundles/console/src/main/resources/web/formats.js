@@ -36,22 +36,32 @@ function json(bytes) {
 }
 
 function hex(bytes) {
-  return (bytes.match(/[^]{1,16}/g) || []).map((part, i) =>
-    `${(i * 16).toString(16).padStart(6, "0")}  ${Array.from(part, hexByte).join(" ").padEnd(47)}  ${part.replace(/[^ -~]/g, ".")}`).join("\n");
+  return (bytes.match(/[^]{1,16}/g) || [])
+    .map(
+      (part, i) =>
+        `${(i * 16).toString(16).padStart(6, "0")}  ${Array.from(part, hexByte).join(" ").padEnd(47)}  ${part.replace(/[^ -~]/g, ".")}`,
+    )
+    .join("\n");
 }
 
 /** The formats that fit a value, the best first, as `[name, render]`. `render` may return a promise. */
 export function formats(bytes) {
-  const decoded = [["JSON", json(bytes)], ["Text", plainText(bytes)]]
-    .filter(([, text]) => text !== null).map(([name, text]) => [name, () => text]);
+  const decoded = [
+    ["JSON", json(bytes)],
+    ["Text", plainText(bytes)],
+  ]
+    .filter(([, text]) => text !== null)
+    .map(([name, text]) => [name, () => text]);
   const escaped = plainText(bytes) === null ? [["Text", () => bytes.split("\n").map(show).join("\n")]] : [];
   const object = bytes.startsWith(KUBERNETES) ? [["Kubernetes", () => kubernetes(bytes)]] : [];
   return [...object, ...decoded, ["Hex", () => hex(bytes)], ...escaped];
 }
 
-/** The lines of both values as `[sign, line]`. A changed part too large to align is shown as removed and added whole. */
+/** The lines of both values as `[sign, line]`. A change too large to align is shown as removed and added whole. */
 export async function diff(before, after) {
-  const [a, b] = await Promise.all([before, after].map(async (bytes) => (bytes ? (await formats(bytes)[0][1]()).split("\n") : [])));
+  const [a, b] = await Promise.all(
+    [before, after].map(async (bytes) => (bytes ? (await formats(bytes)[0][1]()).split("\n") : [])),
+  );
   let start = 0;
   let tail = 0;
   while (start < Math.min(a.length, b.length) && a[start] === b[start]) start++;

@@ -12,7 +12,7 @@ const WATCHES_MAX = 3;
 const EVENTS_MAX = 200;
 const PREVIEW_BYTES = 120;
 
-/** One page of the names below a prefix. It skips over each folder, so its cost does not depend on what folders hold. */
+/** One page of the names below a prefix. It skips each folder, so its cost does not depend on what folders hold. */
 async function children(prefix, cursor) {
   const names = [];
   let requests = 0;
@@ -20,7 +20,12 @@ async function children(prefix, cursor) {
     cursor = cursor > from ? cursor : from;
     while (cursor < to) {
       if (names.length >= PAGE || requests++ >= REQUESTS_PER_PAGE) return { names, next: cursor };
-      const { kvs = [], more } = await v3("kv/range", { ...range(cursor, to), limit: PAGE, keys_only: true, serializable: true });
+      const { kvs = [], more } = await v3("kv/range", {
+        ...range(cursor, to),
+        limit: PAGE,
+        keys_only: true,
+        serializable: true,
+      });
       for (const key of kvs.map((kv) => decode(kv.key))) {
         if (key < cursor) continue;
         const slash = key.indexOf("/", Math.max(prefix.length, 1));
@@ -36,12 +41,16 @@ async function children(prefix, cursor) {
 
 function tree(prefix, open) {
   const label = (name) => show(name.slice(prefix.lastIndexOf("/") + 1) || name);
-  return paged(async (cursor) => {
-    const { names, next } = await children(prefix, cursor || "");
-    const items = names.map(({ name, isFolder }) =>
-      (isFolder ? folder(label(name), () => tree(name, open)) : button(label(name), () => open(name), LINK)));
-    return { items, next };
-  }, prefix ? "No keys with this prefix." : "There are no keys yet. Enter a key and choose Open key to create it.");
+  return paged(
+    async (cursor) => {
+      const { names, next } = await children(prefix, cursor || "");
+      const items = names.map(({ name, isFolder }) =>
+        isFolder ? folder(label(name), () => tree(name, open)) : button(label(name), () => open(name), LINK),
+      );
+      return { items, next };
+    },
+    prefix ? "No keys with this prefix." : "There are no keys yet. Enter a key and choose Open key to create it.",
+  );
 }
 
 /** A controller that also aborts with its page. */
@@ -66,16 +75,32 @@ function watcher(signal) {
     };
     const onEvent = ({ type, kv }) => {
       const value = decode(kv.value);
-      rows.unshift([kv.mod_revision, type || "PUT", show(decode(kv.key)), show(value.slice(0, PREVIEW_BYTES)) + (value.length > PREVIEW_BYTES ? "…" : "")]);
+      rows.unshift([
+        kv.mod_revision,
+        type || "PUT",
+        show(decode(kv.key)),
+        show(value.slice(0, PREVIEW_BYTES)) + (value.length > PREVIEW_BYTES ? "…" : ""),
+      ]);
       rows.splice(EVENTS_MAX);
       timer = timer || setTimeout(draw, 200);
     };
-    const onState = (condition, reason) => fill(state, condition === "live" ? muted(`Watching. The latest ${EVENTS_MAX} changes are shown.`)
-      : bad(condition === "ended" ? `The watch has ended: ${reason}` : "Disconnected. Reconnecting…"));
+    const onState = (condition, reason) =>
+      fill(
+        state,
+        condition === "live"
+          ? muted(`Watching. The latest ${EVENTS_MAX} changes are shown.`)
+          : bad(condition === "ended" ? `The watch has ended: ${reason}` : "Disconnected. Reconnecting…"),
+      );
     const ranges = readableRanges(parseKey(prefix.value));
     draw();
-    fill(state, ranges.length > WATCHES_MAX ? bad("This prefix spans too many of your permissions. Enter a longer one.") : muted("Connecting…"));
-    if (ranges.length <= WATCHES_MAX) ranges.forEach(([from, to]) => watch(range(from, to), mine.signal, onEvent, onState));
+    fill(
+      state,
+      ranges.length > WATCHES_MAX
+        ? bad("This prefix spans too many of your permissions. Enter a longer one.")
+        : muted("Connecting…"),
+    );
+    if (ranges.length <= WATCHES_MAX)
+      ranges.forEach(([from, to]) => watch(range(from, to), mine.signal, onEvent, onState));
   };
   const stop = button("Stop", () => {
     running.abort();
@@ -106,7 +131,11 @@ export function keys(main, signal) {
   };
   const finder = form("Search", h("div"), search, field("Prefix or key", prefix));
   finder.append(button("Open key", () => (prefix.value ? open(parseKey(prefix.value)) : prefix.focus())));
-  const v2 = h("div", { class: "tree" }, folder("v2 tree", () => v2Tree("/", openWith)));
+  const v2 = h(
+    "div",
+    { class: "tree" },
+    folder("v2 tree", () => v2Tree("/", openWith)),
+  );
   fill(main, h("div", { class: "split" }, card("Keys", finder, names, h("hr"), v2), detail), watcher(signal));
   list();
 }

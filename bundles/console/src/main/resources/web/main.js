@@ -8,7 +8,14 @@ import { leases } from "./leases.js";
 import { parts } from "./parts.js";
 import { space } from "./space.js";
 
-const PAGES = new Map([["Cluster", cluster], ["Keys", keys], ["Space", space], ["Leases", leases], ["Access", access], ["Parts", parts]]);
+const PAGES = new Map([
+  ["Cluster", cluster],
+  ["Keys", keys],
+  ["Space", space],
+  ["Leases", leases],
+  ["Access", access],
+  ["Parts", parts],
+]);
 const main = document.querySelector("main");
 let current = new AbortController();
 
@@ -18,8 +25,10 @@ function route() {
   const link = (name) => `#${name.toLowerCase()}`;
   const page = [...PAGES.keys()].find((name) => link(name) === location.hash) || "Cluster";
   document.title = `${page} · Quoin console`;
-  fill(document.querySelector("nav"),
-    [...PAGES.keys()].map((name) => h("a", { href: link(name), "aria-current": name === page && "page" }, name)));
+  fill(
+    document.querySelector("nav"),
+    [...PAGES.keys()].map((name) => h("a", { href: link(name), "aria-current": name === page && "page" }, name)),
+  );
   PAGES.get(page)(main, current.signal);
   main.focus({ preventScroll: true });
 }
@@ -34,8 +43,11 @@ async function start() {
       await sleep(2000);
     }
   }
-  fill(document.getElementById("user"), session.auth ? `${session.user} ` : "Authentication is off",
-    sessionStorage.getItem("token") && button("Log out", logOut));
+  fill(
+    document.getElementById("user"),
+    session.auth ? `${session.user} ` : "Authentication is off",
+    sessionStorage.getItem("token") && button("Log out", logOut),
+  );
   addEventListener("hashchange", route);
   route();
   // Shows and hides the banner of a lost connection on pages that do not poll.

@@ -1,7 +1,29 @@
 // The Space page: usage by prefix, and maintenance.
 import { metrics, own, readableRanges, session, sleep, stream, total, v3 } from "./api.js";
 import { decode, hexId, parseKey, range, show, toArray } from "./bytes.js";
-import { action, ask, button, card, count, DANGER, failure, field, fill, form, good, h, input, LINK, load, muted, plural, progress, row, size, table } from "./dom.js";
+import {
+  action,
+  ask,
+  button,
+  card,
+  count,
+  DANGER,
+  failure,
+  field,
+  fill,
+  form,
+  good,
+  h,
+  input,
+  LINK,
+  load,
+  muted,
+  plural,
+  progress,
+  row,
+  size,
+  table,
+} from "./dom.js";
 import { follow } from "./parts.js";
 
 const PAGE_BYTES = 2 << 20;
@@ -61,23 +83,36 @@ function picture(groups, prefix, descend) {
   const largestFirst = (map) => [...map.values()].sort((a, b) => b.bytes - a.bytes);
   const sorted = largestFirst(groups);
   const rows = sorted.slice(0, ROWS_MAX).map((group) => {
-    const bar = h("div", { class: "bar" }, largestFirst(group.inner).map((part) => {
-      const segment = h("span", { title: `${part.name === null ? "others" : show(part.name)}: ${size(part.bytes)}` });
-      segment.style.flex = `${part.bytes} 1 0`;
-      return segment;
-    }));
+    const bar = h(
+      "div",
+      { class: "bar" },
+      largestFirst(group.inner).map((part) => {
+        const segment = h("span", { title: `${part.name === null ? "others" : show(part.name)}: ${size(part.bytes)}` });
+        segment.style.flex = `${part.bytes} 1 0`;
+        return segment;
+      }),
+    );
     bar.style.width = `${(100 * group.bytes) / sorted[0].bytes}%`;
-    const name = group.name === null ? "(other prefixes)"
-      : group.name === prefix ? "(keys at this level)" : button(show(group.name), () => descend(group.name), LINK);
+    const name =
+      group.name === null
+        ? "(other prefixes)"
+        : group.name === prefix
+          ? "(keys at this level)"
+          : button(show(group.name), () => descend(group.name), LINK);
     return [name, bar, size(group.bytes), count(group.keys)];
   });
-  return [table(["Prefix", "Share", "Size", "Keys"], rows, "No keys with this prefix."),
-    sorted.length > ROWS_MAX && muted(`The largest ${ROWS_MAX} of ${count(sorted.length)} prefixes are shown.`)];
+  return [
+    table(["Prefix", "Share", "Size", "Keys"], rows, "No keys with this prefix."),
+    sorted.length > ROWS_MAX && muted(`The largest ${ROWS_MAX} of ${count(sorted.length)} prefixes are shown.`),
+  ];
 }
 
 function usage(signal) {
   const prefix = input("prefix");
-  const [state, bars] = [h("div", {}, muted("Measuring reads every current key and value below the prefix.")), h("div", { id: "usage" })];
+  const [state, bars] = [
+    h("div", {}, muted("Measuring reads every current key and value below the prefix.")),
+    h("div", { id: "usage" }),
+  ];
   let running = new AbortController();
   signal.addEventListener("abort", () => running.abort());
   const measure = async (bytes) => {
@@ -86,21 +121,41 @@ function usage(signal) {
     prefix.value = show(bytes);
     const counter = h("div", {}, progress("Reading keys…"));
     fill(bars);
-    fill(state, counter, button("Stop", () => mine.abort()));
+    fill(
+      state,
+      counter,
+      button("Stop", () => mine.abort()),
+    );
     const result = await scan(bytes, mine.signal, (groups, keys, all) => {
       fill(counter, progress(`Read ${count(keys)} of ${count(all)} keys`, keys, all));
       fill(bars, picture(groups, bytes, measure));
-    }).then((keys) => muted(`Measured ${plural(keys, "key")}, without their history. Each segment of a bar is a prefix one level down.`),
-      (error) => failure(error) || muted("Stopped. The figures are incomplete."));
+    }).then(
+      (keys) =>
+        muted(
+          `Measured ${plural(keys, "key")}, without their history. Each segment of a bar is a prefix one level down.`,
+        ),
+      (error) => failure(error) || muted("Stopped. The figures are incomplete."),
+    );
     if (running === mine) fill(state, result);
   };
-  return card("Usage by prefix", form("Measure", h("div"), () => void measure(parseKey(prefix.value)), field("Prefix", prefix)), state, bars);
+  return card(
+    "Usage by prefix",
+    form("Measure", h("div"), () => void measure(parseKey(prefix.value)), field("Prefix", prefix)),
+    state,
+    bars,
+  );
 }
 
 async function compact(outcome) {
   const { revision } = (await v3("maintenance/status")).header;
-  if (!(await ask("Compact history", `This removes, on all members, every overwritten or deleted version up to revision ${revision}.`,
-    "Current values stay. Reads and watches at earlier revisions will fail. This cannot be undone."))) return "";
+  if (
+    !(await ask(
+      "Compact history",
+      `This removes, on all members, every overwritten or deleted version up to revision ${revision}.`,
+      "Current values stay. Reads and watches at earlier revisions will fail. This cannot be undone.",
+    ))
+  )
+    return "";
   const began = Date.now();
   const counter = async () => total(await metrics(), "etcd_debugging_mvcc_db_compaction_keys_total");
   const before = await counter();
@@ -108,14 +163,22 @@ async function compact(outcome) {
   let removed = 0;
   for (let done = false; !done; removed = (await counter()) - before) {
     const seconds = Math.round((Date.now() - began) / 1000);
-    fill(outcome, progress(`Compacting to revision ${revision}: ${plural(removed, "version")} removed in ${seconds} s`));
+    fill(
+      outcome,
+      progress(`Compacting to revision ${revision}: ${plural(removed, "version")} removed in ${seconds} s`),
+    );
     done = await Promise.race([compaction, sleep(1000)]);
   }
-  return good(`Compacted to revision ${revision}, and removed ${plural(removed, "version")}. Defragment to return the space to the disk.`);
+  return good(
+    `Compacted to revision ${revision}, and removed ${plural(removed, "version")}. Defragment to return the space to the disk.`,
+  );
 }
 
 async function defragment(outcome, signal) {
-  const agreed = await ask("Defragment member", "This rewrites this member's database while it serves. It removes only free space, and needs disk space for a copy.");
+  const agreed = await ask(
+    "Defragment member",
+    "This rewrites this member's database while it serves. It removes only free space, and needs disk space for a copy.",
+  );
   return agreed && follow(await own("defragment", "POST"), outcome, signal);
 }
 
@@ -129,7 +192,10 @@ async function snapshot(outcome, signal) {
     parts.push(part);
     received += part.size;
     remaining = Number(message.remaining_bytes || 0);
-    fill(outcome, progress(`Received ${size(received)} of ${size(received + remaining)}`, received, received + remaining));
+    fill(
+      outcome,
+      progress(`Received ${size(received)} of ${size(received + remaining)}`, received, received + remaining),
+    );
   }
   // A whole snapshot is pages of the database, followed by their SHA-256.
   if (remaining || received % 512 !== 32) throw new Error("The snapshot is incomplete and was not saved. Try again.");
@@ -151,15 +217,30 @@ async function disarm() {
 
 export function space(main, signal) {
   const [figures, outcome] = [h("div"), h("div")];
-  const draw = () => load(figures, async () => {
-    const [status, samples] = await Promise.all([v3("maintenance/status"), metrics()]);
-    const [bytes, quota] = [Number(status.dbSize), total(samples, "etcd_server_quota_backend_bytes")];
-    const text = `${size(bytes)} on disk, ${size(Number(status.dbSizeInUse || 0))} in use`;
-    return quota > 0 ? progress(`${text}, quota ${size(quota)}`, bytes, quota) : muted(text);
-  });
-  const task = (label, run, more) => action(label, outcome, () => run(outcome, signal).finally(draw), { disabled: !session.root, ...more });
-  fill(main, card("Database of this member", figures,
-    row(task("Compact", compact, DANGER), task("Defragment", defragment), task("Download snapshot", snapshot), task("Disarm alarms", disarm)),
-    !session.root && muted("Maintenance needs the root role."), outcome), usage(signal));
+  const draw = () =>
+    load(figures, async () => {
+      const [status, samples] = await Promise.all([v3("maintenance/status"), metrics()]);
+      const [bytes, quota] = [Number(status.dbSize), total(samples, "etcd_server_quota_backend_bytes")];
+      const text = `${size(bytes)} on disk, ${size(Number(status.dbSizeInUse || 0))} in use`;
+      return quota > 0 ? progress(`${text}, quota ${size(quota)}`, bytes, quota) : muted(text);
+    });
+  const task = (label, run, more) =>
+    action(label, outcome, () => run(outcome, signal).finally(draw), { disabled: !session.root, ...more });
+  fill(
+    main,
+    card(
+      "Database of this member",
+      figures,
+      row(
+        task("Compact", compact, DANGER),
+        task("Defragment", defragment),
+        task("Download snapshot", snapshot),
+        task("Disarm alarms", disarm),
+      ),
+      !session.root && muted("Maintenance needs the root role."),
+      outcome,
+    ),
+    usage(signal),
+  );
   draw();
 }

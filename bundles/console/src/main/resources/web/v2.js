@@ -15,7 +15,8 @@ async function unlessChanged(node, options) {
   try {
     return (await (await send(url(node.key, `prevIndex=${node.modifiedIndex}`), options)).json()).node;
   } catch (error) {
-    if (error.body && error.body.errorCode === COMPARE_FAILED) throw new Error("Not applied: someone else has changed this key. Open it again.");
+    if (error.body && error.body.errorCode === COMPARE_FAILED)
+      throw new Error("Not applied: someone else has changed this key. Open it again.");
     throw error;
   }
 }
@@ -32,7 +33,15 @@ function detail(node, notice) {
       const body = new URLSearchParams({ value: area.value, ...(ttl && { ttl }) });
       all.replaceWith(detail(await unlessChanged(node, { method: "PUT", body }), good("Saved.")));
     };
-    fill(work, field("New value", area), outcome, row(action("Save", outcome, save), button("Discard", () => fill(work))));
+    fill(
+      work,
+      field("New value", area),
+      outcome,
+      row(
+        action("Save", outcome, save),
+        button("Discard", () => fill(work)),
+      ),
+    );
     area.focus();
   };
   const remove = async () => {
@@ -40,8 +49,14 @@ function detail(node, notice) {
     await unlessChanged(node, { method: "DELETE" });
     fill(all, h("h2", {}, name), good("Deleted."));
   };
-  fill(all, h("h2", {}, name), muted(`v2 · modified at index ${node.modifiedIndex}`, node.ttl && ` · expires in ${node.ttl} s`),
-    viewer(fromText(node.value || "")), row(button("Edit", edit), action("Delete", work, remove, DANGER)), work);
+  fill(
+    all,
+    h("h2", {}, name),
+    muted(`v2 · modified at index ${node.modifiedIndex}`, node.ttl && ` · expires in ${node.ttl} s`),
+    viewer(fromText(node.value || "")),
+    row(button("Edit", edit), action("Delete", work, remove, DANGER)),
+    work,
+  );
   return all;
 }
 
@@ -53,8 +68,15 @@ export async function v2Tree(path, open) {
   const nodes = directory.nodes || [];
   const item = (node) => {
     const name = show(fromText(node.key.split("/").pop()));
-    return node.dir ? folder(`${name}/`, () => v2Tree(node.key, open)) : button(name, () => open(async () => detail(await read(node.key))), LINK);
+    return node.dir
+      ? folder(`${name}/`, () => v2Tree(node.key, open))
+      : button(name, () => open(async () => detail(await read(node.key))), LINK);
   };
-  return paged((start = 0) =>
-    ({ items: nodes.slice(start, start + PAGE).map(item), next: start + PAGE < nodes.length ? start + PAGE : undefined }), "No v2 keys.");
+  return paged(
+    (start = 0) => ({
+      items: nodes.slice(start, start + PAGE).map(item),
+      next: start + PAGE < nodes.length ? start + PAGE : undefined,
+    }),
+    "No v2 keys.",
+  );
 }
