@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Program;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FeatureList;
@@ -67,6 +68,21 @@ class DistributionIT {
             assertThat(etcd.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(etcd.exitValue()).describedAs(log()).isZero();
             assertThat(log()).doesNotContain("\"level\":\"error\"", "\"level\":\"fatal\"");
+        } finally {
+            etcd.destroyForcibly().waitFor();
+        }
+    }
+
+    /** As a script's background job. */
+    @Test
+    void stopsOnSigintThatItsParentIgnores() throws Exception {
+        List<String> ignoring = List.of("sh", "-c", "trap '' INT; exec \"$0\" \"$@\"", ETCD);
+        Process etcd = start(ignoring, "http://127.0.0.1:" + Ports.free(), Map.of());
+        try {
+            awaitLog("ready to serve client requests");
+            Program.output("kill", "-INT", etcd.pid());
+            assertThat(etcd.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(etcd.exitValue()).describedAs(log()).isZero();
         } finally {
             etcd.destroyForcibly().waitFor();
         }
