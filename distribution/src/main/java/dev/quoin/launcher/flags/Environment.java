@@ -46,6 +46,19 @@ final class Environment {
         }
     }
 
+    /** Takes the compatibility level alone, and silently: {@code --version} reads no other variable. */
+    void applyLevel() throws Refusal {
+        for (Flag flag : settings.table().all()) {
+            String value = variables.getOrDefault(flag.variable(), "");
+            if (flag.name().equals("compatibility-level") && !settings.isExplicit(flag.name()) && !value.isEmpty()) {
+                Refusal refusal = give(flag, value);
+                if (refusal != null) {
+                    throw refusal;
+                }
+            }
+        }
+    }
+
     /** Returns why the value is refused: told only after all variables have been looked at. */
     private @Nullable Refusal apply(@Nullable Flag flag, String key, String value) throws Refusal {
         if (flag != null && settings.isExplicit(flag.name())) {
@@ -60,13 +73,19 @@ final class Environment {
             log.unknownVariable(key, value);
             return null;
         }
+        Refusal refusal = give(flag, value);
+        if (refusal == null) {
+            log.usedVariable(key, value);
+        }
+        return refusal;
+    }
+
+    private @Nullable Refusal give(Flag flag, String value) {
         try {
             settings.give(flag, value);
+            return null;
         } catch (FlagValueException e) {
-            return new Refusal(
-                    Refusal.Form.VERIFY, "invalid value " + Quoted.text(value) + " for " + key + ": " + e.getMessage());
+            return new Refusal(Refusal.Form.VERIFY, "invalid value " + Quoted.text(value) + " for " + flag.variable() + ": " + e.getMessage());
         }
-        log.usedVariable(key, value);
-        return null;
     }
 }

@@ -86,6 +86,7 @@ public final class Launch {
             throw new Refusal(Form.VERIFY, "'" + commandLine.positional().get(0) + "' is not a valid flag");
         }
         if (settings.isOn("version")) {
+            new Environment(variables, settings, log).applyLevel();
             out.print(Usage.version(settings.level(), Build.revision()));
             return false;
         }
