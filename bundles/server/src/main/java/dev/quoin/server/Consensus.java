@@ -59,6 +59,7 @@ record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall) {
                 log,
                 booted.snapshot(),
                 booted.entries().stream().mapToLong(Entry::size).sum(),
+                booted.hardState().commit(),
                 peers.sender::keepsLog,
                 failed);
         Raft raft = raft(settings.raft(booted.memberId(), parts.random()), parts.rafts(), booted, snapshots);

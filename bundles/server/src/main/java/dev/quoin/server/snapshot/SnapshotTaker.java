@@ -66,6 +66,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     private final MemberExecutors.Timer timer;
 
     private final CheckpointRule checkpointRule;
+    private final long startCommit;
     private long snapshotIndex;
 
     /** No entry after this index is missing in the log; the apply thread's. */
@@ -83,6 +84,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     /**
      * @param start the snapshot that the member started from
      * @param startLogBytes the size of the entries after it
+     * @param startCommit the commit index that the member started with
      * @param keepsLog whether somebody who gets a snapshot still needs the entries after it
      * @param failed told when a snapshot cannot be made durable; the member cannot go on
      */
@@ -96,6 +98,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
             LogWriter log,
             SnapshotMetadata start,
             long startLogBytes,
+            long startCommit,
             BooleanSupplier keepsLog,
             Consumer<Throwable> failed)
             throws IOException {
@@ -108,6 +111,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         this.log = log;
         this.backlog = log.backlog();
         backlog.startedWith(startLogBytes);
+        this.startCommit = startCommit;
         this.snapshotIndex = start.index();
         this.logCompleteFrom = start.index();
         this.applied = start;
@@ -171,9 +175,10 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     }
 
     private boolean due(long index) {
-        return (cutRequested && index > snapshotIndex)
-                || index - snapshotIndex > settings.snapshotCount()
-                || (index > snapshotIndex && backlog.sinceBegun() > LogBacklog.INTERVAL_BYTES);
+        boolean logIsLong =
+                index - snapshotIndex > settings.snapshotCount() || backlog.sinceBegun() > LogBacklog.INTERVAL_BYTES;
+        // A snapshot early in a replay would leave the rest of the log in memory, and no longer counted.
+        return index > snapshotIndex && (cutRequested || (logIsLong && index >= startCommit));
     }
 
     private void began(long index) {

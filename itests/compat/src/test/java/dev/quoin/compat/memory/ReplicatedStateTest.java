@@ -88,6 +88,9 @@ class ReplicatedStateTest {
             Awaitility.await()
                     .atMost(Duration.ofMinutes(1))
                     .until(() -> server.log().contains("saved snapshot"));
+            assertThat(snapshotBytes("a"))
+                    .as("the snapshot covers the log up to its stored commit index")
+                    .isGreaterThan(15L * 6 * VALUE_BYTES);
             server.kill();
         }
         try (Server leader = member("a", first, "a=" + first, "new", SMALL)) {
@@ -100,6 +103,14 @@ class ReplicatedStateTest {
                 assertThat(follower.log()).contains("applied snapshot");
                 Awaitility.await().until(() -> !hasTemporaryFiles("a") && !hasTemporaryFiles("b"));
             }
+        }
+    }
+
+    private long snapshotBytes(String member) throws Exception {
+        try (Stream<Path> files = Files.list(directory.resolve(member).resolve("member/snap"))) {
+            return files.filter(file -> file.toString().endsWith(".snap"))
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
         }
     }
 
