@@ -5,6 +5,7 @@ import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -12,6 +13,9 @@ import java.io.InputStream;
 
 /** A request as it came. It stands in for the message until the call has charged what decoding it will take. */
 final class EncodedRequest {
+    /** Stands in for a request that cannot be read, such as one that is too large once it is decompressed. */
+    record Unreadable(Status reason) {}
+
     private final byte[] bytes;
     private final MethodDescriptor.Marshaller<?> decoder;
 
@@ -33,7 +37,12 @@ final class EncodedRequest {
 
             @Override
             public Q parse(InputStream stream) {
-                return (Q) new EncodedRequest(read(stream), decoder);
+                try {
+                    return (Q) new EncodedRequest(read(stream), decoder);
+                } catch (StatusRuntimeException e) {
+                    // Thrown from here, it would be logged as an error and reach the client as UNKNOWN.
+                    return (Q) new Unreadable(e.getStatus());
+                }
             }
         };
         return ServerMethodDefinition.create(
@@ -55,7 +64,10 @@ final class EncodedRequest {
             }
             return bytes;
         } catch (IOException e) {
-            throw Status.INTERNAL.withCause(e).asRuntimeException();
+            throw Status.INTERNAL
+                    .withDescription("failed to read the request: " + e.getMessage())
+                    .withCause(e)
+                    .asRuntimeException();
         }
     }
 

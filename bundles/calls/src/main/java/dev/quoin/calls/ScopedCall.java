@@ -128,6 +128,10 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
 
     @SuppressWarnings("unchecked") // the method's own marshaller decodes it
     private void receive(ServerCall.Listener<Q> service, Q message) {
+        if (message instanceof EncodedRequest.Unreadable unreadable) {
+            close(unreadable.reason());
+            return;
+        }
         if (!(message instanceof EncodedRequest request)) {
             service.onMessage(message);
             return;

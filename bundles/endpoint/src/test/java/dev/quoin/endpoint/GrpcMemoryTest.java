@@ -128,6 +128,14 @@ final class GrpcMemoryTest {
     }
 
     @Test
+    void aRequestThatIsTooLargeOnceDecompressedIsRefusedAsTooLarge() {
+        assertThatThrownBy(() -> KVGrpc.newBlockingStub(clients.channel)
+                        .withCompression("gzip")
+                        .put(request("", 3 * MIB)))
+                .hasMessageStartingWith("RESOURCE_EXHAUSTED: Decompressed gRPC message exceeds maximum size");
+    }
+
+    @Test
     void aStreamThatIsWrittenFasterThanItIsReadIsReset() throws Exception {
         CompletableFuture<Status> closed = new CompletableFuture<>();
         ClientCall<RangeRequest, RangeStreamResponse> call =
