@@ -82,6 +82,9 @@ class ReplicatedStateTest {
         try (Server server = member("a", first, "a=" + first, "new", SMALL)) {
             // The log that a start has read counts towards the next snapshot.
             server.awaitLine("saved snapshot");
+            assertThat(snapshotBytes("a"))
+                    .as("the snapshot covers the log up to its stored commit index")
+                    .isGreaterThan(15L * 6 * VALUE_BYTES);
             server.kill();
         }
         try (Server leader = member("a", first, "a=" + first, "new", SMALL)) {
@@ -94,6 +97,14 @@ class ReplicatedStateTest {
                 assertThat(follower.log()).contains("applied snapshot");
                 Await.that("no temporary files").until(() -> !hasTemporaryFiles("a") && !hasTemporaryFiles("b"));
             }
+        }
+    }
+
+    private long snapshotBytes(String member) throws Exception {
+        try (Stream<Path> files = Files.list(directory.resolve(member).resolve("member/snap"))) {
+            return files.filter(file -> file.toString().endsWith(".snap"))
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
         }
     }
 
