@@ -28,6 +28,8 @@ final class DefragCommand extends OfflineCommand {
         OfflineMember member = directories.member();
         try {
             defragment(member, progress(), err()::println);
+            // The words of etcd's log, for which scripts look.
+            err().println("finished defragmenting directory " + member.dataDirectory());
         } catch (IOException | CommandException e) {
             throw new CommandException(
                     "Failed to defragment etcd data[" + member.dataDirectory() + "] (" + Commands.message(e) + ")", e);

@@ -175,7 +175,7 @@ class BesideEtcdTest {
     void etcdStartsOnADefragmentedBackup() throws IOException {
         Path backup = directory.resolve("backup");
         done("backup --data-dir=" + data + " --backup-dir=" + backup + " --with-v3=true --");
-        done("defrag --data-dir=" + backup + " --");
+        assertThat(done("defrag --data-dir=" + backup + " --")).contains("finished defragmenting directory");
         try (Server etcd = start(backup, "--force-new-cluster")) {
             assertThat(ctl(etcd, "get a z")).isEqualTo(keys);
             assertThat(ctl(etcd, "member list").lines()).hasSize(1);
