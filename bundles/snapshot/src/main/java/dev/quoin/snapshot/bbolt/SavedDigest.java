@@ -49,9 +49,8 @@ public final class SavedDigest {
             }
             byte[] computed = digest.digest();
             if (!MessageDigest.isEqual(computed, stored.array())) {
-                throw new DamagedImageException(path + ": does not match the SHA-256 at its end: expected sha256 "
-                        + HexFormat.of().formatHex(stored.array()) + ", got "
-                        + HexFormat.of().formatHex(computed));
+                // etcd's words come first, for scripts.
+                throw new DamagedImageException("expected sha256 " + HexFormat.of().formatHex(stored.array()) + ", got " + HexFormat.of().formatHex(computed) + ": " + path + " does not match the SHA-256 at its end");
             }
             return true;
         }

@@ -119,7 +119,7 @@ class BesideEtcdTest {
         bytes[bytes.length - 1] ^= 1;
         Path damaged = Files.write(directory.resolve("damaged.db"), bytes);
         String restore = "snapshot restore --data-dir=" + directory.resolve("new") + " ";
-        assertThat(utl(restore + damaged).text()).contains("expected sha256 ");
+        assertThat(utl(restore + damaged).text()).contains("Error: expected sha256 ");
         assertThat(utl(restore + "--skip-hash-check=false " + data.resolve("member/snap/db"))
                         .text())
                 .contains("missing hash");
