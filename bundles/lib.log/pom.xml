@@ -13,6 +13,12 @@
   <description>slf4j-api with Quoin's provider</description>
 
   <dependencies>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>gocompat</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- Embedded; consumers compile against slf4j-api itself. -->
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -2,14 +2,14 @@ package dev.quoin.auth;
 
 import dev.quoin.api.auth.AuthOptions;
 import dev.quoin.api.env.Clock;
+import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.flags.GoDuration;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,7 +17,6 @@ import org.slf4j.LoggerFactory;
 final class TokenOptions {
     private static final Logger LOG = LoggerFactory.getLogger(TokenOptions.class);
     private static final Set<String> JWT_OPTIONS = Set.of("sign-method", "pub-key", "priv-key", "ttl");
-    private static final Pattern DURATION_PART = Pattern.compile("(\\d+\\.?\\d*|\\.\\d+)(ns|us|µs|μs|ms|s|m|h)");
 
     private TokenOptions() {}
 
@@ -63,28 +62,16 @@ final class TokenOptions {
         }
     }
 
-    /** A duration in Go's notation, such as {@code 1h30m}. */
     private static Duration duration(String text) throws IOException {
-        Matcher part = DURATION_PART.matcher(text);
-        double nanos = 0;
-        int at = text.startsWith("+") ? 1 : 0;
-        while (part.region(at, text.length()).lookingAt()) {
-            double unit =
-                    switch (part.group(2)) {
-                        case "ns" -> 1;
-                        case "ms" -> 1e6;
-                        case "s" -> 1e9;
-                        case "m" -> 60e9;
-                        case "h" -> 3600e9;
-                        default -> 1e3;
-                    };
-            nanos += Double.parseDouble(part.group(1)) * unit;
-            at = part.end();
+        String problem = "ttl=" + text + " is not a positive duration such as 30s or 10m";
+        try {
+            if (GoDuration.nanos(text).signum() <= 0) {
+                throw invalid(problem);
+            }
+            return GoDuration.parse(text);
+        } catch (FlagValueException e) {
+            throw new IOException(invalid(problem).getMessage(), e);
         }
-        if (at < text.length() || nanos <= 0) {
-            throw invalid("ttl=" + text + " is not a positive duration such as 30s or 10m");
-        }
-        return Duration.ofNanos((long) nanos);
     }
 
     private static IOException invalid(String reason) {

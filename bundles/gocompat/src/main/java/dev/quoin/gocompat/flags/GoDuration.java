@@ -2,10 +2,11 @@ package dev.quoin.gocompat.flags;
 
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Durations as Go reads them: {@code 1h30m}, {@code 1.5s}, {@code -300ms}, {@code 0}. */
+/** Durations as Go reads and prints them: {@code 1h30m}, {@code 1.5s}, {@code -300ms}, {@code 0}. */
 public final class GoDuration {
     private static final Pattern PART = Pattern.compile("(\\d+\\.?\\d*|\\.\\d+)([^\\d.]*)");
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -40,6 +41,32 @@ public final class GoDuration {
             throw new FlagValueException("time: invalid duration " + Quoted.text(text));
         }
         return negative ? nanos.negate() : nanos;
+    }
+
+    /** As {@link #nanos}, without fractions of a nanosecond. */
+    public static Duration parse(String text) throws FlagValueException {
+        return Duration.ofNanos(nanos(text).longValue());
+    }
+
+    /** Such as {@code 1h2m3.5s}, {@code 880.144µs} or {@code 0s}. */
+    public static String text(Duration duration) {
+        if (duration.isNegative()) {
+            return "-" + text(duration.negated());
+        }
+        int nanos = duration.toNanosPart();
+        if (duration.toSeconds() == 0 && nanos > 0) {
+            if (nanos < 1_000) {
+                return nanos + "ns";
+            }
+            return nanos < NANOS_PER_MILLI ? decimal(nanos, 3) + "µs" : decimal(nanos, 6) + "ms";
+        }
+        return (duration.toHours() > 0 ? duration.toHours() + "h" : "")
+                + (duration.toMinutes() > 0 ? duration.toMinutesPart() + "m" : "")
+                + decimal(duration.toSecondsPart() * 1_000L * NANOS_PER_MILLI + nanos, 9) + "s";
+    }
+
+    private static String decimal(long unscaled, int scale) {
+        return BigDecimal.valueOf(unscaled, scale).stripTrailingZeros().toPlainString();
     }
 
     private static BigDecimal unit(String unit, String text) throws FlagValueException {

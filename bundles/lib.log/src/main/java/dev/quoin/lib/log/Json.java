@@ -1,5 +1,6 @@
 package dev.quoin.lib.log;
 
+import dev.quoin.gocompat.flags.GoDuration;
 import java.lang.reflect.Array;
 import java.time.Duration;
 import java.util.Collection;
@@ -38,7 +39,7 @@ final class Json {
     /** The text of a value that is not a list; durations in Go's form. */
     static String plain(Object value) {
         try {
-            String text = value instanceof Duration duration ? GoDurations.text(duration) : String.valueOf(value);
+            String text = value instanceof Duration duration ? GoDuration.text(duration) : String.valueOf(value);
             return text.length() > CHARS_MAX
                     ? text.substring(0, CHARS_MAX) + "... (" + text.length() + " characters)"
                     : text;

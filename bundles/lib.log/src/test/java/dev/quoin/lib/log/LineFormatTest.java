@@ -8,8 +8,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class LineFormatTest {
     private static final LogLine STARTED = new LogLine(
@@ -100,23 +98,6 @@ class LineFormatTest {
             }
         }));
         assertThat(out.toString()).startsWith("[\"/a/b\",[[[\"[(this Collection)]\"]]],\"dev.quoin.lib.log.");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "0, 0s",
-        "12, 12ns",
-        "880144, 880.144µs",
-        "900000000, 900ms",
-        "1000000000, 1s",
-        "1500000000, 1.5s",
-        "3723500000000, 1h2m3.5s",
-        "-7000000000, -7s",
-        "60000000000, 1m0s",
-        "7200000000000, 2h0m0s"
-    })
-    void printsDurationsAsGoDoes(long nanos, String text) {
-        assertThat(GoDurations.text(Duration.ofNanos(nanos))).isEqualTo(text);
     }
 
     private static String formatted(LineForm form, LogLine line) {

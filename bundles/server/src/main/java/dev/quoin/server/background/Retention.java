@@ -1,8 +1,8 @@
 package dev.quoin.server.background;
 
+import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.flags.GoDuration;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * What automatic compaction keeps.
@@ -11,7 +11,6 @@ import java.util.regex.Pattern;
  */
 public record Retention(boolean byRevision, long amount) {
 
-    private static final Pattern PART = Pattern.compile("([0-9]+(?:\\.[0-9]+)?)(ms|h|m|s)");
     private static final long HOUR_MILLIS = 3_600_000;
 
     /**
@@ -42,23 +41,14 @@ public record Retention(boolean byRevision, long amount) {
     }
 
     private static long millis(String duration) {
-        Matcher part = PART.matcher(duration);
-        double millis = 0;
-        int end = 0;
-        while (part.lookingAt()) {
-            double number = Double.parseDouble(part.group(1));
-            millis += switch (part.group(2)) {
-                case "h" -> number * HOUR_MILLIS;
-                case "m" -> number * 60_000;
-                case "s" -> number * 1_000;
-                default -> number;
-            };
-            end = part.end();
-            part.region(end, duration.length());
+        String problem = "error parsing auto-compaction-retention: " + duration;
+        if (duration.startsWith("-")) {
+            throw new IllegalArgumentException(problem);
         }
-        if (end != duration.length()) {
-            throw new IllegalArgumentException("error parsing auto-compaction-retention: " + duration);
+        try {
+            return GoDuration.millis(duration);
+        } catch (FlagValueException e) {
+            throw new IllegalArgumentException(problem, e);
         }
-        return Math.round(millis);
     }
 }

@@ -2,6 +2,8 @@ package dev.quoin.ctl.rebuild;
 
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.DirectoryOptions;
+import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.flags.GoDuration;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -52,9 +54,9 @@ public final class RebuildCommand implements Callable<Integer> {
 
     @Option(
             names = "--timeout",
-            paramLabel = "SECONDS",
+            paramLabel = "DURATION",
             defaultValue = "600",
-            description = "How long to wait for the member (default: ${DEFAULT-VALUE}).")
+            description = "How long to wait for the member: seconds, or such as 1m (default: ${DEFAULT-VALUE}).")
     private String timeout = "";
 
     @Option(names = "--cacert", paramLabel = "FILE", description = "CA bundle that verifies the members' certificates.")
@@ -97,9 +99,14 @@ public final class RebuildCommand implements Callable<Integer> {
     }
 
     private Duration timeout() throws CommandException {
-        if (!timeout.matches("\\d{1,9}s?")) {
-            throw new CommandException("--timeout: " + timeout + " is not a number of seconds");
+        String problem = "--timeout: " + timeout + " is not a number of seconds or a duration such as 1m";
+        if (timeout.startsWith("-")) {
+            throw new CommandException(problem);
         }
-        return Duration.ofSeconds(Long.parseLong(timeout.replace("s", "")));
+        try {
+            return GoDuration.parse(timeout.matches("\\d+") ? timeout + "s" : timeout);
+        } catch (FlagValueException e) {
+            throw new CommandException(problem, e);
+        }
     }
 }

@@ -20,6 +20,12 @@ class RebuildCommandTest {
         assertThat(options.security()).isEqualTo(new ClientSecurity(null, null, null, "root:@x", false));
     }
 
+    @ParameterizedTest
+    @CsvSource({"90, 90", "1m, 60", "1h0.5m, 3630"})
+    void takesSecondsOrADurationAsTimeout(String text, long seconds) throws Exception {
+        assertThat(parse("--data-dir=/d --timeout=" + text).timeout()).hasSeconds(seconds);
+    }
+
     @Test
     void defaultsToTheLocalEndpoint() throws Exception {
         assertThat(parse("--data-dir=/d").endpoints()).containsExactly("http://127.0.0.1:2379");

@@ -1,7 +1,6 @@
 package dev.quoin.etcdctl.cli;
 
 import dev.quoin.gocompat.json.GoJson;
-import java.math.BigDecimal;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -82,18 +81,6 @@ public final class GoText {
                     default -> word;
                 })
                 .toList();
-    }
-
-    /** Prints a duration, such as {@code 1.25ms} or {@code 1m0.5s}. */
-    public static String elapsed(long nanos) {
-        long minutes = nanos / 60_000_000_000L;
-        int scale = nanos < 1_000 ? 0 : nanos < 1_000_000 ? 3 : nanos < 1_000_000_000 ? 6 : 9;
-        return (minutes >= 60 ? minutes / 60 + "h" : "")
-                + (minutes > 0 ? minutes % 60 + "m" : "")
-                + BigDecimal.valueOf(nanos % 60_000_000_000L, scale)
-                        .stripTrailingZeros()
-                        .toPlainString()
-                + List.of("ns", "µs", "ms", "s").get(scale / 3);
     }
 
     /** A size in decimal units, such as {@code 20 kB} or {@code 2.1 GB}. */

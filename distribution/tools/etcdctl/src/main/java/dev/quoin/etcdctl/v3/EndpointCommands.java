@@ -10,6 +10,7 @@ import dev.quoin.etcdctl.cli.Option;
 import dev.quoin.etcdctl.output.Json;
 import dev.quoin.etcdctl.output.Printer;
 import dev.quoin.etcdctl.output.StatusOutput;
+import dev.quoin.gocompat.flags.GoDuration;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest;
 import dev.quoin.rpc.etcdserverpb.AlarmResponse;
 import dev.quoin.rpc.etcdserverpb.HashKVRequest;
@@ -20,6 +21,7 @@ import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
 import io.grpc.MethodDescriptor;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -125,7 +127,7 @@ final class EndpointCommands {
                     // A refusal went through the quorum too.
                     return new Health(
                             endpoint,
-                            GoText.elapsed(System.nanoTime() - start),
+                            GoDuration.text(Duration.ofNanos(System.nanoTime() - start)),
                             error.endsWith("permission denied") ? "" : error);
                 })
                 .thenCompose(read -> session.level < 5 || !read.error.isEmpty()

@@ -7,6 +7,7 @@ import dev.quoin.etcdctl.cli.Exit;
 import dev.quoin.etcdctl.cli.GoText;
 import dev.quoin.etcdctl.cli.Option;
 import dev.quoin.etcdctl.output.Printer;
+import dev.quoin.gocompat.flags.GoDuration;
 import dev.quoin.rpc.etcdserverpb.AlarmMember;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest;
 import dev.quoin.rpc.etcdserverpb.AlarmResponse;
@@ -18,6 +19,7 @@ import dev.quoin.rpc.etcdserverpb.MoveLeaderRequest;
 import dev.quoin.rpc.etcdserverpb.StatusRequest;
 import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -109,7 +111,8 @@ final class MaintenanceCommands {
                         "defragmenting " + endpoints.get(i) + ", " + seconds + " s", i, endpoints.size());
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
             }
-            String took = session.level >= 6 ? ". took " + GoText.elapsed(System.nanoTime() - start) : "";
+            String took =
+                    session.level >= 6 ? ". took " + GoDuration.text(Duration.ofNanos(System.nanoTime() - start)) : "";
             try {
                 session.await(call);
                 session.println("Finished defragmenting " + member + took);

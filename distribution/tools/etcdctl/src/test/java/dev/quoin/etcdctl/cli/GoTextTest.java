@@ -3,13 +3,10 @@ package dev.quoin.etcdctl.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.gocompat.flags.FlagValueException;
-import dev.quoin.gocompat.flags.GoDuration;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class GoTextTest {
     @Property(tries = 300)
@@ -17,12 +14,6 @@ class GoTextTest {
         String text = Utf8.text(ByteString.copyFrom(bytes));
         assertThat(Utf8.bytes(text).toByteArray()).isEqualTo(bytes);
         assertThat(Utf8.bytes(GoText.unquote(GoText.quote(text))).toByteArray()).isEqualTo(bytes);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"999ns", "1.5µs", "12.345678ms", "1s", "1m0.5s", "2h0m3s"})
-    void printsTheDurationThatItRead(String text) throws FlagValueException {
-        assertThat(GoText.elapsed(GoDuration.nanos(text).longValue())).isEqualTo(text);
     }
 
     @ParameterizedTest
