@@ -14,6 +14,11 @@
   <!-- Not installed in the framework: a jar on the class path of bin/etcdctl. -->
   <dependencies>
     <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>api</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>net.java.dev.jna</groupId>
       <artifactId>jna</artifactId>
       <version>${jna.version}</version>

@@ -1,13 +1,14 @@
 package dev.quoin.api.server;
 
+import dev.quoin.api.release.Releases;
 import java.util.Optional;
 
 /** The etcd version that a member announces and whose defaults and forms it takes. Ordered. */
 public enum CompatibilityLevel {
-    V3_4("3.4", "3.4.23"),
-    V3_5("3.5", "3.5.33"),
-    V3_6("3.6", "3.6.14"),
-    V3_7("3.7", "3.7.1");
+    V3_4("3.4", Releases.V3_4),
+    V3_5("3.5", Releases.V3_5),
+    V3_6("3.6", Releases.V3_6),
+    V3_7("3.7", Releases.V3_7);
 
     private final String minor;
     private final String announced;

@@ -1,5 +1,6 @@
 package dev.quoin.server.membership;
 
+import dev.quoin.api.release.Releases;
 import dev.quoin.api.server.CompatibilityLevel;
 import java.util.Arrays;
 import java.util.Optional;
@@ -11,7 +12,7 @@ import java.util.Optional;
  * exported enum. It answers in the formats of 3.4.
  */
 public enum EtcdRelease {
-    V3_3("3.3.15", CompatibilityLevel.V3_4),
+    V3_3(Releases.V3_3, CompatibilityLevel.V3_4),
     V3_4(CompatibilityLevel.V3_4),
     V3_5(CompatibilityLevel.V3_5),
     V3_6(CompatibilityLevel.V3_6),

@@ -1,15 +1,16 @@
 package dev.quoin.settings.flags;
 
+import dev.quoin.api.release.Releases;
 import java.util.Arrays;
 import java.util.Optional;
 
 /** The etcd versions to behave as. */
 public enum Level {
-    V3_3("3.3", "3.3.15"),
-    V3_4("3.4", "3.4.23"),
-    V3_5("3.5", "3.5.33"),
-    V3_6("3.6", "3.6.14"),
-    V3_7("3.7", "3.7.1");
+    V3_3("3.3", Releases.V3_3),
+    V3_4("3.4", Releases.V3_4),
+    V3_5("3.5", Releases.V3_5),
+    V3_6("3.6", Releases.V3_6),
+    V3_7("3.7", Releases.V3_7);
 
     /** What holds where neither a flag nor a data directory nor a cluster says another. */
     public static final Level DEFAULT = V3_5;

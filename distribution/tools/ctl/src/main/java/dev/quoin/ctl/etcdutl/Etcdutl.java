@@ -1,5 +1,6 @@
 package dev.quoin.ctl.etcdutl;
 
+import dev.quoin.api.release.Releases;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.Commands;
 import dev.quoin.ctl.rebuild.RebuildCommand;
@@ -132,7 +133,7 @@ public final class Etcdutl implements Runnable {
         void run() throws CommandException {
             int level = Math.max(5, level());
             out().println("etcdutl version: "
-                    + List.of("3.5.33", "3.6.14", "3.7.1").get(level - 5));
+                    + List.of(Releases.V3_5, Releases.V3_6, Releases.V3_7).get(level - 5));
             out().println("API version: 3." + level);
         }
     }

@@ -1,6 +1,7 @@
 package dev.quoin.etcdctl.cli;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.api.release.Releases;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Console;
@@ -68,7 +69,8 @@ public final class Terminal {
     }
 
     public String version() {
-        return List.of("3.3.15", "3.4.23", "3.5.33", "3.6.14", "3.7.1").get(level() - 3);
+        return List.of(Releases.V3_3, Releases.V3_4, Releases.V3_5, Releases.V3_6, Releases.V3_7)
+                .get(level() - 3);
     }
 
     public void println(String line) {
