@@ -1,9 +1,10 @@
 package dev.quoin.operator;
 
+import dev.quoin.gocompat.flags.FlagScanner;
+import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.flags.GoNumbers;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,24 +51,7 @@ record Flags(
 
     /** Throws {@link IllegalArgumentException} with a message for the user. */
     static Flags parse(String... arguments) {
-        Map<String, String> given = new HashMap<>();
-        Deque<String> rest = new ArrayDeque<>(List.of(arguments));
-        while (!rest.isEmpty()) {
-            String argument = rest.remove();
-            if (!argument.startsWith("-")) {
-                throw new IllegalArgumentException(
-                        "unexpected argument \"" + argument + "\"; write boolean flags as -flag=false");
-            }
-            String[] parts = argument.replaceFirst("^--?", "").split("=", 2);
-            String name = parts[0];
-            if (!SWITCHES.contains(name) && !VALUED.contains(name)) {
-                throw new IllegalArgumentException("flag provided but not defined: -" + name);
-            }
-            if (parts.length == 1 && VALUED.contains(name) && rest.isEmpty()) {
-                throw new IllegalArgumentException("flag needs an argument: -" + name);
-            }
-            given.put(name, parts.length == 2 ? parts[1] : VALUED.contains(name) ? rest.remove() : "true");
-        }
+        Map<String, String> given = read(new FlagScanner(List.of(arguments)));
         return new Flags(
                 given.containsKey("h") || given.containsKey("help"),
                 bool(given, "version", false),
@@ -81,6 +65,25 @@ record Flags(
                         address(given, "restore-listen-addr", "0.0.0.0:19999")));
     }
 
+    private static Map<String, String> read(FlagScanner scanner) {
+        Map<String, String> given = new HashMap<>();
+        try {
+            for (String name = scanner.nextName(); name != null; name = scanner.nextName()) {
+                if (!SWITCHES.contains(name) && !VALUED.contains(name)) {
+                    throw new IllegalArgumentException("flag provided but not defined: -" + name);
+                }
+                given.put(name, scanner.value(SWITCHES.contains(name)));
+            }
+        } catch (FlagValueException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+        if (!scanner.rest().isEmpty()) {
+            throw new IllegalArgumentException(
+                    "unexpected argument \"" + scanner.rest().get(0) + "\"; write boolean flags as -flag=false");
+        }
+        return given;
+    }
+
     private static String address(Map<String, String> given, String name, String fallback) {
         String address = given.getOrDefault(name, fallback);
         if (!address.matches(".*:\\d{1,5}") || port(address) > PORT_MAX) {
@@ -92,11 +95,11 @@ record Flags(
 
     private static boolean bool(Map<String, String> given, String name, boolean fallback) {
         String value = given.getOrDefault(name, Boolean.toString(fallback));
-        return switch (value) {
-            case "1", "t", "T", "true", "TRUE", "True" -> true;
-            case "0", "f", "F", "false", "FALSE", "False" -> false;
-            default -> throw new IllegalArgumentException("invalid boolean value \"" + value + "\" for -" + name);
-        };
+        try {
+            return GoNumbers.bool(value);
+        } catch (FlagValueException e) {
+            throw new IllegalArgumentException("invalid boolean value \"" + value + "\" for -" + name, e);
+        }
     }
 
     private static int port(String address) {
