@@ -7,23 +7,45 @@ import io.grpc.Status;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the commands that use the v3 API. */
 public final class Clients {
     private Clients() {}
 
-    /** {@code user} is {@code NAME:PASSWORD}, or empty. */
-    public static Client connect(
-            String endpoints, @Nullable Path authority, @Nullable Path certificate, @Nullable Path key, String user)
+    /**
+     * How to reach members over TLS, and as whom.
+     *
+     * @param user {@code NAME:PASSWORD}, or empty
+     */
+    public record Security(
+            @Nullable Path authority,
+            @Nullable Path certificate,
+            @Nullable Path key,
+            boolean skipVerify,
+            String user) {}
+
+    /** {@code endpoints} are separated by commas. */
+    public static Client connect(String endpoints, Security security) throws IOException, CommandException {
+        return connect(endpoints, security, builder -> {});
+    }
+
+    /** As above, with further options of the client. */
+    public static Client connect(String endpoints, Security security, Consumer<ClientBuilder> options)
             throws IOException, CommandException {
         try {
             ClientBuilder builder = Client.builder().endpoints(endpoints.split(",", -1));
-            if (authority != null || certificate != null || key != null) {
-                builder.tls(ClientTls.fromFiles(authority, certificate, key, false));
+            options.accept(builder);
+            if (security.authority != null
+                    || security.certificate != null
+                    || security.key != null
+                    || security.skipVerify) {
+                builder.tls(ClientTls.fromFiles(
+                        security.authority, security.certificate, security.key, security.skipVerify));
             }
-            if (!user.isEmpty()) {
-                String[] parts = user.split(":", 2);
+            if (!security.user.isEmpty()) {
+                String[] parts = security.user.split(":", 2);
                 if (parts.length < 2) {
                     throw new CommandException("--user must be NAME:PASSWORD");
                 }

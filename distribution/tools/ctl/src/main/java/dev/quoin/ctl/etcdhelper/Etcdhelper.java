@@ -108,7 +108,8 @@ public final class Etcdhelper implements Callable<Integer> {
     public Integer call() {
         try {
             checkAction();
-            try (Client client = Clients.connect(endpoint, authority, certificate, key, "")) {
+            try (Client client =
+                    Clients.connect(endpoint, new Clients.Security(authority, certificate, key, false, ""))) {
                 switch (words.get(0)) {
                     case "ls" -> list(client);
                     case "get" -> get(client);

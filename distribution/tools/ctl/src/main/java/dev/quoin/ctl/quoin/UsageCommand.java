@@ -156,7 +156,7 @@ final class UsageCommand implements Callable<Integer> {
         String urls =
                 endpoints.isEmpty() ? System.getenv().getOrDefault("ETCDCTL_ENDPOINTS", "127.0.0.1:2379") : endpoints;
         Progress progress = new Progress(quoin.isTerminal() ? spec.commandLine().getErr() : null);
-        try (Client client = Clients.connect(urls, authority, certificate, key, user);
+        try (Client client = Clients.connect(urls, new Clients.Security(authority, certificate, key, false, user));
                 OutputStream target = Files.newOutputStream(snapshot)) {
             Iterator<SnapshotResponse> pieces =
                     MaintenanceGrpc.newBlockingStub(client.channel()).snapshot(SnapshotRequest.getDefaultInstance());

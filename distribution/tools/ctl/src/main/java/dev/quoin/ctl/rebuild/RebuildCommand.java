@@ -1,5 +1,6 @@
 package dev.quoin.ctl.rebuild;
 
+import dev.quoin.ctl.Clients;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.DirectoryOptions;
 import dev.quoin.gocompat.flags.FlagValueException;
@@ -7,6 +8,7 @@ import dev.quoin.gocompat.flags.GoDuration;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,19 +62,19 @@ public final class RebuildCommand implements Callable<Integer> {
     private String timeout = "";
 
     @Option(names = "--cacert", paramLabel = "FILE", description = "CA bundle that verifies the members' certificates.")
-    private @Nullable String authority;
+    private @Nullable Path authority;
 
     @Option(names = "--cert", paramLabel = "FILE", description = "Client certificate.")
-    private @Nullable String certificate;
+    private @Nullable Path certificate;
 
     @Option(names = "--key", paramLabel = "FILE", description = "Key of the client certificate.")
-    private @Nullable String key;
+    private @Nullable Path key;
 
     @Option(names = "--insecure-skip-tls-verify", description = "Do not verify the members' certificates.")
     private boolean skipVerify;
 
     @Option(names = "--user", paramLabel = "NAME:PASSWORD", description = "Authenticate as this user.")
-    private @Nullable String user;
+    private String user = "";
 
     @Override
     public Integer call() throws IOException, CommandException {
@@ -86,11 +88,19 @@ public final class RebuildCommand implements Callable<Integer> {
     }
 
     RebuildOptions options() throws CommandException {
+        if ((certificate == null) != (key == null)) {
+            throw new CommandException("--cert and --key must be given together");
+        }
         return new RebuildOptions(
                 endpoints.stream().map(RebuildCommand::url).toList(),
                 from == null ? null : url(from),
                 member,
-                new ClientSecurity(authority, certificate, key, user, !skipVerify),
+                new Clients.Security(
+                        authority,
+                        certificate,
+                        key,
+                        skipVerify,
+                        user.isEmpty() || user.contains(":") ? user : user + ":"),
                 timeout());
     }
 

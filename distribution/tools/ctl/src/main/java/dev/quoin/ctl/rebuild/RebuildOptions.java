@@ -1,5 +1,6 @@
 package dev.quoin.ctl.rebuild;
 
+import dev.quoin.ctl.Clients;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,5 +16,5 @@ record RebuildOptions(
         List<String> endpoints,
         @Nullable String from,
         @Nullable String member,
-        ClientSecurity security,
+        Clients.Security security,
         Duration timeout) {}

@@ -3,6 +3,7 @@ package dev.quoin.ctl.rebuild;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.ctl.Clients;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.Commands;
 import java.time.Duration;
@@ -17,7 +18,7 @@ class RebuildCommandTest {
                 "--data-dir /d --endpoints=a:1,https://b:2 --insecure-skip-tls-verify --timeout=30s --user root:@x");
         assertThat(options.endpoints()).containsExactly("http://a:1", "https://b:2");
         assertThat(options.timeout()).isEqualTo(Duration.ofSeconds(30));
-        assertThat(options.security()).isEqualTo(new ClientSecurity(null, null, null, "root:@x", false));
+        assertThat(options.security()).isEqualTo(new Clients.Security(null, null, null, true, "root:@x"));
     }
 
     @ParameterizedTest
