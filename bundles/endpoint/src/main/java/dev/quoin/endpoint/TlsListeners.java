@@ -2,9 +2,9 @@ package dev.quoin.endpoint;
 
 import dev.quoin.api.endpoint.MemberUrl;
 import dev.quoin.endpoint.connection.TlsAdmission;
+import dev.quoin.endpoint.tls.AutoTls;
 import dev.quoin.endpoint.tls.CipherSuites;
 import dev.quoin.endpoint.tls.ReloadingTls;
-import dev.quoin.endpoint.tls.SelfSigned;
 import dev.quoin.endpoint.tls.TlsFiles;
 import dev.quoin.endpoint.tls.TlsFilesException;
 import java.nio.file.Path;
@@ -116,7 +116,7 @@ final class TlsListeners {
         }
         Path directory = settings.dataDir().resolve("fixtures").resolve(kind);
         List<String> hosts = urls.stream().map(MemberUrl::host).distinct().toList();
-        TlsFiles made = SelfSigned.in(directory, hosts, settings.selfSignedYears(), Instant.now());
+        TlsFiles made = AutoTls.in(directory, hosts, settings.selfSignedYears(), Instant.now());
         return given.with(made.certificate(), made.key());
     }
 

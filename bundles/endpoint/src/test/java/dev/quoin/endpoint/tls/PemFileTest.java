@@ -49,7 +49,7 @@ final class PemFileTest {
     @Test
     void certificateMadeHereIsGoodForItsHostsAndYears() throws TlsFilesException {
         Instant now = Instant.parse("2030-01-02T03:04:05Z");
-        TlsFiles files = SelfSigned.in(directory.resolve("new"), List.of("10.1.2.3", "::1", "one.example"), 2, now);
+        TlsFiles files = AutoTls.in(directory.resolve("new"), List.of("10.1.2.3", "::1", "one.example"), 2, now);
         List<X509Certificate> chain = PemFile.read(files.certificate()).certificates();
         assertThat(chain).hasSize(1);
         X509Certificate certificate = chain.get(0);
@@ -66,9 +66,9 @@ final class PemFileTest {
 
     @Test
     void certificateThatIsThereIsKept() throws TlsFilesException, IOException {
-        TlsFiles first = SelfSigned.in(directory, List.of("a"), 1, Instant.now());
+        TlsFiles first = AutoTls.in(directory, List.of("a"), 1, Instant.now());
         byte[] before = Files.readAllBytes(first.certificate());
-        assertThat(SelfSigned.in(directory, List.of("b"), 1, Instant.now())).isEqualTo(first);
+        assertThat(AutoTls.in(directory, List.of("b"), 1, Instant.now())).isEqualTo(first);
         assertThat(first.certificate()).hasBinaryContent(before);
     }
 

@@ -1,5 +1,6 @@
 package dev.quoin.ctl.training;
 
+import dev.quoin.gocompat.x509.SelfSigned;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -8,6 +9,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 
 /**
@@ -43,7 +46,8 @@ public final class Training {
     private static void train(Path work, boolean aot, List<TrainingMember> members)
             throws IOException, InterruptedException, GeneralSecurityException {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> members.forEach(TrainingMember::kill)));
-        TrainingCertificate.write(work);
+        SelfSigned.rsa(List.of("127.0.0.1"), 1, Instant.now().minus(Duration.ofDays(1)))
+                .write(work.resolve(TrainingMember.CERTIFICATE), work.resolve(TrainingMember.KEY));
         TrainingMember recorded = members.get(0);
         for (TrainingMember member : members) {
             member.start(TrainingMember.SHORT_LIVED);

@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A member of the temporary cluster. Peers verify an RSA certificate, and clients get an ECDSA one, so both kinds are loaded. */
 final class TrainingMember {
+    /** Files of a certificate for 127.0.0.1. Only its holder gets into the temporary cluster. */
+    static final String CERTIFICATE = "training.crt";
+
+    static final String KEY = "training.key";
     static final String SHORT_LIVED = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 
     /** Long, because training runs at the lowest priority. */
@@ -60,11 +64,11 @@ final class TrainingMember {
                     "--initial-cluster=" + String.join(",", peers),
                     "--auto-tls",
                     "--client-cert-auth",
-                    "--trusted-ca-file=" + TrainingCertificate.CERTIFICATE,
+                    "--trusted-ca-file=" + CERTIFICATE,
                     "--peer-client-cert-auth",
-                    "--peer-cert-file=" + TrainingCertificate.CERTIFICATE,
-                    "--peer-key-file=" + TrainingCertificate.KEY,
-                    "--peer-trusted-ca-file=" + TrainingCertificate.CERTIFICATE);
+                    "--peer-cert-file=" + CERTIFICATE,
+                    "--peer-key-file=" + KEY,
+                    "--peer-trusted-ca-file=" + CERTIFICATE);
             members.add(new TrainingMember(work, "m" + i, features, urls.get(i), command));
         }
         return members;

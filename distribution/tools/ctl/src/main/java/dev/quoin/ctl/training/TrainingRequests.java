@@ -32,10 +32,10 @@ final class TrainingRequests {
 
     /** A failure is only reported: a distribution may lack the v3 API, and the archive is of use all the same. */
     static void send(Path work, String url, int rounds) throws IOException {
-        Path certificate = work.resolve(TrainingCertificate.CERTIFICATE);
+        Path certificate = work.resolve(TrainingMember.CERTIFICATE);
         try (Client client = Client.builder()
                 .endpoints(url)
-                .tls(ClientTls.fromFiles(null, certificate, work.resolve(TrainingCertificate.KEY), true))
+                .tls(ClientTls.fromFiles(null, certificate, work.resolve(TrainingMember.KEY), true))
                 .failoverTimeout(WAIT_MAX)
                 .requestTimeout(WAIT_MAX)
                 .build()) {

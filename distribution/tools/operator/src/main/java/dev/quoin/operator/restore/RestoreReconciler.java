@@ -45,7 +45,7 @@ public final class RestoreReconciler implements Reconciler<EtcdRestore>, AutoClo
                 metrics,
                 new BackupFetch(stores, work),
                 operator,
-                new BackupServer(operator, address -> ServerIdentity.generate(address, work)),
+                new BackupServer(operator, ServerIdentity::generate),
                 clock);
     }
 

@@ -62,7 +62,7 @@ abstract class RestoreFixture {
             Etcdctl.print("--endpoints=" + etcd.url(), "snapshot", "save", shared + "/db");
         }
         snapshot = Files.readAllBytes(shared.resolve("db"));
-        identity = ServerIdentity.generate(InetAddress.getLoopbackAddress(), new WorkDirectory(shared.resolve("keys")));
+        identity = ServerIdentity.generate(InetAddress.getLoopbackAddress());
         // Keeps the file and the arguments that it was given.
         Files.writeString(shared.resolve("etcdutl"), """
                 #!/bin/sh -e

@@ -151,7 +151,7 @@ final class RestoreReconcilerTest extends RestoreFixture {
         assertThat(code(new Ticket(ticket.url() + "x", ticket.token(), ticket.certificate())))
                 .isEqualTo(403);
         String stranger = ServerIdentity.generate(
-                        InetAddress.getLoopbackAddress(), new WorkDirectory(shared.resolve("x")))
+                        InetAddress.getLoopbackAddress())
                 .certificate();
         assertThatThrownBy(() -> code(new Ticket(ticket.url(), ticket.token(), stranger)))
                 .isInstanceOf(SSLException.class);
