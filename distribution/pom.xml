@@ -21,6 +21,12 @@
   </properties>
 
   <dependencies>
+    <!-- Only for constants: the launcher runs without it. -->
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>api</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>lib.log</artifactId>

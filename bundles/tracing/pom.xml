@@ -18,6 +18,11 @@
 
   <dependencies>
     <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>api</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>org.osgi</groupId>
       <artifactId>org.osgi.framework</artifactId>
       <scope>provided</scope>

@@ -1,5 +1,6 @@
 package dev.quoin.endpoint;
 
+import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.endpoint.grpc.Metering;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
@@ -11,12 +12,12 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 /** Counts calls: those of the port, and as a service those that come another way. */
 @Component(
         service = {CallMetering.class, ServerStreamTracer.Factory.class},
-        property = "quoin.role=metering")
+        property = "quoin.role=" + ServiceRoles.METERING)
 public final class CallMetering extends ServerStreamTracer.Factory {
     private final Metering metering = new Metering();
 
     @Reference(
-            target = "(quoin.role=tracing)",
+            target = "(quoin.role=" + ServiceRoles.TRACING + ")",
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC)
     void bindTracing(ServerStreamTracer.Factory tracing) {

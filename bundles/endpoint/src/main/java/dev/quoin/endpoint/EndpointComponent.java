@@ -1,6 +1,8 @@
 package dev.quoin.endpoint;
 
 import dev.quoin.api.endpoint.HttpHandler;
+import dev.quoin.api.endpoint.PortsOpen;
+import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.calls.CallScopes;
@@ -20,12 +22,12 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /** Keeps the listeners open, whatever comes and goes behind them. A member that starts waits for them. */
 @Component(
-        service = BooleanSupplier.class,
-        property = "quoin.role=ports-open",
+        service = {PortsOpen.class, BooleanSupplier.class},
+        property = "quoin.role=" + ServiceRoles.PORTS_OPEN,
         immediate = true,
         configurationPid = EndpointConfig.PID + SettingsCheck.EFFECTIVE,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-public final class EndpointComponent implements BooleanSupplier {
+public final class EndpointComponent implements PortsOpen {
     private final LiveEndpoint endpoint;
     private final CallScopes scopes;
 

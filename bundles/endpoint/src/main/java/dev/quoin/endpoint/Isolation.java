@@ -1,5 +1,6 @@
 package dev.quoin.endpoint;
 
+import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.endpoint.connection.Gate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -16,7 +17,7 @@ public final class Isolation {
     private final Gate gate = new Gate();
 
     @Reference(
-            target = "(quoin.role=isolated)",
+            target = "(quoin.role=" + ServiceRoles.ISOLATED + ")",
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)

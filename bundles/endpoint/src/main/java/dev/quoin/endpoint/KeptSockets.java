@@ -1,5 +1,6 @@
 package dev.quoin.endpoint;
 
+import dev.quoin.api.endpoint.ServiceRoles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.SocketAddress;
@@ -20,7 +21,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 public final class KeptSockets {
 
     @Reference(
-            target = "(quoin.role=listening-sockets)",
+            target = "(quoin.role=" + ServiceRoles.LISTENING_SOCKETS + ")",
             cardinality = ReferenceCardinality.OPTIONAL,
             policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable ConcurrentMap<SocketAddress, ServerSocketChannel> keeper;

@@ -1,5 +1,7 @@
 package dev.quoin.endpoint;
 
+import dev.quoin.api.endpoint.ProxyReady;
+import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.server.Ready;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
@@ -20,7 +22,7 @@ public final class Readiness {
 
     /** Whoever launched the framework; it does not block. */
     @Reference(
-            target = "(quoin.role=serving)",
+            target = "(quoin.role=" + ServiceRoles.SERVING + ")",
             cardinality = ReferenceCardinality.OPTIONAL,
             policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable Runnable launcher;
@@ -51,17 +53,25 @@ public final class Readiness {
         }
     }
 
-    /** A proxy has no member. It registers what to run once its ports are open, and logs its own ready line there. */
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void bindProxy(ProxyReady ready) {
+        bindProxyByRole(ready);
+    }
+
+    void unbindProxy(ProxyReady gone) {
+        unbindProxyByRole(gone);
+    }
+
     @Reference(
-            target = "(quoin.role=proxy-ready)",
+            target = "(&(quoin.role=" + ServiceRoles.PROXY_READY + ")(!(objectClass=*.ProxyReady)))",
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC)
-    synchronized void bindProxy(Runnable ready) {
+    synchronized void bindProxyByRole(Runnable ready) {
         proxy = ready;
         announceIfServing();
     }
 
-    synchronized void unbindProxy(Runnable gone) {
+    synchronized void unbindProxyByRole(Runnable gone) {
         if (proxy == gone) {
             proxy = null;
         }

@@ -1,5 +1,6 @@
 package dev.quoin.operations;
 
+import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.server.Member;
 import dev.quoin.operations.admin.AdminSocket;
 import dev.quoin.operations.parts.BundleDependencies;
@@ -125,7 +126,7 @@ final class Assembly implements AutoCloseable {
         hook = context.registerService(ResolverHookFactory.class, new SingleVersions(context), null);
         Consumer<String> failed = readiness::failed;
         failures = context.registerService(
-                Consumer.class.getName(), failed, FrameworkUtil.asDictionary(Map.of("quoin.role", ENDS)));
+                Consumer.class.getName(), failed, FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ENDS)));
     }
 
     private static @Nullable Path path(BundleContext context, String property) {

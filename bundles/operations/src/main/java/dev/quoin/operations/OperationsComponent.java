@@ -1,6 +1,7 @@
 package dev.quoin.operations;
 
 import dev.quoin.api.backend.Backends;
+import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.operations.Absence;
 import dev.quoin.api.operations.Operations;
 import dev.quoin.api.server.Member;
@@ -8,7 +9,6 @@ import dev.quoin.api.server.Ready;
 import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.operations.admin.AdminService;
 import dev.quoin.operations.work.Readiness;
-import dev.quoin.operations.work.UpdateCheck;
 import dev.quoin.rpc.grpc.admin.AdminGrpc;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +58,7 @@ public final class OperationsComponent {
                 context.registerService(
                         BiFunction.class.getName(),
                         assembly.check(),
-                        FrameworkUtil.asDictionary(Map.of("quoin.role", UpdateCheck.ROLE))));
+                        FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ServiceRoles.UPDATE_CHECK))));
         assembly.start();
     }
 

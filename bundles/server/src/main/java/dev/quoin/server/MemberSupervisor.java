@@ -1,5 +1,6 @@
 package dev.quoin.server;
 
+import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.server.Ready;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.KeptIndex;
@@ -169,7 +170,7 @@ final class MemberSupervisor {
             current = run;
         }
         run.step("waiting for all bundles to start");
-        if (!conditions.await(StartConditions.BUNDLES_STARTED, () -> run.is(State.STARTING)) || !awaitDirectory(run)) {
+        if (!conditions.await(ServiceRoles.BUNDLES_STARTED, () -> run.is(State.STARTING)) || !awaitDirectory(run)) {
             return;
         }
         EtcdServer opened;
@@ -184,7 +185,7 @@ final class MemberSupervisor {
         }
         notifier.opened();
         run.step("waiting for the ports to open");
-        if (!conditions.await(StartConditions.PORTS_OPEN, () -> run.is(State.STARTING)) || !run.serve(opened)) {
+        if (!conditions.await(ServiceRoles.PORTS_OPEN, () -> run.is(State.STARTING)) || !run.serve(opened)) {
             stop(opened, null, false);
         }
     }

@@ -14,12 +14,6 @@ import org.osgi.framework.ServiceReference;
  */
 final class StartConditions {
 
-    /** From the launcher: every bundle has been started, so engines, the peer transport and its TLS are registered. */
-    static final String BUNDLES_STARTED = "bundles-started";
-
-    /** From the endpoint: the ports are open. Scripts connect as soon as they read that the member is published. */
-    static final String PORTS_OPEN = "ports-open";
-
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Predicate<String> met;

@@ -1,5 +1,6 @@
 package dev.quoin.tracing;
 
+import dev.quoin.api.endpoint.ServiceRoles;
 import io.grpc.ServerStreamTracer;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,7 @@ public final class TracingComponent {
             registration = context.registerService(
                     ServerStreamTracer.Factory.class,
                     opened.tracers(),
-                    FrameworkUtil.asDictionary(Map.of("quoin.role", "tracing")));
+                    FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ServiceRoles.TRACING)));
         }
     }
 

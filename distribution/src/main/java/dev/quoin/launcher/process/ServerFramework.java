@@ -1,5 +1,6 @@
 package dev.quoin.launcher.process;
 
+import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.launcher.flags.LaunchLog;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
@@ -61,7 +62,7 @@ public final class ServerFramework {
     /** The service that is there while a member serves; by its name, because its class is not ours. */
     private static final String READY = "dev.quoin.api.server.Ready";
     /** Who mends a member that gives up while a part of it is replaced. */
-    private static final String FAILURE_HANDLER = "(quoin.role=fatal-in-operation)";
+    private static final String FAILURE_HANDLER = "(quoin.role=" + ServiceRoles.FATAL_IN_OPERATION + ")";
 
     private final Path home;
     private final Framework framework;
@@ -178,9 +179,11 @@ public final class ServerFramework {
             context.registerService(
                     BooleanSupplier.class,
                     started::get,
-                    FrameworkUtil.asDictionary(Map.of("quoin.role", "bundles-started")));
+                    FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ServiceRoles.BUNDLES_STARTED)));
             context.registerService(
-                    Runnable.class, whenServing, FrameworkUtil.asDictionary(Map.of("quoin.role", "serving")));
+                    Runnable.class,
+                    whenServing,
+                    FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ServiceRoles.SERVING)));
             context.addBundleListener((SynchronousBundleListener) this::bundleChanged);
             context.addServiceListener(
                     (AllServiceListener) this::serviceChanged, "(" + Constants.OBJECTCLASS + "=" + READY + ")");
@@ -224,16 +227,16 @@ public final class ServerFramework {
         context.registerService(
                 new String[] {Function.class.getName(), Supplier.class.getName()},
                 exchange,
-                FrameworkUtil.asDictionary(Map.of("quoin.role", "exchange")));
+                FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ServiceRoles.EXCHANGE)));
     }
 
     private void offerFailure(BundleContext context) {
-        offer(context, "fatal", reason -> {
+        offer(context, ServiceRoles.FATAL, reason -> {
             if (!serving.takes(reason) && !takenByOperation(context, reason)) {
                 failure.complete(reason);
             }
         });
-        offer(context, "retired", retirement::complete);
+        offer(context, ServiceRoles.RETIRED, retirement::complete);
     }
 
     /** A part that is just being replaced may fail: then whoever replaces it puts the former one back. */
@@ -257,7 +260,7 @@ public final class ServerFramework {
 
     private static void offer(BundleContext context, String role, Consumer<String> taker) {
         context.registerService(
-                Consumer.class.getName(), taker, FrameworkUtil.asDictionary(Map.of("quoin.role", role)));
+                Consumer.class.getName(), taker, FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, role)));
     }
 
     private void install(BundleContext context, BundleEntry entry) throws Refusal {

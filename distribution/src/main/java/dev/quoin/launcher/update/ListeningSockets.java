@@ -1,5 +1,6 @@
 package dev.quoin.launcher.update;
 
+import dev.quoin.api.endpoint.ServiceRoles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.SocketAddress;
@@ -24,7 +25,7 @@ final class ListeningSockets implements AutoCloseable {
         offer = context.registerService(
                 ConcurrentMap.class.getName(),
                 kept,
-                FrameworkUtil.asDictionary(Map.of("quoin.role", "listening-sockets")));
+                FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ServiceRoles.LISTENING_SOCKETS)));
     }
 
     /** Closes what was not taken back: nobody would answer there. An endpoint that comes later opens its own. */

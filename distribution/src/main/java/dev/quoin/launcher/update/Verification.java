@@ -1,5 +1,6 @@
 package dev.quoin.launcher.update;
 
+import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.launcher.framework.ComponentProblems;
 import dev.quoin.launcher.framework.NamedService;
 import dev.quoin.launcher.framework.Serving;
@@ -18,7 +19,7 @@ import org.osgi.framework.ServiceReference;
  */
 final class Verification {
     private static final String OPERATIONS = "dev.quoin.api.operations.Operations";
-    private static final String CHECK = "(quoin.role=update-check)";
+    private static final String CHECK = "(quoin.role=" + ServiceRoles.UPDATE_CHECK + ")";
 
     private final BundleContext context;
     private final Serving serving;

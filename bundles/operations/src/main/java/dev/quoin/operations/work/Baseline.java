@@ -13,7 +13,7 @@ import java.util.Set;
  * @param working the components that worked, each with the interfaces that it declares
  * @param broken the components that had failed
  * @param awaited the interfaces that some component waited for
- * @param offered the interfaces of all registered services, and {@link Ports#ROLE} if the ports were open
+ * @param offered the interfaces of all registered services, and {@code ports-open} if the ports were open
  * @param member how far the member has to get afterwards
  */
 record Baseline(

@@ -1,5 +1,6 @@
 package dev.quoin.operations.work;
 
+import dev.quoin.api.endpoint.ServiceRoles;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.osgi.framework.BundleContext;
@@ -27,7 +28,7 @@ final class FailureHandler {
         return new FailureHandler(context.registerService(
                 Predicate.class.getName(),
                 taker,
-                FrameworkUtil.asDictionary(Map.of("quoin.role", "fatal-in-operation"))));
+                FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ServiceRoles.FATAL_IN_OPERATION))));
     }
 
     void end() {

@@ -1,5 +1,6 @@
 package dev.quoin.operations.work;
 
+import dev.quoin.api.endpoint.ServiceRoles;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -17,8 +18,8 @@ import org.osgi.framework.ServiceReference;
  * itself stopped and started. A container has none of it.
  */
 public final class Launcher {
-    private static final String EXCHANGE = "(quoin.role=exchange)";
-    private static final String FATAL = "(quoin.role=fatal)";
+    private static final String EXCHANGE = "(quoin.role=" + ServiceRoles.EXCHANGE + ")";
+    private static final String FATAL = "(quoin.role=" + ServiceRoles.FATAL + ")";
 
     /**
      * An exchange that goes on, or has ended.

@@ -1,7 +1,7 @@
 package dev.quoin.operations.work;
 
+import dev.quoin.api.endpoint.PortsOpen;
 import java.util.Collection;
-import java.util.function.BooleanSupplier;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
@@ -9,13 +9,10 @@ import org.osgi.framework.ServiceReference;
 
 /** The endpoint's listeners. They open on a thread of their own, after their component is active. */
 public record Ports(BundleContext context) {
-    /** The {@code quoin.role} of the service that tells whether they are open. */
-    static final String ROLE = "ports-open";
-
     boolean open() {
         boolean open = false;
-        for (ServiceReference<BooleanSupplier> reference : references()) {
-            BooleanSupplier ports = context.getService(reference);
+        for (ServiceReference<PortsOpen> reference : references()) {
+            PortsOpen ports = context.getService(reference);
             open = ports != null && ports.getAsBoolean();
             context.ungetService(reference);
         }
@@ -26,9 +23,9 @@ public record Ports(BundleContext context) {
         return references().stream().anyMatch(reference -> bundle.equals(reference.getBundle()));
     }
 
-    private Collection<ServiceReference<BooleanSupplier>> references() {
+    private Collection<ServiceReference<PortsOpen>> references() {
         try {
-            return context.getServiceReferences(BooleanSupplier.class, "(quoin.role=" + ROLE + ")");
+            return context.getServiceReferences(PortsOpen.class, null);
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException(e);
         }

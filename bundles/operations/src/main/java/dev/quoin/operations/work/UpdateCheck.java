@@ -1,5 +1,6 @@
 package dev.quoin.operations.work;
 
+import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.server.Ready;
 import dev.quoin.operations.parts.ComponentState;
@@ -24,9 +25,6 @@ import org.osgi.framework.Bundle;
 
 /** Decides whether an update or an installation works. The launcher asks it too, after a refresh. */
 public final class UpdateCheck implements BiFunction<Map<String, Object>, Supplier<String>, String> {
-    /** The {@code quoin.role} of this service. */
-    public static final String ROLE = "update-check";
-
     private static final int SETTLING_SECONDS_MAX = 5;
     private static final int PORTS_SECONDS_MAX = 30;
     private static final long BETWEEN_LOOKS_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -63,7 +61,7 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
         Set<String> awaited = new HashSet<>();
         Set<String> offered = new HashSet<>();
         if (ports.open()) {
-            offered.add(Ports.ROLE);
+            offered.add(ServiceRoles.PORTS_OPEN);
         }
         Set<Long> ids = ids(restarted);
         for (Bundle bundle : scope(ids)) {
@@ -108,7 +106,7 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
     /** Why ports that were open before are not open again, or the empty string. */
     private String awaitPorts(Baseline before, Supplier<String> failure) {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PORTS_SECONDS_MAX);
-        while (before.offered().contains(Ports.ROLE) && !ports.open()) {
+        while (before.offered().contains(ServiceRoles.PORTS_OPEN) && !ports.open()) {
             String reason = System.nanoTime() - end > 0 ? "timed out after " + PORTS_SECONDS_MAX + " s" : failure.get();
             if (!reason.isEmpty()) {
                 return reason;

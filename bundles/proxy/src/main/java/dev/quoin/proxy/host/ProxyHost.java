@@ -1,6 +1,7 @@
 package dev.quoin.proxy.host;
 
 import dev.quoin.api.discovery.Discovery;
+import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.metrics.RelayedMeters;
 import java.util.concurrent.CountDownLatch;
@@ -28,10 +29,10 @@ public final class ProxyHost {
     private final CountDownLatch discoveryBound = new CountDownLatch(1);
     private final AtomicReference<@Nullable Discovery> discovery = new AtomicReference<>();
 
-    @Reference(target = "(quoin.role=fatal)", cardinality = ReferenceCardinality.OPTIONAL)
+    @Reference(target = "(quoin.role=" + ServiceRoles.FATAL + ")", cardinality = ReferenceCardinality.OPTIONAL)
     private volatile @Nullable Consumer<String> fatal;
 
-    @Reference(target = "(quoin.role=serving)", cardinality = ReferenceCardinality.OPTIONAL)
+    @Reference(target = "(quoin.role=" + ServiceRoles.SERVING + ")", cardinality = ReferenceCardinality.OPTIONAL)
     private volatile @Nullable Runnable serving;
 
     @Activate

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.quoin.api.discovery.Discovery;
 import dev.quoin.api.endpoint.HttpHandler;
+import dev.quoin.api.endpoint.ProxyReady;
+import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.metrics.Meters;
 import java.io.IOException;
 import java.util.Deque;
@@ -97,8 +99,10 @@ public final class ProxyRun implements AutoCloseable {
     }
 
     /** For a proxy behind the endpoint: once its ports are open, the action runs and the launcher is told. */
-    public void whenListening(Runnable action) {
-        publish(Runnable.class, action, Map.of("quoin.role", "proxy-ready"));
+    public void whenListening(ProxyReady action) {
+        String[] types = {ProxyReady.class.getName(), Runnable.class.getName()};
+        Map<String, String> role = Map.of(ServiceRoles.PROPERTY, ServiceRoles.PROXY_READY);
+        resources.push(host.context().registerService(types, action, FrameworkUtil.asDictionary(role))::unregister);
     }
 
     /** For a proxy with a listener of its own: tells the launcher that it serves. */

@@ -4,6 +4,7 @@ import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.HttpUpload;
+import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.endpoint.StreamingHttpHandler;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.settings.SettingsCheck;
@@ -37,7 +38,7 @@ public final class GatewayComponent implements StreamingHttpHandler {
     private volatile GatewayConfig config;
 
     @Reference(
-            target = "(|(quoin.role=api)(quoin.role=proxy))",
+            target = "(|(quoin.role=" + ServiceRoles.API + ")(quoin.role=" + ServiceRoles.PROXY + "))",
             cardinality = ReferenceCardinality.OPTIONAL,
             policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable Channel channel;

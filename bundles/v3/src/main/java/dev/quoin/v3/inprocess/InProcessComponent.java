@@ -1,5 +1,6 @@
 package dev.quoin.v3.inprocess;
 
+import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.server.Ready;
 import dev.quoin.calls.CallScopes;
 import dev.quoin.calls.ServiceTable;
@@ -50,11 +51,13 @@ public final class InProcessComponent {
         permanent = new InProcessApi(services, new Relay());
         offer = new ChannelOffer(() -> new InProcessApi(services, new Relay()), channel -> {
             ServiceRegistration<Channel> registration = context.registerService(
-                    Channel.class, channel, FrameworkUtil.asDictionary(Map.of("quoin.role", "member")));
+                    Channel.class,
+                    channel,
+                    FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ServiceRoles.MEMBER)));
             return registration::unregister;
         });
         permanentRegistration = context.registerService(
-                Channel.class, permanent, FrameworkUtil.asDictionary(Map.of("quoin.role", "api")));
+                Channel.class, permanent, FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ServiceRoles.API)));
     }
 
     @Deactivate
@@ -91,7 +94,7 @@ public final class InProcessComponent {
 
     /** Calls are counted as those of the port are, by whoever counts those. */
     @Reference(
-            target = "(quoin.role=metering)",
+            target = "(quoin.role=" + ServiceRoles.METERING + ")",
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)

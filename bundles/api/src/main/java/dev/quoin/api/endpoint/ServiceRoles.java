@@ -1,0 +1,59 @@
+package dev.quoin.api.endpoint;
+
+/**
+ * All values of the service property {@code quoin.role}, which tells apart services of a general type. The launcher and the test
+ * kits are outside the framework, so their services have types of the JDK.
+ */
+public final class ServiceRoles {
+    public static final String PROPERTY = "quoin.role";
+
+    /** {@code Consumer<String>}, from the launcher and {@code operations}: is told why a member or a proxy gave up. */
+    public static final String FATAL = "fatal";
+
+    /** {@code Consumer<String>}, from the same: is told that a member ended because it was removed from its cluster. */
+    public static final String RETIRED = "retired";
+
+    /** {@code Predicate<String>}, from a running operation: returns true if it handles the failure of the member. */
+    public static final String FATAL_IN_OPERATION = "fatal-in-operation";
+
+    /** {@code BooleanSupplier}, from the launcher: whether all bundles are started. A starting member waits for it. */
+    public static final String BUNDLES_STARTED = "bundles-started";
+
+    /** {@code Runnable}, from the launcher: is run when clients are served. */
+    public static final String SERVING = "serving";
+
+    /** {@code Function} and {@code Supplier}, from the launcher: refreshes a bundle, and returns the last refresh. */
+    public static final String EXCHANGE = "exchange";
+
+    /** {@code BiFunction}, from {@code operations}: tells the launcher whether a refresh succeeded. */
+    public static final String UPDATE_CHECK = "update-check";
+
+    /** {@code ConcurrentMap}, from the launcher: keeps the listening sockets while {@code endpoint} is refreshed. */
+    public static final String LISTENING_SOCKETS = "listening-sockets";
+
+    /** {@code Runnable}, from a test: while it is registered, connections to and from other members are closed. */
+    public static final String ISOLATED = "isolated";
+
+    /** {@link PortsOpen} as a {@code BooleanSupplier}. A starting member waits for all of this role. */
+    public static final String PORTS_OPEN = "ports-open";
+
+    /** {@link ProxyReady} as a {@code Runnable}. */
+    public static final String PROXY_READY = "proxy-ready";
+
+    /** {@code io.grpc.Channel}, and {@code dev.quoin.client.Client}: calls this process's member while it serves. */
+    public static final String MEMBER = "member";
+
+    /** {@code io.grpc.Channel}, from {@code v3}: always registered, and answers as the client port does. */
+    public static final String API = "api";
+
+    /** {@code io.grpc.Channel}, from a proxy: the JSON gateway calls it in place of {@link #API}. */
+    public static final String PROXY = "proxy";
+
+    /** {@code io.grpc.ServerStreamTracer.Factory}, from {@code endpoint}: counts calls. */
+    public static final String METERING = "metering";
+
+    /** {@code io.grpc.ServerStreamTracer.Factory}, from {@code tracing}: traces calls. */
+    public static final String TRACING = "tracing";
+
+    private ServiceRoles() {}
+}
