@@ -8,6 +8,7 @@ import dev.quoin.server.background.LeaseExpiry;
 import dev.quoin.server.background.V2Expiry;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.integrity.Integrity;
 import dev.quoin.server.loop.Ticker;
 
 /** What a member does from time to time, and how often. */
@@ -53,7 +54,7 @@ final class BackgroundTasks implements AutoCloseable {
      *
      * @param monitorVersion looks after the cluster's version
      */
-    void start(Runnable monitorVersion) {
+    void start(Runnable monitorVersion, Integrity integrity) {
         ticker.every(options.raft().heartbeatMillis(), consensus.loop()::tick);
         ticker.every(SWEEP_MILLIS, requests.proposals::expire);
         ticker.every(SWEEP_MILLIS, requests.reads::poll);
@@ -75,7 +76,7 @@ final class BackgroundTasks implements AutoCloseable {
             ticker.every(KEY_RELOAD_MILLIS, requests.gate::reloadKeys);
         }
         ticker.every(VERSION_MILLIS, monitorVersion);
-        requests.integrity.start(ticker);
+        integrity.start(ticker);
         ticker.every(
                 DiskSpaceWatch.INTERVAL_MILLIS,
                 new DiskSpaceWatch(parts.disk(), options.directory().wal(), requests.noSpace));

@@ -1,6 +1,9 @@
 package dev.quoin.server;
 
 import dev.quoin.api.backend.ActiveBackend;
+import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.backend.EngineMissingException;
+import dev.quoin.api.backend.StoreInUseException;
 import dev.quoin.api.peer.PeerTransport;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.Member;
@@ -10,34 +13,34 @@ import dev.quoin.server.apply.AuthApplier;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.apply.EntryApplier;
 import dev.quoin.server.apply.Headers;
-import dev.quoin.server.apply.HeapLimit;
 import dev.quoin.server.apply.Quota;
 import dev.quoin.server.apply.RequestApplier;
 import dev.quoin.server.apply.SlowRequests;
 import dev.quoin.server.apply.TxnApplier;
-import dev.quoin.server.background.ClusterVersions;
 import dev.quoin.server.background.LogRefill;
-import dev.quoin.server.background.MemberPublisher;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.Booted;
+import dev.quoin.server.bootstrap.Bootstrap;
 import dev.quoin.server.bootstrap.FetchedDatabase;
 import dev.quoin.server.bootstrap.KeptIndex;
 import dev.quoin.server.bootstrap.LostEntriesMarker;
-import dev.quoin.server.bootstrap.RemoteCluster;
 import dev.quoin.server.config.LevelSettings;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.http.Versions;
+import dev.quoin.server.integrity.Integrity;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.loop.TickAdvance;
 import dev.quoin.server.membership.ClusterMeters;
 import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.MemberIds;
-import dev.quoin.server.membership.MemberVersions;
 import dev.quoin.server.membership.VersionState;
 import dev.quoin.server.snapshot.Checkpoints;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A member that runs: everything between an opened directory and the requests, put together and taken apart again.
@@ -47,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EtcdServer implements AutoCloseable {
 
+    private static final Logger LOG = LoggerFactory.getLogger(EtcdServer.class);
     private static final long LOOK_MILLIS = 1_000;
 
     final CompatibilityLevel level;
@@ -55,6 +59,7 @@ final class EtcdServer implements AutoCloseable {
     final Consensus consensus;
     final PeerPath peers;
     final RequestPath requests;
+    final Integrity integrity;
 
     private final MemberOptions options;
     private final MemberEvents events;
@@ -68,7 +73,52 @@ final class EtcdServer implements AutoCloseable {
     final LogRefill refill;
     private volatile boolean closed;
 
-    EtcdServer(
+    /**
+     * Opens the directory, rebuilding what is damaged. Blocks as long as that takes; needs no framework.
+     *
+     * @param closing whether the result is no longer wanted
+     */
+    static EtcdServer open(
+            MemberOptions options, MemberDependencies parts, MemberEvents.Observer observer, BooleanSupplier closing)
+            throws IOException, BootException {
+        Checkpoints checkpoints = new Checkpoints(options.directory(), parts.disk(), parts.images());
+        Bootstrap bootstrap = new Bootstrap(options, parts, checkpoints, closing);
+        try {
+            return build(options, parts, bootstrap.boot(), checkpoints, observer);
+        } catch (EngineMissingException | StoreInUseException e) {
+            throw e;
+        } catch (BackendException e) {
+            if (closing.getAsBoolean()) {
+                throw e;
+            }
+            LOG.error("the backend is damaged; the member rebuilds it from its checkpoint and its log", e);
+            return build(options, parts, bootstrap.bootWithoutBackend(), checkpoints, observer);
+        }
+    }
+
+    private static EtcdServer build(
+            MemberOptions options,
+            MemberDependencies parts,
+            Booted booted,
+            Checkpoints checkpoints,
+            MemberEvents.Observer observer)
+            throws IOException, BootException {
+        try {
+            EtcdRelease release = booted.release(options, parts.v2stores());
+            observer.identified(
+                    release,
+                    booted.clusterVersion()
+                            .map(version -> version.cluster().toString())
+                            .orElse(""));
+            return new EtcdServer(options, parts, booted, release, checkpoints, observer);
+        } catch (IOException | BootException | RuntimeException | LinkageError e) {
+            booted.log().close();
+            booted.store().close();
+            throw e;
+        }
+    }
+
+    private EtcdServer(
             MemberOptions options,
             MemberDependencies parts,
             Booted booted,
@@ -76,72 +126,40 @@ final class EtcdServer implements AutoCloseable {
             Checkpoints checkpoints,
             MemberEvents.Observer observer)
             throws IOException {
-        this.level = release.level();
-        LevelSettings settings = new LevelSettings(options, level);
         this.options = options;
-        this.backend = parts.backend();
-        this.state = ReplicatedState.open(booted, parts, settings.keyValues(), options.auth());
-        state.membership().versions().setOwn(release);
-        RemoteCluster joined = booted.remote();
-        if (joined != null) {
-            state.membership().joins(joined.members());
-            joined.version().ifPresent(state.membership().versions()::joins);
-        }
-        this.peers = new PeerPath(settings, parts, booted, state, checkpoints, this::removedFromCluster);
-        this.consensus = Consensus.open(settings, parts, booted, state, checkpoints, peers, observer::fatal);
+        this.observer = observer;
+        level = release.level();
+        backend = parts.backend();
+        LevelSettings settings = new LevelSettings(options, level);
+        state = ReplicatedState.open(booted, parts, settings.keyValues(), options.auth());
+        state.identify(release, booted.remote());
+        peers = new PeerPath(settings, parts, booted, state, checkpoints, this::removedFromCluster);
+        consensus = Consensus.open(settings, parts, booted, state, checkpoints, peers, observer::fatal);
         peers.connect(consensus);
-        this.headers = new Headers(booted.clusterId(), booted.memberId(), consensus.loop()::term);
-        HeapLimit heapLimit = state.heapLimit();
-        heapLimit.observe(parts.meters());
-        this.quota = new Quota(
-                options.storage().quotaBytes(),
-                () -> state.membership().appliesFrom(CompatibilityLevel.V3_5),
-                () -> state.store().sizeOnDisk(),
-                heapLimit);
+        headers = new Headers(booted.clusterId(), booted.memberId(), loop()::term);
+        quota = state.quota(options.storage().quotaBytes(), parts.meters());
         SlowRequests slow =
                 new SlowRequests(parts.clock(), parts.meters(), options.limits().warningApplyMillis());
         TxnApplier txns = new TxnApplier(
                 state::keyValues, headers, () -> state.membership().appliesFrom(CompatibilityLevel.V3_7));
         PeerAccess access = peers.access();
-        this.requests =
-                new RequestPath(options, level, parts, state, consensus.loop(), headers, txns, quota, slow, access);
-        MemberPublisher publication =
-                new MemberPublisher(options, headers, state.membership(), requests.proposals, requests.entries);
-        ClusterVersions versions = new ClusterVersions(
-                booted.memberId(),
-                state.membership(),
-                new MemberVersions(access.requests()),
-                consensus.loop(),
-                publication);
-        this.events = new MemberEvents(
-                observer,
-                publication,
-                versions,
-                headers,
-                state,
-                consensus,
-                requests,
-                options.raft().electionMillis(),
-                parts.meters());
-        this.applier = applier(
-                parts,
-                booted,
-                new RequestApplier(state::keyValues, state.alarms(), quota, headers, txns),
-                slow,
-                access.transport());
-        this.fetched = new FetchedDatabase(options.directory(), parts);
-        this.observer = observer;
-        requests.integrity.fencing.resume();
-        this.refill = new LogRefill(
-                new LostEntriesMarker(options.directory(), parts.disk()),
-                booted.acknowledged(),
-                loop(),
-                requests.workers,
-                parts.meters());
-        this.background = new BackgroundTasks(options, parts, state, consensus, requests);
+        requests = new RequestPath(options, level, parts, state, loop(), headers, txns, quota, slow, access);
+        Integrity.State checked =
+                new Integrity.State(state::store, state::keyValues, state.membership(), state.hashes());
+        Integrity.Paths paths =
+                new Integrity.Paths(loop(), requests.proposals, requests.reads, requests.workers, access.requests());
+        integrity = new Integrity(options, level, parts, checked, headers, paths, requests::fence);
+        events = new MemberEvents(
+                observer, options, headers, state, consensus, requests, access.requests(), parts.meters());
+        applier = applier(parts, booted, txns, slow, access.transport());
+        fetched = new FetchedDatabase(options.directory(), parts);
+        integrity.resumeFence();
+        LostEntriesMarker lost = new LostEntriesMarker(options.directory(), parts.disk());
+        refill = new LogRefill(lost, booted.acknowledged(), loop(), requests.workers, parts.meters());
+        background = new BackgroundTasks(options, parts, state, consensus, requests);
         new MemberMeters(parts.meters()).register(this, quota);
         new MemberMeters(parts.meters()).register(options.cluster().gates(), level);
-        this.clusterMeters = new ClusterMeters(parts.meters(), state.membership(), booted.memberId());
+        clusterMeters = new ClusterMeters(parts.meters(), state.membership(), booted.memberId());
     }
 
     /**
@@ -150,7 +168,7 @@ final class EtcdServer implements AutoCloseable {
      * @throws BootException where another member has other data at the same revision
      */
     void checkData() throws IOException, BootException {
-        if (options.cluster().initialCorruptCheck() && !requests.integrity.corruption.agrees()) {
+        if (options.cluster().initialCorruptCheck() && !integrity.agreesWithPeers()) {
             throw new BootException("checkInitialHashKV failed: " + MemberIds.hex(headers.memberId())
                     + " found data inconsistency with peers");
         }
@@ -166,7 +184,7 @@ final class EtcdServer implements AutoCloseable {
             int ticks = options.raft().electionTicks();
             requests.ticker.now(new TickAdvance(peers.peers::active, loop(), requests.ticker, ticks));
         }
-        background.start(events::monitorVersion);
+        background.start(events::monitorVersion, integrity);
         if (options.cluster().downgradeCheckMillis() > 0) {
             requests.ticker.every(options.cluster().downgradeCheckMillis(), events::monitorDowngrade);
         }
@@ -277,12 +295,9 @@ final class EtcdServer implements AutoCloseable {
     }
 
     private EntryApplier applier(
-            MemberDependencies parts,
-            Booted booted,
-            RequestApplier requestApplier,
-            SlowRequests slow,
-            PeerTransport transport)
+            MemberDependencies parts, Booted booted, TxnApplier txns, SlowRequests slow, PeerTransport transport)
             throws IOException {
+        RequestApplier requestApplier = new RequestApplier(state::keyValues, state.alarms(), quota, headers, txns);
         requestApplier.authorizeWith(new AuthApplier(state.authorizer(), this::header));
         EntryApplier.State applied = new EntryApplier.State(
                 state::store,
@@ -297,7 +312,7 @@ final class EtcdServer implements AutoCloseable {
                         booted.memberId(), transport, options.cluster().maxLearners()),
                 snapshot -> {
                     peers.restore(snapshot, consensus.snapshots(), consensus.loop());
-                    requests.integrity.scrub.again();
+                    integrity.storeReplaced();
                 });
         return new EntryApplier(
                 applied, parts.rafts(), loop()::applyConfChange, requestApplier, requests.proposals, events, slow);

@@ -2,6 +2,7 @@ package dev.quoin.server;
 
 import dev.quoin.api.metrics.Counter;
 import dev.quoin.api.metrics.Meters;
+import dev.quoin.api.peer.PeerRequests;
 import dev.quoin.api.raft.ConfState;
 import dev.quoin.api.raft.ReadState;
 import dev.quoin.api.raft.SoftState;
@@ -9,10 +10,12 @@ import dev.quoin.server.apply.EntryApplier;
 import dev.quoin.server.apply.Headers;
 import dev.quoin.server.background.ClusterVersions;
 import dev.quoin.server.background.MemberPublisher;
+import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.loop.RaftListener;
 import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.InvalidDowngradeException;
 import dev.quoin.server.membership.MemberIds;
+import dev.quoin.server.membership.MemberVersions;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,22 +74,23 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
 
     MemberEvents(
             Observer observer,
-            MemberPublisher publication,
-            ClusterVersions versions,
+            MemberOptions options,
             Headers headers,
             ReplicatedState state,
             Consensus consensus,
             RequestPath requests,
-            long electionMillis,
+            PeerRequests peers,
             Meters meters) {
         this.observer = observer;
-        this.publication = publication;
+        this.publication =
+                new MemberPublisher(options, headers, state.membership(), requests.proposals, requests.entries);
         this.headers = headers;
         this.state = state;
         this.consensus = consensus;
         this.requests = requests;
-        this.electionMillis = electionMillis;
-        this.versions = versions;
+        this.electionMillis = options.raft().electionMillis();
+        this.versions = new ClusterVersions(
+                headers.memberId(), state.membership(), new MemberVersions(peers), consensus.loop(), publication);
         this.leaderChanges =
                 meters.counter("etcd_server_leader_changes_seen_total", "The number of leader changes seen.");
     }

@@ -50,17 +50,17 @@ record MemberHealth(EtcdServer member) implements Health {
 
     @Override
     public String difference() {
-        return member.requests.integrity.comparison.difference();
+        return member.integrity.difference();
     }
 
     @Override
     public String fence() {
-        return member.requests.integrity.fencing.reason();
+        return member.integrity.fenceReason();
     }
 
     @Override
     public String damage() {
-        return member.requests.integrity.scrub.damage();
+        return member.integrity.damage();
     }
 
     @Override

@@ -276,7 +276,7 @@ final class MemberSupervisor {
             }
             KeptIndex kept = new KeptIndex(parts.keyValues(), startOptions.directory(), parts.disk());
             index = kept;
-            EtcdServer opened = new MemberOpening(startOptions, parts.with(kept), this).open(() -> !is(State.STARTING));
+            EtcdServer opened = EtcdServer.open(startOptions, parts.with(kept), this, () -> !is(State.STARTING));
             try {
                 step("comparing its data with the other members");
                 opened.checkData();

@@ -5,6 +5,7 @@ import dev.quoin.api.auth.AuthStore;
 import dev.quoin.api.auth.AuthStores;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.StateStore;
+import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.mvcc.MvccOptions;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.mvcc.MvccStores;
@@ -14,14 +15,18 @@ import dev.quoin.server.apply.Alarms;
 import dev.quoin.server.apply.AppliedHashes;
 import dev.quoin.server.apply.AppliedIndex;
 import dev.quoin.server.apply.HeapLimit;
+import dev.quoin.server.apply.Quota;
 import dev.quoin.server.auth.AbsentAuthStore;
 import dev.quoin.server.auth.Authorizer;
 import dev.quoin.server.bootstrap.Booted;
+import dev.quoin.server.bootstrap.RemoteCluster;
 import dev.quoin.server.config.MemberDependencies;
+import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.Membership;
 import dev.quoin.server.snapshot.CurrentState;
 import dev.quoin.server.snapshot.State;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,15 +85,26 @@ record ReplicatedState(
         return current.get().keyValues();
     }
 
-    /** A limit for this state in the heap of this process. */
-    HeapLimit heapLimit() {
+    /** Records this member's release, and the members and version of the cluster that it joins, if any. */
+    void identify(EtcdRelease release, @Nullable RemoteCluster joined) {
+        membership.versions().setOwn(release);
+        if (joined != null) {
+            membership.joins(joined.members());
+            joined.version().ifPresent(membership.versions()::joins);
+        }
+    }
+
+    /** The limits of this state, on disk and in the heap of this process. */
+    Quota quota(long bytes, Meters meters) {
         HeapLimit.Parts parts = new HeapLimit.Parts(
                 this::keyValues,
                 () -> store().durable() ? 0 : store().sizeInUse(),
                 this::tree,
                 () -> authorizer.store().state(),
                 alarms);
-        return new HeapLimit(parts, Runtime.getRuntime().maxMemory());
+        HeapLimit heap = new HeapLimit(parts, Runtime.getRuntime().maxMemory());
+        heap.observe(meters);
+        return new Quota(bytes, () -> membership.appliesFrom(CompatibilityLevel.V3_5), () -> store().sizeOnDisk(), heap);
     }
 
     /**

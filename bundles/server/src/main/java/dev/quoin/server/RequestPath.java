@@ -88,7 +88,6 @@ final class RequestPath {
     final MemberRequests offered;
     private final Watches streams;
     final PeerHandlers pages;
-    final Integrity integrity;
 
     final Guard guard;
     final Workers workers;
@@ -125,17 +124,8 @@ final class RequestPath {
         connections = new Connections(headers.memberId(), peers.transport(), clock);
         entries = new AllowedEntries(membership, level);
         timeouts = new Timeouts(loop, membership, connections, electionMillis, level);
-        proposals = new Proposals(
-                loop,
-                state.applied(),
-                ids,
-                clock,
-                timeoutMillis,
-                new RequestSizes(
-                        options.limits().maxRequestBytes(), () -> state.store().valueBytesMax()),
-                entries,
-                timeouts,
-                meters);
+        RequestSizes sizes = new RequestSizes(options.limits().maxRequestBytes(), () -> state.store().valueBytesMax());
+        proposals = new Proposals(loop, state.applied(), ids, clock, timeoutMillis, sizes, entries, timeouts, meters);
         reads = new ReadIndexes(loop, state.applied(), ids, clock, timeoutMillis, meters);
         gate = new AuthorizationFilter(state.authorizer(), reads, state.applied()::get, parts.executors(), meters);
         auth = authCalls(parts, level, state, headers);
@@ -161,18 +151,10 @@ final class RequestPath {
         clusters = new AuthorizedCluster(gate, cluster);
         pages = new PeerHandlers(
                 membership, promotions, store, caughtUp, renewals, reads, workers, level, headers.clusterId());
-        integrity = new Integrity(
-                options,
-                level,
-                parts,
-                state,
-                headers,
-                new Integrity.Ways(loop, proposals, reads, workers, peers.requests()),
-                this::fence);
         quoinPages = new QuoinHandlers(state.hashes(), state::store, headers.clusterId());
         traffic = peers.traffic();
         v2 = new V2Service(state::tree, membership, proposals, reads, workers, loop, headers.clusterId(), traffic);
-        maintenances = new AuthorizedMaintenance(gate, maintenances(parts, level, state, loop, headers, quota), level);
+        maintenances = new AuthorizedMaintenance(gate, maintenances(parts, level, state, headers, quota), level);
         offered = new MemberRequests(keyValues, leases, watches, clusters, maintenances, auth, v2, ticker::now);
     }
 
@@ -186,7 +168,6 @@ final class RequestPath {
             MemberDependencies parts,
             CompatibilityLevel level,
             ReplicatedState state,
-            RaftLoop loop,
             Headers headers,
             Quota quota) {
         MaintenanceService.State maintained = new MaintenanceService.State(
@@ -219,7 +200,7 @@ final class RequestPath {
     }
 
     /** Keeps this member from answering and from leading. */
-    private void fence() {
+    void fence() {
         guard.fence();
         v2.refuse(EtcdError.CORRUPT);
         streams.stopped();

@@ -63,8 +63,8 @@ final class DivergenceTest {
         members.get(0).putMany(400);
         agree();
         for (WiredMember member : members) {
-            assertThat(member.member.requests.integrity.comparison.difference()).isEmpty();
-            assertThat(member.member.requests.integrity.judgement.fenced()).isFalse();
+            assertThat(member.member.integrity.difference()).isEmpty();
+            assertThat(member.member.integrity.fenceReason()).isEmpty();
         }
     }
 
@@ -106,20 +106,15 @@ final class DivergenceTest {
         await(() -> "v".equals(wrong.get("k")));
         writeBehindTheLog(wrong);
         other.putAndWait("after", "x");
-        await(() -> wrong.member.requests.integrity.judgement.fenced());
+        await(() -> !wrong.member.integrity.fenceReason().isEmpty());
         assertThat(wrong.meters.gauge(DIFFERING)).isEqualTo(2);
         assertThat(wrong.meters.gauge("quoin_server_fenced")).isEqualTo(1);
         // It is known to be fenced a moment before it refuses.
         await(() -> refusal(wrong).contains("etcdserver: corrupt cluster"));
         for (WiredMember member : members) {
             if (member != wrong) {
-                await(() -> member.member
-                        .requests
-                        .integrity
-                        .comparison
-                        .difference()
-                        .contains(Long.toHexString(wrong.id())));
-                assertThat(member.member.requests.integrity.judgement.fenced()).isFalse();
+                await(() -> member.member.integrity.difference().contains(Long.toHexString(wrong.id())));
+                assertThat(member.member.integrity.fenceReason()).isEmpty();
                 assertThat(member.member.state.alarms().get(AlarmType.NONE)).isEmpty();
             }
         }
@@ -137,17 +132,17 @@ final class DivergenceTest {
         await(() -> "v".equals(wrong.get("k")));
         writeBehindTheLog(wrong);
         other.putAndWait("after", "x");
-        await(() -> wrong.member.requests.integrity.judgement.fenced());
+        await(() -> !wrong.member.integrity.fenceReason().isEmpty());
         await(() -> wrong.disk.exists(snap(wrong).resolve("fenced")));
         WiredMember again = restarted(at);
-        assertThat(again.member.requests.integrity.judgement.fenced()).isTrue();
-        assertThat(again.member.requests.integrity.fencing.reason()).contains("majority", "etcdutl rebuild");
+        assertThat(again.member.integrity.fenceReason()).isNotEmpty();
+        assertThat(again.member.integrity.fenceReason()).contains("majority", "etcdutl rebuild");
         assertThatThrownBy(() -> again.put("x", "y").get(10, TimeUnit.SECONDS))
                 .hasMessageContaining("etcdserver: corrupt cluster");
         await(() -> other.applied() >= again.applied());
         writeDatabase(other, again);
         WiredMember whole = restarted(at);
-        assertThat(whole.member.requests.integrity.judgement.fenced()).isFalse();
+        assertThat(whole.member.integrity.fenceReason()).isEmpty();
         assertThat(whole.disk.list(snap(whole))).doesNotContain("fenced", "rebuild.db");
         other.putAndWait("k", "w");
         await(() -> "w".equals(whole.get("k")) && whole.hash() == other.hash());
@@ -194,7 +189,7 @@ final class DivergenceTest {
         WiredMember wrong = WiredMember.leaderOf(members);
         writeBehindTheLog(wrong);
         otherThan(wrong).putAndWait("after", "x");
-        await(() -> wrong.member.requests.integrity.judgement.fenced());
+        await(() -> !wrong.member.integrity.fenceReason().isEmpty());
         await(() -> !wrong.member.loop().leading());
     }
 
@@ -206,8 +201,8 @@ final class DivergenceTest {
         wrong.putAndWait("k", "v");
         writeBehindTheLog(wrong);
         members.get(1).putAndWait("after", "x");
-        await(() -> wrong.member.requests.integrity.judgement.fenced());
-        assertThat(members.get(1).member.requests.integrity.judgement.fenced()).isFalse();
+        await(() -> !wrong.member.integrity.fenceReason().isEmpty());
+        assertThat(members.get(1).member.integrity.fenceReason()).isEmpty();
     }
 
     @Test
@@ -218,9 +213,9 @@ final class DivergenceTest {
         writeBehindTheLog(wrong);
         wrong.putAndWait("after", "x");
         await(() -> members.stream()
-                .noneMatch(member ->
-                        member.member.requests.integrity.comparison.difference().isEmpty()));
-        assertThat(members).noneMatch(member -> member.member.requests.integrity.judgement.fenced());
+                .noneMatch(member -> member.member.integrity.difference().isEmpty()));
+        assertThat(members)
+                .noneMatch(member -> !member.member.integrity.fenceReason().isEmpty());
     }
 
     /** What a bad memory or a bug would do: the store changes, the log does not say so. */

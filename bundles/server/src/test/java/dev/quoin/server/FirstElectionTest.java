@@ -90,7 +90,7 @@ final class FirstElectionTest {
                 new StandingTimers(new ThreadExecutors(), timers),
                 usual.random(),
                 null);
-        EtcdServer member = new MemberOpening(Flags.options(settings), parts, new Witness()).open(() -> false);
+        EtcdServer member = EtcdServer.open(Flags.options(settings), parts, new Witness(), () -> false);
         member.start();
         return member;
     }

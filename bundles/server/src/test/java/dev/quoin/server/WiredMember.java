@@ -96,7 +96,7 @@ final class WiredMember implements AutoCloseable {
         this.disk = kept;
         this.stalling = disk;
         MemberDependencies parts = parts(disk, network, backend, meters, auth);
-        member = new MemberOpening(Flags.options(settings), parts, observer()).open(() -> false);
+        member = EtcdServer.open(Flags.options(settings), parts, observer(), () -> false);
     }
 
     /** What such a member is made of. */

@@ -114,7 +114,7 @@ public final class OpenedMember {
                 fatal.accept(cause);
             }
         };
-        return new OpenedMember(new MemberOpening(options, parts, observer).open(() -> false), index);
+        return new OpenedMember(EtcdServer.open(options, parts, observer, () -> false), index);
     }
 
     public AuthRequests auth() {

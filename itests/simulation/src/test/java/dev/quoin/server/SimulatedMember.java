@@ -65,7 +65,7 @@ public final class SimulatedMember implements AutoCloseable {
                 new ThreadExecutors(),
                 new Random(),
                 null);
-        member = new MemberOpening(options(snapshotCount), parts, observer()).open(() -> false);
+        member = EtcdServer.open(options(snapshotCount), parts, observer(), () -> false);
     }
 
     private MemberEvents.Observer observer() {

@@ -7,8 +7,16 @@ import dev.quoin.api.raft.HardState;
 import dev.quoin.api.raft.LogPosition;
 import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.v2store.V2Store;
+import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.api.wal.WriteAheadLog;
+import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.membership.EtcdRelease;
+import dev.quoin.server.membership.InvalidDowngradeException;
+import dev.quoin.server.membership.Version;
+import dev.quoin.server.membership.VersionState;
+import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,5 +46,24 @@ public record Booted(
     /** Whether the cluster is founded now. */
     public boolean founding() {
         return !founders.isEmpty();
+    }
+
+    /** The version of the cluster: as the directory has it, or else of the one that is being joined. */
+    public Optional<Version> clusterVersion() throws IOException {
+        return VersionState.storedVersion(store)
+                .or(() -> Optional.ofNullable(remote).flatMap(RemoteCluster::version));
+    }
+
+    /** The release asked for, which the directory must allow, or else that of the {@link #clusterVersion}, or else 3.5. */
+    public EtcdRelease release(MemberOptions options, V2Stores trees) throws IOException, BootException {
+        Optional<EtcdRelease> ofCluster = clusterVersion().flatMap(version -> EtcdRelease.of(version.toString()));
+        EtcdRelease release = options.requestedRelease().or(() -> ofCluster).orElse(EtcdRelease.V3_5);
+        try {
+            VersionState.checkStored(store, release);
+        } catch (InvalidDowngradeException e) {
+            throw new BootException(String.valueOf(e.getMessage()), e);
+        }
+        V2Deprecation.check(options.v2Deprecation(), release.level(), VersionState.storedVersion(store), this, trees);
+        return release;
     }
 }

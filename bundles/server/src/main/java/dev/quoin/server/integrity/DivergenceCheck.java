@@ -56,11 +56,6 @@ public final class DivergenceCheck {
         this.backoff = new Backoff(clock, PAUSE_MIN, PAUSE_MAX);
     }
 
-    /** Whether this member is fenced. Any thread. */
-    public boolean fenced() {
-        return fencing.fenced();
-    }
-
     /** Sees to it that a fenced member stays so. */
     void enforce() {
         fencing.enforce();

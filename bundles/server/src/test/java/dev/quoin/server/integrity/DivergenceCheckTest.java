@@ -67,7 +67,7 @@ class DivergenceCheckTest {
         answers(2, second, compacted);
         answers(3, third, compacted);
         judgement.consider(2);
-        assertThat(judgement.fenced()).isEqualTo(fenced);
+        assertThat(fencing.fenced()).isEqualTo(fenced);
         assertThat(fences).isEqualTo(fenced ? 1 : 0);
         assertThat(meters.gauge("quoin_server_fenced")).isEqualTo(fenced ? 1 : 0);
     }
@@ -79,7 +79,7 @@ class DivergenceCheckTest {
         answers(2, "other", -1);
         answers(3, "other", -1);
         judgement.consider(2);
-        assertThat(judgement.fenced()).isFalse();
+        assertThat(fencing.fenced()).isFalse();
         assertThat(peers.asked).isEmpty();
     }
 
@@ -92,7 +92,7 @@ class DivergenceCheckTest {
         }
         answers(3, "own", -1);
         judgement.consider(2);
-        assertThat(judgement.fenced()).isFalse();
+        assertThat(fencing.fenced()).isFalse();
     }
 
     @Test

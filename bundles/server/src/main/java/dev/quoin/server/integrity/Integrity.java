@@ -1,24 +1,17 @@
-package dev.quoin.server;
+package dev.quoin.server.integrity;
 
+import dev.quoin.api.backend.StateStore;
+import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.peer.PeerRequests;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import dev.quoin.server.apply.AppliedHashes;
 import dev.quoin.server.apply.Headers;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
-import dev.quoin.server.integrity.CompactionHashCheck;
-import dev.quoin.server.integrity.CorruptionCheck;
-import dev.quoin.server.integrity.DivergenceCheck;
-import dev.quoin.server.integrity.FenceMarker;
-import dev.quoin.server.integrity.Fencing;
-import dev.quoin.server.integrity.HistoryComparison;
-import dev.quoin.server.integrity.PeerHashes;
-import dev.quoin.server.integrity.ReplicaComparison;
-import dev.quoin.server.integrity.ReplicaHashes;
-import dev.quoin.server.integrity.Scrub;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.loop.Ticker;
 import dev.quoin.server.membership.MemberInquiry;
@@ -26,77 +19,81 @@ import dev.quoin.server.membership.Membership;
 import dev.quoin.server.request.Proposals;
 import dev.quoin.server.request.ReadIndexes;
 import dev.quoin.server.request.Workers;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What looks after the data being right: the same as the other members', and the same as it was stored. */
-final class Integrity {
+public final class Integrity {
 
     private static final Logger LOG = LoggerFactory.getLogger(Integrity.class);
 
     /** In which a member has read a history of some gigabytes. */
     private static final Duration READING = Duration.ofMinutes(1);
 
-    final CorruptionCheck corruption;
-    final Fencing fencing;
-    final DivergenceCheck judgement;
-    final ReplicaComparison comparison;
-    final Scrub scrub;
-
+    private final CorruptionCheck corruption;
+    private final Fencing fencing;
+    private final ReplicaComparison comparison;
+    private final Scrub scrub;
     private final MemberOptions options;
     private final CompatibilityLevel level;
     private final CompactionHashCheck compactions;
     private final Proposals proposals;
 
+    /** What is checked. */
+    public record State(
+            Supplier<StateStore> store, Supplier<MvccStore> keyValues, Membership membership, AppliedHashes hashes) {}
+
     /** How requests get to the log and to the disk. */
-    record Ways(RaftLoop loop, Proposals proposals, ReadIndexes reads, Workers workers, PeerRequests peers) {}
+    public record Paths(RaftLoop loop, Proposals proposals, ReadIndexes reads, Workers workers, PeerRequests peers) {}
 
     /**
-     * @param keepAway keeps this member from answering and from leading; run again from time to time
+     * @param fence keeps this member from answering and from leading; run again from time to time
      */
-    Integrity(
+    public Integrity(
             MemberOptions options,
             CompatibilityLevel level,
             MemberDependencies parts,
-            ReplicatedState state,
+            State state,
             Headers headers,
-            Ways ways,
-            Runnable keepAway) {
+            Paths paths,
+            Runnable fence) {
         this.options = options;
         this.level = level;
-        this.proposals = ways.proposals();
+        this.proposals = paths.proposals();
         Membership membership = state.membership();
-        Workers workers = ways.workers();
-        RaftLoop loop = ways.loop();
+        Workers workers = paths.workers();
+        RaftLoop loop = paths.loop();
         long self = headers.memberId();
         Duration timeout = Duration.ofMillis(options.requestTimeoutMillis());
         PeerHashes hashes =
-                new PeerHashes(self, membership, new MemberInquiry(ways.peers(), headers.clusterId(), timeout));
+                new PeerHashes(self, membership, new MemberInquiry(paths.peers(), headers.clusterId(), timeout));
         boolean namesMembers = level.atLeast(CompatibilityLevel.V3_6);
         corruption = new CorruptionCheck(
-                state::keyValues,
+                state.keyValues(),
                 hashes,
                 loop,
-                ways.reads(),
+                paths.reads(),
                 workers,
                 differs -> raiseCorrupt(namesMembers ? differs : 0));
-        compactions = new CompactionHashCheck(state::keyValues, hashes, loop, namesMembers, this::raiseCorrupt);
-        fencing = new Fencing(new FenceMarker(options.directory(), parts.disk()), workers, parts.meters(), keepAway);
-        PeerHashes patient =
-                new PeerHashes(self, membership, new MemberInquiry(ways.peers(), headers.clusterId(), READING));
-        judgement = new DivergenceCheck(state::keyValues, patient, workers, parts.clock(), fencing);
+        compactions = new CompactionHashCheck(state.keyValues(), hashes, loop, namesMembers, this::raiseCorrupt);
+        fencing = new Fencing(new FenceMarker(options.directory(), parts.disk()), workers, parts.meters(), fence);
+        PeerHashes slow =
+                new PeerHashes(self, membership, new MemberInquiry(paths.peers(), headers.clusterId(), READING));
+        DivergenceCheck divergence = new DivergenceCheck(state.keyValues(), slow, workers, parts.clock(), fencing);
         Duration turn = Duration.ofMillis(ReplicaComparison.INTERVAL_MILLIS);
         ReplicaHashes others =
-                new ReplicaHashes(self, membership, new MemberInquiry(ways.peers(), headers.clusterId(), turn));
+                new ReplicaHashes(self, membership, new MemberInquiry(paths.peers(), headers.clusterId(), turn));
         comparison = new ReplicaComparison(
                 state.hashes(),
                 others,
-                new HistoryComparison(state::keyValues, patient, workers, parts.clock()),
-                judgement,
+                new HistoryComparison(state.keyValues(), slow, workers, parts.clock()),
+                divergence,
                 parts.meters());
         scrub = new Scrub(
-                new Scrub.Stored(state::store, state::keyValues),
+                new Scrub.Stored(state.store(), state.keyValues()),
                 loop,
                 workers,
                 parts.clock(),
@@ -107,7 +104,7 @@ final class Integrity {
     }
 
     /** Has all of it done from time to time. */
-    void start(Ticker ticker) {
+    public void start(Ticker ticker) {
         MemberOptions.Integrity wanted = options.integrity();
         ticker.every(ReplicaComparison.INTERVAL_MILLIS, comparison);
         if (wanted.scrub().bytesPerSecond() > 0) {
@@ -119,9 +116,39 @@ final class Integrity {
         }
     }
 
-    private static void every(String told, long millis, Ticker ticker, Runnable task) {
+    /** Fences the member again if it was fenced when it stopped. */
+    public void resumeFence() throws IOException {
+        fencing.resume();
+    }
+
+    /** Compares the data with the other members' now. May take long. */
+    public boolean agreesWithPeers() throws IOException {
+        return corruption.agrees();
+    }
+
+    /** Starts the checksum scan again, for a store that a snapshot has replaced. */
+    public void storeReplaced() {
+        scrub.again();
+    }
+
+    /** How the data differs from the other members'; the empty string if it does not. */
+    public String difference() {
+        return comparison.difference();
+    }
+
+    /** Why the member is fenced; the empty string if it is not. */
+    public String fenceReason() {
+        return fencing.reason();
+    }
+
+    /** What the checksum scan found; the empty string for nothing. */
+    public String damage() {
+        return scrub.damage();
+    }
+
+    private static void every(String message, long millis, Ticker ticker, Runnable task) {
         if (millis > 0) {
-            LOG.atInfo().addKeyValue("interval", millis + "ms").log(told);
+            LOG.atInfo().addKeyValue("interval", millis + "ms").log(message);
             ticker.every(millis, task);
         }
     }
