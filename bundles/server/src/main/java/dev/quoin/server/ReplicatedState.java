@@ -16,13 +16,13 @@ import dev.quoin.server.apply.AppliedHashes;
 import dev.quoin.server.apply.AppliedIndex;
 import dev.quoin.server.apply.HeapLimit;
 import dev.quoin.server.apply.Quota;
-import dev.quoin.server.auth.AbsentAuthStore;
-import dev.quoin.server.auth.Authorizer;
 import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.bootstrap.RemoteCluster;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.Membership;
+import dev.quoin.server.policy.AbsentAuthStore;
+import dev.quoin.server.policy.Authorizer;
 import dev.quoin.server.snapshot.CurrentState;
 import dev.quoin.server.snapshot.State;
 import java.io.IOException;
@@ -104,7 +104,8 @@ record ReplicatedState(
                 alarms);
         HeapLimit heap = new HeapLimit(parts, Runtime.getRuntime().maxMemory());
         heap.observe(meters);
-        return new Quota(bytes, () -> membership.appliesFrom(CompatibilityLevel.V3_5), () -> store().sizeOnDisk(), heap);
+        return new Quota(
+                bytes, () -> membership.appliesFrom(CompatibilityLevel.V3_5), () -> store().sizeOnDisk(), heap);
     }
 
     /**

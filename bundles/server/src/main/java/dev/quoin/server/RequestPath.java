@@ -15,19 +15,19 @@ import dev.quoin.api.server.LeaseRequests;
 import dev.quoin.api.server.MaintenanceRequests;
 import dev.quoin.api.server.WatchRequests;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
-import dev.quoin.server.access.AuthCalls;
-import dev.quoin.server.access.AuthorizationFilter;
-import dev.quoin.server.access.AuthorizedCluster;
-import dev.quoin.server.access.AuthorizedKeyValues;
-import dev.quoin.server.access.AuthorizedLeases;
-import dev.quoin.server.access.AuthorizedMaintenance;
-import dev.quoin.server.access.AuthorizedWatches;
 import dev.quoin.server.apply.Headers;
 import dev.quoin.server.apply.Quota;
 import dev.quoin.server.apply.SlowRequests;
 import dev.quoin.server.apply.TxnApplier;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.enforcement.AuthCalls;
+import dev.quoin.server.enforcement.AuthorizationFilter;
+import dev.quoin.server.enforcement.AuthorizedCluster;
+import dev.quoin.server.enforcement.AuthorizedKeyValues;
+import dev.quoin.server.enforcement.AuthorizedLeases;
+import dev.quoin.server.enforcement.AuthorizedMaintenance;
+import dev.quoin.server.enforcement.AuthorizedWatches;
 import dev.quoin.server.http.PeerAuthorization;
 import dev.quoin.server.http.PeerHandlers;
 import dev.quoin.server.http.QuoinHandlers;
@@ -124,7 +124,8 @@ final class RequestPath {
         connections = new Connections(headers.memberId(), peers.transport(), clock);
         entries = new AllowedEntries(membership, level);
         timeouts = new Timeouts(loop, membership, connections, electionMillis, level);
-        RequestSizes sizes = new RequestSizes(options.limits().maxRequestBytes(), () -> state.store().valueBytesMax());
+        RequestSizes sizes = new RequestSizes(
+                options.limits().maxRequestBytes(), () -> state.store().valueBytesMax());
         proposals = new Proposals(loop, state.applied(), ids, clock, timeoutMillis, sizes, entries, timeouts, meters);
         reads = new ReadIndexes(loop, state.applied(), ids, clock, timeoutMillis, meters);
         gate = new AuthorizationFilter(state.authorizer(), reads, state.applied()::get, parts.executors(), meters);
@@ -165,11 +166,7 @@ final class RequestPath {
     }
 
     private MaintenanceService maintenances(
-            MemberDependencies parts,
-            CompatibilityLevel level,
-            ReplicatedState state,
-            Headers headers,
-            Quota quota) {
+            MemberDependencies parts, CompatibilityLevel level, ReplicatedState state, Headers headers, Quota quota) {
         MaintenanceService.State maintained = new MaintenanceService.State(
                 state::store,
                 state::keyValues,

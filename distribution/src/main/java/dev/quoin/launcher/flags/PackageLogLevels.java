@@ -17,7 +17,7 @@ record PackageLogLevels(Map<String, LogLevel> levels) {
     /** Logger names below {@code dev.quoin}. The longest name that matches a logger counts. */
     private static final Map<String, List<String>> LOGGERS = Map.ofEntries(
             Map.entry("alarm", List.of("server.apply.Alarms", "server.request.NoSpaceAlarm")),
-            Map.entry("auth", List.of("auth", "server.access")),
+            Map.entry("auth", List.of("auth", "server.enforcement")),
             Map.entry("compactor", List.of("server.background.Compactor")),
             Map.entry("discovery", List.of("discovery")),
             Map.entry("embed", List.of("endpoint")),

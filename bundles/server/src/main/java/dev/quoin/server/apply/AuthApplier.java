@@ -5,7 +5,7 @@ import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.etcdserverpb.AuthenticateResponse;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
-import dev.quoin.server.auth.Authorizer;
+import dev.quoin.server.policy.Authorizer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

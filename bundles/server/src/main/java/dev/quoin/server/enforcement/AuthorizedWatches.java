@@ -1,4 +1,4 @@
-package dev.quoin.server.access;
+package dev.quoin.server.enforcement;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.api.mvcc.WatchListener;
@@ -8,8 +8,8 @@ import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.api.server.WatchRequests;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
-import dev.quoin.server.access.Call.Kind;
-import dev.quoin.server.auth.Requirement;
+import dev.quoin.server.enforcement.Call.Kind;
+import dev.quoin.server.policy.Requirement;
 
 /** The Watch requests. As in etcd, a watcher is checked when it is created. */
 public record AuthorizedWatches(AuthorizationFilter gate, WatchRequests next) implements WatchRequests {

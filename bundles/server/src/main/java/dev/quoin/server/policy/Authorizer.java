@@ -1,4 +1,4 @@
-package dev.quoin.server.auth;
+package dev.quoin.server.policy;
 
 import dev.quoin.api.auth.AuthState;
 import dev.quoin.api.auth.AuthStore;
@@ -9,7 +9,7 @@ import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
-import dev.quoin.server.auth.Access.Scope;
+import dev.quoin.server.policy.Access.Scope;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.Supplier;

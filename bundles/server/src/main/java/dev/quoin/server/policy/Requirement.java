@@ -1,4 +1,4 @@
-package dev.quoin.server.auth;
+package dev.quoin.server.policy;
 
 import dev.quoin.api.server.MemberException;
 

@@ -3,6 +3,6 @@
  * is served. Also the Auth service.
  */
 @NullMarked
-package dev.quoin.server.access;
+package dev.quoin.server.enforcement;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package dev.quoin.server.access;
+package dev.quoin.server.enforcement;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -15,11 +15,11 @@ import dev.quoin.rpc.etcdserverpb.AuthenticateResponse;
 import dev.quoin.rpc.etcdserverpb.InternalAuthenticateRequest;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
-import dev.quoin.server.access.Call.Kind;
-import dev.quoin.server.auth.AbsentAuthStore;
-import dev.quoin.server.auth.Authorizer;
-import dev.quoin.server.auth.Requirement;
+import dev.quoin.server.enforcement.Call.Kind;
 import dev.quoin.server.loop.MemberExecutors;
+import dev.quoin.server.policy.AbsentAuthStore;
+import dev.quoin.server.policy.Authorizer;
+import dev.quoin.server.policy.Requirement;
 import dev.quoin.server.request.Guard;
 import dev.quoin.server.request.Proposals;
 import dev.quoin.server.request.ReadIndexes;

@@ -1,4 +1,4 @@
-package dev.quoin.server.access;
+package dev.quoin.server.enforcement;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.api.server.Caller;
@@ -15,9 +15,9 @@ import dev.quoin.rpc.etcdserverpb.LeaseRevokeRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseRevokeResponse;
 import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveResponse;
-import dev.quoin.server.access.Call.Kind;
-import dev.quoin.server.auth.Access;
-import dev.quoin.server.auth.Requirement;
+import dev.quoin.server.enforcement.Call.Kind;
+import dev.quoin.server.policy.Access;
+import dev.quoin.server.policy.Requirement;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package dev.quoin.server.access;
+package dev.quoin.server.enforcement;
 
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.CompatibilityLevel;
@@ -21,8 +21,8 @@ import dev.quoin.rpc.etcdserverpb.MoveLeaderRequest;
 import dev.quoin.rpc.etcdserverpb.MoveLeaderResponse;
 import dev.quoin.rpc.etcdserverpb.StatusRequest;
 import dev.quoin.rpc.etcdserverpb.StatusResponse;
-import dev.quoin.server.access.Call.Kind;
-import dev.quoin.server.auth.Requirement;
+import dev.quoin.server.enforcement.Call.Kind;
+import dev.quoin.server.policy.Requirement;
 import java.util.Map;
 
 /** The Maintenance requests: any user may see the status and the alarms, and root may do the rest. */

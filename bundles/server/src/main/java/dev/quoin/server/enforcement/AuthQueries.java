@@ -1,4 +1,4 @@
-package dev.quoin.server.access;
+package dev.quoin.server.enforcement;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -18,7 +18,7 @@ import dev.quoin.rpc.etcdserverpb.AuthUserGetResponse;
 import dev.quoin.rpc.etcdserverpb.AuthUserListRequest;
 import dev.quoin.rpc.etcdserverpb.AuthUserListResponse;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
-import dev.quoin.server.auth.Requirement;
+import dev.quoin.server.policy.Requirement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

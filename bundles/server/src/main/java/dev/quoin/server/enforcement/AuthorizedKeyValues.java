@@ -1,4 +1,4 @@
-package dev.quoin.server.access;
+package dev.quoin.server.enforcement;
 
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.KeyValueRequests;
@@ -16,8 +16,8 @@ import dev.quoin.rpc.etcdserverpb.RangeStreamResponse;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.etcdserverpb.TxnResponse;
-import dev.quoin.server.access.Call.Kind;
-import dev.quoin.server.auth.Requirement;
+import dev.quoin.server.enforcement.Call.Kind;
+import dev.quoin.server.policy.Requirement;
 
 /** The KV requests, each behind its permissions. */
 public record AuthorizedKeyValues(AuthorizationFilter gate, KeyValueRequests next) implements KeyValueRequests {

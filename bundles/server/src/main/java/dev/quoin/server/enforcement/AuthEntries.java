@@ -1,4 +1,4 @@
-package dev.quoin.server.access;
+package dev.quoin.server.enforcement;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -16,7 +16,7 @@ import dev.quoin.rpc.etcdserverpb.AuthUserAddRequest;
 import dev.quoin.rpc.etcdserverpb.AuthUserChangePasswordRequest;
 import dev.quoin.rpc.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
-import dev.quoin.server.auth.Authorizer;
+import dev.quoin.server.policy.Authorizer;
 import java.util.List;
 
 /** Turns a request that changes users or roles into what goes into the log. */

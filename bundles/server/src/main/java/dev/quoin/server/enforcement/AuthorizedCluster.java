@@ -1,4 +1,4 @@
-package dev.quoin.server.access;
+package dev.quoin.server.enforcement;
 
 import com.google.protobuf.Message;
 import dev.quoin.api.server.Caller;
@@ -14,8 +14,8 @@ import dev.quoin.rpc.etcdserverpb.MemberRemoveRequest;
 import dev.quoin.rpc.etcdserverpb.MemberRemoveResponse;
 import dev.quoin.rpc.etcdserverpb.MemberUpdateRequest;
 import dev.quoin.rpc.etcdserverpb.MemberUpdateResponse;
-import dev.quoin.server.access.Call.Kind;
-import dev.quoin.server.auth.Requirement;
+import dev.quoin.server.enforcement.Call.Kind;
+import dev.quoin.server.policy.Requirement;
 
 /** The Cluster requests: any user may list the members, and root may change them. */
 public record AuthorizedCluster(AuthorizationFilter gate, ClusterRequests next) implements ClusterRequests {

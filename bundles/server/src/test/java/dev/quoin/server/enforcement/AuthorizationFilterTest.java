@@ -1,4 +1,4 @@
-package dev.quoin.server.access;
+package dev.quoin.server.enforcement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,13 +13,13 @@ import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.Reply;
 import dev.quoin.auth.BucketAuthStores;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
-import dev.quoin.server.access.Call.Kind;
-import dev.quoin.server.auth.Authorizer;
-import dev.quoin.server.auth.Requirement;
+import dev.quoin.server.enforcement.Call.Kind;
 import dev.quoin.server.fixture.FutureReply;
 import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.MapStore;
 import dev.quoin.server.loop.ThreadExecutors;
+import dev.quoin.server.policy.Authorizer;
+import dev.quoin.server.policy.Requirement;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -1,4 +1,4 @@
-package dev.quoin.server.access;
+package dev.quoin.server.enforcement;
 
 import com.google.protobuf.Message;
 import dev.quoin.api.auth.AuditLog;
@@ -10,9 +10,9 @@ import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
-import dev.quoin.server.auth.Authorizer;
-import dev.quoin.server.auth.Requirement;
 import dev.quoin.server.loop.MemberExecutors;
+import dev.quoin.server.policy.Authorizer;
+import dev.quoin.server.policy.Requirement;
 import dev.quoin.server.request.ReadIndexes;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;

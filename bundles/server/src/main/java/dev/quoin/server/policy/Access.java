@@ -1,4 +1,4 @@
-package dev.quoin.server.auth;
+package dev.quoin.server.policy;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.api.auth.AuthState;

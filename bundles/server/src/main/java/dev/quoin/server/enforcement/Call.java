@@ -1,8 +1,8 @@
-package dev.quoin.server.access;
+package dev.quoin.server.enforcement;
 
 import com.google.protobuf.Message;
 import dev.quoin.api.server.Caller;
-import dev.quoin.server.auth.Requirement;
+import dev.quoin.server.policy.Requirement;
 import org.jspecify.annotations.Nullable;
 
 /**
