@@ -14,6 +14,11 @@
   <dependencies>
     <dependency>
       <groupId>dev.quoin</groupId>
+      <artifactId>rpc</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
       <artifactId>api</artifactId>
       <scope>provided</scope>
     </dependency>

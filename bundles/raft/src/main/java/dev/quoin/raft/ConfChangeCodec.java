@@ -6,6 +6,9 @@ import dev.quoin.api.raft.ConfChangeTransition;
 import dev.quoin.api.raft.ConfChangeType;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.EntryType;
+import dev.quoin.rpc.wire.FieldReader;
+import dev.quoin.rpc.wire.FieldWriter;
+import dev.quoin.rpc.wire.MalformedMessageException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -22,77 +25,87 @@ final class ConfChangeCodec {
     private ConfChangeCodec() {}
 
     static byte[] encode(ConfChange change) {
-        WireWriter out = new WireWriter();
+        FieldWriter out = new FieldWriter();
         if (change.entryType() == EntryType.CONF_CHANGE) {
             ConfChangeSingle single = change.changes().get(0);
             out.number(1, change.id());
             out.number(2, single.type().number());
             out.number(3, single.nodeId());
-            out.bytesUnlessEmpty(4, change.context());
+            context(out, 4, change.context());
         } else if (!change.isLeaveJoint() || change.context().length > 0) {
             out.number(1, change.transition().number());
             for (ConfChangeSingle single : change.changes()) {
-                WireWriter nested = new WireWriter();
+                FieldWriter nested = new FieldWriter();
                 nested.number(1, single.type().number());
                 nested.number(2, single.nodeId());
-                out.bytes(2, nested.toBytes());
+                out.bytes(2, nested.toByteArray());
             }
-            out.bytesUnlessEmpty(3, change.context());
+            context(out, 3, change.context());
         }
-        return out.toBytes();
+        return out.toByteArray();
+    }
+
+    private static void context(FieldWriter out, int field, byte[] context) {
+        if (context.length > 0) {
+            out.bytes(field, context);
+        }
     }
 
     static ConfChange decode(Entry entry) {
-        return switch (entry.type()) {
-            case CONF_CHANGE -> decodeFirst(entry.data());
-            case CONF_CHANGE_V2 -> decodeSecond(entry.data());
-            case NORMAL -> throw new IllegalArgumentException("not a configuration change");
-        };
+        try {
+            return switch (entry.type()) {
+                case CONF_CHANGE -> decodeFirst(new FieldReader(entry.data()));
+                case CONF_CHANGE_V2 -> decodeSecond(new FieldReader(entry.data()));
+                case NORMAL -> throw new IllegalArgumentException("not a configuration change");
+            };
+        } catch (MalformedMessageException e) {
+            throw new IllegalArgumentException("malformed configuration change", e);
+        }
     }
 
-    private static ConfChange decodeFirst(byte[] data) {
+    private static ConfChange decodeFirst(FieldReader in) throws MalformedMessageException {
         long id = 0;
         long type = 0;
         long nodeId = 0;
         byte[] context = {};
-        WireReader in = new WireReader(data);
-        while (in.next()) {
-            switch (in.field()) {
-                case 1 -> id = in.number();
-                case 2 -> type = in.number();
-                case 3 -> nodeId = in.number();
-                case 4 -> context = in.bytes();
-                default -> {}
+        while (in.hasMore()) {
+            int tag = in.tag();
+            switch (tag) {
+                case 1 << 3 -> id = in.varint();
+                case 2 << 3 -> type = in.varint();
+                case 3 << 3 -> nodeId = in.varint();
+                case 4 << 3 | 2 -> context = in.copy();
+                default -> in.skip(tag);
             }
         }
         return ConfChange.single(id, ConfChangeType.ofNumber(Math.toIntExact(type)), nodeId, context);
     }
 
-    private static ConfChange decodeSecond(byte[] data) {
+    private static ConfChange decodeSecond(FieldReader in) throws MalformedMessageException {
         long transition = 0;
         List<ConfChangeSingle> changes = new ArrayList<>();
         byte[] context = {};
-        WireReader in = new WireReader(data);
-        while (in.next()) {
-            switch (in.field()) {
-                case 1 -> transition = in.number();
-                case 2 -> changes.add(decodeSingle(in.bytes()));
-                case 3 -> context = in.bytes();
-                default -> {}
+        while (in.hasMore()) {
+            int tag = in.tag();
+            switch (tag) {
+                case 1 << 3 -> transition = in.varint();
+                case 2 << 3 | 2 -> changes.add(decodeSingle(in.nested()));
+                case 3 << 3 | 2 -> context = in.copy();
+                default -> in.skip(tag);
             }
         }
         return new ConfChange(0, ConfChangeTransition.ofNumber(Math.toIntExact(transition)), changes, context);
     }
 
-    private static ConfChangeSingle decodeSingle(byte[] data) {
+    private static ConfChangeSingle decodeSingle(FieldReader in) throws MalformedMessageException {
         long type = 0;
         long nodeId = 0;
-        WireReader in = new WireReader(data);
-        while (in.next()) {
-            switch (in.field()) {
-                case 1 -> type = in.number();
-                case 2 -> nodeId = in.number();
-                default -> {}
+        while (in.hasMore()) {
+            int tag = in.tag();
+            switch (tag) {
+                case 1 << 3 -> type = in.varint();
+                case 2 << 3 -> nodeId = in.varint();
+                default -> in.skip(tag);
             }
         }
         return new ConfChangeSingle(ConfChangeType.ofNumber(Math.toIntExact(type)), nodeId);

@@ -4,11 +4,12 @@ import dev.quoin.api.env.ByteSource;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.env.StoredBytes;
-import dev.quoin.api.raft.ConfState;
 import dev.quoin.api.raft.SnapshotMetadata;
+import dev.quoin.api.snapshot.MetadataCodec;
 import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.rpc.wire.FieldReader;
 import dev.quoin.rpc.wire.FieldStream;
+import dev.quoin.rpc.wire.FieldWriter;
 import dev.quoin.rpc.wire.MalformedMessageException;
 import dev.quoin.rpc.wire.Varint;
 import java.io.BufferedOutputStream;
@@ -19,8 +20,6 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
@@ -57,8 +56,9 @@ final class SnapshotCodec {
      * @param size that of {@code data}
      */
     static void write(DiskFile file, SnapshotMetadata metadata, ByteSource data, long size) throws IOException {
-        byte[] before = new WireWriter().head(1, size).toByteArray();
-        byte[] after = new WireWriter().bytes(2, encode(metadata)).toByteArray();
+        byte[] before = new FieldWriter().head(1, size).toByteArray();
+        byte[] after =
+                new FieldWriter().bytes(2, MetadataCodec.encode(metadata)).toByteArray();
         long length = before.length + size + after.length;
         ByteSource message = target -> {
             target.write(before);
@@ -66,7 +66,7 @@ final class SnapshotCodec {
             target.write(after);
         };
         int room = 1 + USUAL_CRC_BYTES + 1 + Varint.size(length);
-        byte[] head = new WireWriter()
+        byte[] head = new FieldWriter()
                 .number(1, append(file, room, message))
                 .head(2, length)
                 .toByteArray();
@@ -88,21 +88,6 @@ final class SnapshotCodec {
         message.writeTo(new CheckedOutputStream(target, crc));
         target.flush();
         return crc.getValue();
-    }
-
-    private static byte[] encode(SnapshotMetadata metadata) {
-        WireWriter confState = new WireWriter();
-        ConfState members = metadata.confState();
-        numbers(confState, 1, members.voters());
-        numbers(confState, 2, members.learners());
-        numbers(confState, 3, members.votersOutgoing());
-        numbers(confState, 4, members.learnersNext());
-        confState.number(5, members.autoLeave() ? 1 : 0);
-        return new WireWriter()
-                .bytes(1, confState.toByteArray())
-                .number(2, metadata.index())
-                .number(3, metadata.term())
-                .toByteArray();
     }
 
     /** Checks a file and reads its metadata. */
@@ -173,48 +158,11 @@ final class SnapshotCodec {
         while (fields.hasMore()) {
             int tag = fields.tag();
             if (tag == (2 << 3 | 2)) {
-                metadata = metadata(fields.nested());
+                metadata = MetadataCodec.metadata(fields.nested());
             } else {
                 fields.skip(tag);
             }
         }
         return new StoredSnapshot(metadata, StoredBytes.of(disk, path, data.offset(), data.size()));
-    }
-
-    private static SnapshotMetadata metadata(FieldReader fields) throws MalformedMessageException {
-        ConfState confState = ConfState.EMPTY;
-        long index = 0;
-        long term = 0;
-        while (fields.hasMore()) {
-            int tag = fields.tag();
-            switch (tag) {
-                case 1 << 3 | 2 -> confState = confState(fields.nested());
-                case 2 << 3 -> index = fields.varint();
-                case 3 << 3 -> term = fields.varint();
-                default -> fields.skip(tag);
-            }
-        }
-        return new SnapshotMetadata(confState, index, term);
-    }
-
-    private static ConfState confState(FieldReader fields) throws MalformedMessageException {
-        List<List<Long>> sets = List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-        boolean autoLeave = false;
-        while (fields.hasMore()) {
-            int tag = fields.tag();
-            int number = tag >>> 3;
-            if (tag == 5 << 3) {
-                autoLeave = fields.varint() != 0;
-            } else if (number <= sets.size()) {
-                fields.varints(tag, sets.get(number - 1));
-            } else {
-                fields.skip(tag);
-            }
-        }
-        return new ConfState(sets.get(0), sets.get(1), sets.get(2), sets.get(3), autoLeave);
-    }
-
-    private static void numbers(WireWriter target, int field, List<Long> values) {
-        values.forEach(value -> target.number(field, value));
     }
 }

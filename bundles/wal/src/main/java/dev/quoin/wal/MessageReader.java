@@ -4,11 +4,10 @@ import dev.quoin.api.raft.ConfState;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.EntryType;
 import dev.quoin.api.raft.HardState;
+import dev.quoin.api.snapshot.MetadataCodec;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.rpc.wire.FieldReader;
 import dev.quoin.rpc.wire.MalformedMessageException;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,27 +66,10 @@ final class MessageReader {
             switch (fields.tag()) {
                 case 1 << 3 -> index = fields.varint();
                 case 2 << 3 -> term = fields.varint();
-                case 3 << 3 | 2 -> configuration = confState(fields.nested());
+                case 3 << 3 | 2 -> configuration = MetadataCodec.confState(fields.nested(), true);
                 default -> throw new MalformedMessageException("unknown field in a snapshot record");
             }
         }
         return new SnapshotMark(index, term, configuration);
-    }
-
-    private static ConfState confState(FieldReader fields) throws MalformedMessageException {
-        List<List<Long>> ids = List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-        boolean autoLeave = false;
-        while (fields.hasMore()) {
-            int tag = fields.tag();
-            int number = tag >>> 3;
-            if (tag == 5 << 3) {
-                autoLeave = fields.varint() != 0;
-            } else if (number <= 4) {
-                fields.varints(tag, ids.get(number - 1));
-            } else {
-                throw new MalformedMessageException("unknown field in a configuration");
-            }
-        }
-        return new ConfState(ids.get(0), ids.get(1), ids.get(2), ids.get(3), autoLeave);
     }
 }

@@ -3,9 +3,10 @@ package dev.quoin.wal;
 import dev.quoin.api.raft.ConfState;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.HardState;
+import dev.quoin.api.snapshot.MetadataCodec;
 import dev.quoin.api.wal.SnapshotMark;
+import dev.quoin.rpc.wire.FieldWriter;
 import dev.quoin.rpc.wire.Varint;
-import java.util.List;
 
 /** Writes what records carry: fields in order, zero scalars explicit, as gogoproto does. */
 final class Messages {
@@ -38,49 +39,9 @@ final class Messages {
     }
 
     static byte[] mark(SnapshotMark mark) {
-        byte[] configuration = mark.confState() == null ? new byte[0] : confState(mark.confState());
-        int head = 2 + Varint.size(mark.index()) + Varint.size(mark.term());
-        int nested = mark.confState() == null ? 0 : 1 + Varint.size(configuration.length) + configuration.length;
-        byte[] bytes = new byte[head + nested];
-        int at = field(bytes, 0, 1, mark.index());
-        at = field(bytes, at, 2, mark.term());
-        if (nested > 0) {
-            bytes[at++] = 3 << 3 | 2;
-            at = Varint.put(bytes, at, configuration.length);
-            System.arraycopy(configuration, 0, bytes, at, configuration.length);
-        }
-        return bytes;
-    }
-
-    private static byte[] confState(ConfState state) {
-        byte[] bytes = new byte
-                [size(state.voters())
-                        + size(state.learners())
-                        + size(state.votersOutgoing())
-                        + size(state.learnersNext())
-                        + 2];
-        int at = fields(bytes, 0, 1, state.voters());
-        at = fields(bytes, at, 2, state.learners());
-        at = fields(bytes, at, 3, state.votersOutgoing());
-        at = fields(bytes, at, 4, state.learnersNext());
-        field(bytes, at, 5, state.autoLeave() ? 1 : 0);
-        return bytes;
-    }
-
-    private static int size(List<Long> ids) {
-        int size = 0;
-        for (long id : ids) {
-            size += 1 + Varint.size(id);
-        }
-        return size;
-    }
-
-    private static int fields(byte[] target, int at, int number, List<Long> ids) {
-        int position = at;
-        for (long id : ids) {
-            position = field(target, position, number, id);
-        }
-        return position;
+        FieldWriter out = new FieldWriter().number(1, mark.index()).number(2, mark.term());
+        ConfState state = mark.confState();
+        return (state == null ? out : out.bytes(3, MetadataCodec.encode(state))).toByteArray();
     }
 
     private static int field(byte[] target, int at, int number, long value) {

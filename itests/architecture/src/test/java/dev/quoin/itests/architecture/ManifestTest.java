@@ -128,7 +128,8 @@ final class ManifestTest {
         Stream<String> grpc = bundle.imports().stream()
                 .filter(name -> name.startsWith("io.grpc") || name.startsWith("dev.quoin.rpc.grpc."));
         Stream<String> messages = bundle.imports().stream()
-                .filter(name -> name.startsWith("dev.quoin.rpc.") || name.startsWith("com.google.protobuf"));
+                .filter(name -> name.startsWith("dev.quoin.rpc.") || name.startsWith("com.google.protobuf"))
+                .filter(name -> !name.equals("dev.quoin.rpc.wire"));
         if (folder.startsWith("lib.") || EDGES.contains(folder)) {
             return;
         }
