@@ -2,7 +2,6 @@ package dev.quoin.endpoint;
 
 import dev.quoin.api.endpoint.MemberUrl;
 import dev.quoin.endpoint.connection.ConnectionLimit;
-import dev.quoin.endpoint.connection.Gate;
 import dev.quoin.endpoint.connection.TlsAdmission;
 import dev.quoin.endpoint.connection.TransferLimits;
 import dev.quoin.endpoint.grpc.GrpcListener;
@@ -11,6 +10,7 @@ import dev.quoin.endpoint.http.HttpDate;
 import dev.quoin.endpoint.http.HttpListener;
 import dev.quoin.endpoint.http.HttpPipeline;
 import dev.quoin.endpoint.http.HttpSite;
+import dev.quoin.gocompat.tunnel.Gate;
 import io.grpc.Server;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;

@@ -1,7 +1,7 @@
 package dev.quoin.endpoint;
 
 import dev.quoin.api.endpoint.ServiceRoles;
-import dev.quoin.endpoint.connection.Gate;
+import dev.quoin.gocompat.tunnel.Gate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;

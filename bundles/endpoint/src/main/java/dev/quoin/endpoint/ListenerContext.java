@@ -2,9 +2,9 @@ package dev.quoin.endpoint;
 
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.calls.ServiceTable;
-import dev.quoin.endpoint.connection.Gate;
 import dev.quoin.endpoint.grpc.Metering;
 import dev.quoin.endpoint.http.PathTable;
+import dev.quoin.gocompat.tunnel.Gate;
 
 /**
  * What listeners find when they open, and leave as it is when they close.

@@ -2,9 +2,9 @@ package dev.quoin.endpoint.http;
 
 import dev.quoin.endpoint.connection.ConnectionLimit;
 import dev.quoin.endpoint.connection.FirstBytes;
-import dev.quoin.endpoint.connection.Gate;
 import dev.quoin.endpoint.connection.Protocols;
 import dev.quoin.endpoint.connection.TlsAdmission;
+import dev.quoin.gocompat.tunnel.Gate;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;

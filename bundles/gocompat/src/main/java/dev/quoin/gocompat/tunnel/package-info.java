@@ -1,4 +1,4 @@
-/** Netty connections through an HTTP proxy. */
+/** Netty connections: through an HTTP proxy, and cut as a set. */
 @NullMarked
 package dev.quoin.gocompat.tunnel;
 

@@ -5,6 +5,7 @@ import dev.quoin.api.endpoint.PeerTls;
 import dev.quoin.gocompat.net.Address;
 import dev.quoin.gocompat.net.ProxyRules;
 import dev.quoin.gocompat.net.ProxyRules.Proxy;
+import dev.quoin.gocompat.tunnel.Gate;
 import dev.quoin.gocompat.tunnel.ProxyHandlers;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;

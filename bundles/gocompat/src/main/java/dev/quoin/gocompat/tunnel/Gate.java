@@ -1,17 +1,16 @@
-package dev.quoin.endpoint.connection;
+package dev.quoin.gocompat.tunnel;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Connections of a listener that can be cut: those that are open are closed, and new ones too, until it is opened again. Any thread.
+ * Connections that can be cut: those that are open are closed, and new ones too, until it is opened again. Any thread.
  */
 public final class Gate {
     private static final int CLOSE_MILLIS_MAX = 1_000;
@@ -46,11 +45,12 @@ public final class Gate {
     /** As {@link #cut}, but does not wait: their event loops close them before anything that they are given later. */
     public List<ChannelFuture> endAll() {
         cut = true;
-        List<ChannelFuture> ended = new ArrayList<>();
-        for (Channel channel : open) {
-            ended.add(end(channel));
-        }
-        return ended;
+        return open.stream().map(Gate::end).toList();
+    }
+
+    /** Closes those that are open, through their handlers, and admits new ones. Does not wait. */
+    public List<ChannelFuture> closeAll() {
+        return open.stream().map(Channel::close).toList();
     }
 
     /** At once, whatever its handlers would wait for: an answer that never ends, calls that go on. */
