@@ -4,8 +4,10 @@ import dev.quoin.api.backend.Backend;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
+import dev.quoin.api.backend.DirectoryLock;
 import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.NoSpaceException;
+import dev.quoin.api.backend.StoreInUseException;
 import dev.quoin.api.backend.WriteBatch;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,7 +68,7 @@ final class MvStoreBackend implements Backend {
         } catch (IOException e) {
             throw new BackendException("cannot make " + directory + ": " + e.getMessage(), e);
         }
-        DirectoryLock lock = DirectoryLock.take(directory);
+        DirectoryLock lock = lock(directory);
         ChunkFile file = null;
         boolean opened = false;
         try {
@@ -231,6 +233,19 @@ final class MvStoreBackend implements Backend {
         if (!failed) {
             check(directory, file);
         }
+    }
+
+    private static DirectoryLock lock(Path directory) throws BackendException {
+        DirectoryLock lock;
+        try {
+            lock = DirectoryLock.tryLock(directory.resolve("lock"));
+        } catch (IOException e) {
+            throw new BackendException("cannot lock " + directory + ": " + e, e);
+        }
+        if (lock == null) {
+            throw new StoreInUseException(directory);
+        }
+        return lock;
     }
 
     private static void abandon(DirectoryLock lock, @Nullable ChunkFile file) {

@@ -1,8 +1,12 @@
 package dev.quoin.backend.xodus;
 
+import dev.quoin.api.backend.DirectoryLock;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileChannel;
+import java.nio.file.StandardOpenOption;
 import jetbrains.exodus.ExodusException;
 import jetbrains.exodus.OutOfDiskSpaceException;
 import jetbrains.exodus.io.AbstractDataWriter;
@@ -21,7 +25,7 @@ class LogFileWriter extends AbstractDataWriter {
     private static final String REMOVED_EXTENSION = ".del";
 
     private final FileDataReader reader;
-    private final DirectoryLock lock;
+    private @Nullable DirectoryLock lock;
     private @Nullable RandomAccessFile file;
     private @Nullable Block block;
     private @Nullable IOException failedSync;
@@ -30,7 +34,6 @@ class LogFileWriter extends AbstractDataWriter {
 
     LogFileWriter(FileDataReader reader) {
         this.reader = reader;
-        this.lock = new DirectoryLock(reader.getDir());
     }
 
     @Override
@@ -127,7 +130,7 @@ class LogFileWriter extends AbstractDataWriter {
     @Override
     public void syncDirectory() {
         try {
-            DirectoryLock.sync(reader.getDir());
+            sync(reader.getDir());
         } catch (IOException e) {
             throw failure("cannot sync " + reader.getDir(), e);
         }
@@ -180,7 +183,14 @@ class LogFileWriter extends AbstractDataWriter {
 
     @Override
     public boolean lock(long timeoutMillis) {
-        lockRefused = !lock.take();
+        try {
+            // Xodus's name for it, so that its own tools respect the lock too.
+            DirectoryLock taken = DirectoryLock.tryLock(reader.getDir().toPath().resolve("xd.lck"));
+            lockRefused = taken == null;
+            lock = lockRefused ? lock : taken;
+        } catch (IOException e) {
+            throw new ExodusException("cannot lock " + reader.getDir() + ": " + e.getMessage(), e);
+        }
         return !lockRefused;
     }
 
@@ -190,11 +200,39 @@ class LogFileWriter extends AbstractDataWriter {
 
     @Override
     public boolean release() {
-        return lock.release();
+        DirectoryLock held = lock;
+        lock = null;
+        if (held != null) {
+            held.close();
+        }
+        return held != null;
     }
 
     @Override
     public String lockInfo() {
         return reader.getDir() + " is open in this or another process";
+    }
+
+    /** Makes the entries of a directory durable, also on an interrupted thread, which stays interrupted. */
+    private static void sync(File directory) throws IOException {
+        boolean interrupted = Thread.interrupted();
+        try {
+            while (!synced(directory)) {
+                interrupted |= Thread.interrupted();
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private static boolean synced(File directory) throws IOException {
+        try (FileChannel channel = FileChannel.open(directory.toPath(), StandardOpenOption.READ)) {
+            channel.force(true);
+            return true;
+        } catch (ClosedByInterruptException e) {
+            return false;
+        }
     }
 }
