@@ -1,6 +1,6 @@
 package dev.quoin.ctl.local;
 
-import dev.quoin.ctl.TextTable;
+import dev.quoin.shell.commands.TextTable;
 import java.util.List;
 
 /**
