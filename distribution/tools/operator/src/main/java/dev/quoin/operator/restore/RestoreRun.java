@@ -25,6 +25,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,11 @@ import org.jspecify.annotations.Nullable;
  * repeated. Until the cluster is claimed, a problem fails the restore and nothing has changed; after that it is retried.
  */
 final class RestoreRun {
+    private static final Pattern VERSION = Pattern.compile("3\\.(\\d{1,4})\\..*");
+
+    /** Up to etcd 3.5 all releases have the same storage format. */
+    private static final int UNVERSIONED_STORAGE_MINOR = 5;
+
     /** The highest revision that etcdutl writes. */
     private static final long REVISION_MAX = 1L << 44;
 
@@ -143,11 +150,18 @@ final class RestoreRun {
     }
 
     static void refuseNewerFormat(String storage, String cluster) throws IOException {
-        String minor = "3\\.\\d\\..*";
-        if (storage.matches(minor) && cluster.matches(minor) && storage.charAt(2) > Math.max('5', cluster.charAt(2))) {
+        int needed = minorVersion(storage);
+        int running = minorVersion(cluster);
+        if (running >= 0 && needed > Math.max(UNVERSIONED_STORAGE_MINOR, running)) {
             throw new IOException("the backup has storage version " + storage + ", which etcd " + cluster
                     + " cannot read: raise spec.version of the EtcdCluster");
         }
+    }
+
+    /** The 6 of 3.6.0; -1 for what is no version of etcd 3. */
+    private static int minorVersion(String version) {
+        Matcher parsed = VERSION.matcher(version);
+        return parsed.matches() ? Integer.parseInt(parsed.group(1)) : -1;
     }
 
     /** The claim of a restore that was deleted or has failed is taken over, but not a request to roll back. */

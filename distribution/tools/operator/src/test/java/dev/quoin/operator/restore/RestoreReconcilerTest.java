@@ -10,7 +10,6 @@ import com.google.common.hash.Hashing;
 import com.google.common.primitives.Bytes;
 import dev.quoin.operator.model.EtcdCluster;
 import dev.quoin.operator.runtime.Scope;
-import dev.quoin.operator.storage.WorkDirectory;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -130,6 +129,8 @@ final class RestoreReconcilerTest extends RestoreFixture {
     void backupOfANewerStorageVersionIsRefused() {
         assertThatThrownBy(() -> RestoreRun.refuseNewerFormat("3.6.0", "3.5.33"))
                 .hasMessageContaining("spec.version");
+        assertThatThrownBy(() -> RestoreRun.refuseNewerFormat("3.10.0", "3.9.1"))
+                .hasMessageContaining("spec.version");
         assertThatCode(() -> {
                     RestoreRun.refuseNewerFormat("3.6.0", "3.6.14");
                     RestoreRun.refuseNewerFormat("", "3.4.23");
@@ -150,9 +151,8 @@ final class RestoreReconcilerTest extends RestoreFixture {
                 .isEqualTo(403);
         assertThat(code(new Ticket(ticket.url() + "x", ticket.token(), ticket.certificate())))
                 .isEqualTo(403);
-        String stranger = ServerIdentity.generate(
-                        InetAddress.getLoopbackAddress())
-                .certificate();
+        String stranger =
+                ServerIdentity.generate(InetAddress.getLoopbackAddress()).certificate();
         assertThatThrownBy(() -> code(new Ticket(ticket.url(), ticket.token(), stranger)))
                 .isInstanceOf(SSLException.class);
 
