@@ -110,13 +110,16 @@ final class KeyQueue {
                                     new WatchSpec(0, found.getKvs(0).getKey(), null, next, true, false, false))
                             .thenApply(deletion -> false);
                 })
-                .whenComplete((first, failure) -> {
-                    if (failure != null) {
-                        atFront.completeExceptionally(failure);
-                    } else if (first) {
+                .thenAccept(first -> {
+                    if (first) {
                         atFront.complete(true);
                     } else {
                         awaitPredecessor(ticket, atFront);
+                    }
+                })
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        atFront.completeExceptionally(failure);
                     }
                 });
     }

@@ -8,19 +8,34 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Small operations on futures and on the statuses that they fail with. */
 public final class Futures {
+    private static final Logger LOG = LoggerFactory.getLogger(Futures.class);
+
     private Futures() {}
 
     /** Runs an action with the result or with the failure; the other is null. */
     public static <T> void onDone(CompletableFuture<T> future, BiConsumer<T, Throwable> action) {
-        var unused = future.whenComplete(action);
+        var unused = future.whenComplete(logged(action));
     }
 
     /** As {@link #onDone}, on an executor. */
     public static <T> void onDone(CompletableFuture<T> future, Executor executor, BiConsumer<T, Throwable> action) {
-        var unused = future.whenCompleteAsync(action, executor);
+        var unused = future.whenCompleteAsync(logged(action), executor);
+    }
+
+    /** Nobody reads the future in which an exception of the action would end. */
+    private static <T> BiConsumer<T, Throwable> logged(BiConsumer<T, Throwable> action) {
+        return (result, failure) -> {
+            try {
+                action.accept(result, failure);
+            } catch (RuntimeException e) {
+                LOG.error("failed to handle a response of the cluster", e);
+            }
+        };
     }
 
     /** Completes after a delay. */
