@@ -37,6 +37,13 @@ record BuiltBundle(String folder, Path directory, Manifest manifest) {
         return bundles;
     }
 
+    static BuiltBundle of(String folder) throws IOException {
+        return all().stream()
+                .filter(bundle -> bundle.folder().equals(folder))
+                .findFirst()
+                .orElseThrow();
+    }
+
     private static List<Path> folders() throws IOException {
         List<Path> modules = new ArrayList<>();
         for (String parent : List.of("bundles", "distribution/tools", "distribution/kits")) {

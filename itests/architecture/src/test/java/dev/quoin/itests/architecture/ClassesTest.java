@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -88,12 +89,8 @@ final class ClassesTest {
                 .isEmpty();
     }
 
-    @ParameterizedTest
-    @MethodSource("bundles")
-    void raftTouchesNothingOutside(BuiltBundle bundle) {
-        if (!bundle.folder().equals("raft")) {
-            return;
-        }
+    @Test
+    void raftTouchesNothingOutside() throws IOException {
         noClasses()
                 .should()
                 .dependOnClassesThat()
@@ -101,7 +98,19 @@ final class ClassesTest {
                 .orShould()
                 .dependOnClassesThat()
                 .belongToAnyOf(Thread.class, java.util.Random.class, java.time.Clock.class)
-                .check(classesOf(bundle));
+                .check(classesOf(BuiltBundle.of("raft")));
+    }
+
+    /** The others use contracts, libraries, and the commands that {@code quoin} shares with the shell. */
+    @Test
+    void onlyCtlsPackageOfflineReachesIntoProviders() throws IOException {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("dev.quoin.ctl.offline")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("dev\\.quoin\\.(?!(ctl|api|rpc|client|gocompat|kubernetes|shell\\.commands)\\.).*")
+                .check(classesOf(BuiltBundle.of("ctl")));
     }
 
     /** Read once for all rules, which takes far longer than the rules. */

@@ -16,13 +16,15 @@ final class ContractTest {
     private static final Path GOLDEN = Path.of("testdata/api");
 
     static List<String> packages() throws IOException {
-        return api().header("Export-Package").keySet().stream().sorted().toList();
+        return BuiltBundle.of("api").header("Export-Package").keySet().stream()
+                .sorted()
+                .toList();
     }
 
     @ParameterizedTest
     @MethodSource("packages")
     void packageIsAsReviewed(String name) throws IOException {
-        BuiltBundle api = api();
+        BuiltBundle api = BuiltBundle.of("api");
         String version = api.header("Export-Package").get(name).getVersion();
         String contract = "package " + name + " " + version + "\n"
                 + Contract.of(api.directory().resolve("src/main/java").resolve(name.replace('.', '/')));
@@ -35,12 +37,5 @@ final class ContractTest {
             assertThat(files.map(file -> file.getFileName().toString().replaceAll("\\.txt$", "")))
                     .containsExactlyInAnyOrderElementsOf(packages());
         }
-    }
-
-    private static BuiltBundle api() throws IOException {
-        return BuiltBundle.all().stream()
-                .filter(bundle -> bundle.folder().equals("api"))
-                .findFirst()
-                .orElseThrow();
     }
 }

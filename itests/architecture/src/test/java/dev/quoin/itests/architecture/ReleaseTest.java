@@ -43,7 +43,7 @@ final class ReleaseTest {
                     .lines()
                     .toList());
         }
-        BuiltBundle bundle = bundle(folder);
+        BuiltBundle bundle = BuiltBundle.of(folder);
         Set<String> exported = TEST_KITS.contains(folder)
                 ? Set.of("dev.quoin." + folder)
                 : bundle.header("Export-Package").keySet();
@@ -58,7 +58,7 @@ final class ReleaseTest {
     void exportedPackagesKeepTheirMinorVersion(String release) throws IOException {
         List<String> now = new ArrayList<>();
         for (String folder : List.of("api", "rpc", "client")) {
-            bundle(folder)
+            BuiltBundle.of(folder)
                     .header("Export-Package")
                     .forEach((name, attributes) ->
                             now.add(name + " " + attributes.getVersion().replaceAll("\\.\\d+$", "")));
@@ -92,12 +92,5 @@ final class ReleaseTest {
                 .results()
                 .map(match -> match.group(1))
                 .toList();
-    }
-
-    private static BuiltBundle bundle(String folder) throws IOException {
-        return BuiltBundle.all().stream()
-                .filter(bundle -> bundle.folder().equals(folder))
-                .findFirst()
-                .orElseThrow();
     }
 }

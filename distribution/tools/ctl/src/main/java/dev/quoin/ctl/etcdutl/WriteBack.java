@@ -16,7 +16,6 @@ import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.OfflineMember;
-import dev.quoin.server.bootstrap.EarlierRelease;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,6 +44,7 @@ final class WriteBack {
     private static final ClusterVersion WITHOUT_V2 = new ClusterVersion(3, 7);
 
     private final Disk disk;
+    private final OfflineMember member;
     private final WriteAheadLogs logs;
     private final SnapshotFiles snapshots;
     private final DatabaseImages images;
@@ -56,6 +56,7 @@ final class WriteBack {
 
     /** @param target the etcd that will use the directory, or null for one of the cluster version */
     WriteBack(OfflineMember member, @Nullable ClusterVersion target) {
+        this.member = member;
         this.disk = member.disk();
         this.logs = member.logs();
         this.snapshots = member.snapshots();
@@ -182,7 +183,7 @@ final class WriteBack {
 
     private void removeLeftovers() throws IOException {
         disk.delete(snap.resolve(BACKEND));
-        new EarlierRelease(disk, snap).forget();
+        member.forgetEarlierRelease();
         for (String name : disk.list(snap)) {
             if (name.matches("[0-9a-f]{16}\\.checkpoint(\\..*)?") || name.equals(UNFINISHED)) {
                 disk.delete(snap.resolve(name));

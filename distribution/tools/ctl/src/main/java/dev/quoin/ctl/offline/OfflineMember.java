@@ -106,6 +106,11 @@ public final class OfflineMember {
         V2Operations.replay(tree, entries, new EarlierRelease(disk, snapDirectory()).lastEntry());
     }
 
+    /** Removes the record of which entries an earlier release applied, for a directory that goes back to etcd. */
+    public void forgetEarlierRelease() throws IOException {
+        new EarlierRelease(disk, snapDirectory()).forget();
+    }
+
     /** The backend, on whichever installed engine the directory's marker names. */
     public ActiveBackend backend() {
         return OfflineBackend.of(disk, engines(AddedEngines.loader(dataDirectory)));
