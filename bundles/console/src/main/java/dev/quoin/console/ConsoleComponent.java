@@ -15,8 +15,6 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
-import org.osgi.service.metatype.annotations.AttributeDefinition;
-import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
 /** Puts the console on the client listeners. */
 @Component(
@@ -29,9 +27,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
         })
 public final class ConsoleComponent implements HttpHandler {
 
-    @ObjectClassDefinition(name = "Quoin console", pid = "dev.quoin.endpoint")
     @interface Config {
-        @AttributeDefinition(description = "Serve the web console under /console/")
         boolean enable$_$console() default false;
     }
 

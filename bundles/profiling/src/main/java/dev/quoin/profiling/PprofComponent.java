@@ -17,8 +17,6 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
-import org.osgi.service.metatype.annotations.AttributeDefinition;
-import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
 /** Serves profiles to root, or to everyone while authentication is off. */
 @Component(
@@ -27,12 +25,9 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
         property = {HttpHandler.PATHS + "=" + Pprof.PATH, HttpHandler.LISTENERS + "=client"})
 public final class PprofComponent implements HttpHandler {
 
-    @ObjectClassDefinition(name = "Quoin profiling", pid = "dev.quoin.endpoint")
     @interface Config {
-        @AttributeDefinition(description = "Serve profiles under /debug/pprof/")
         boolean enable$_$pprof() default false;
 
-        @AttributeDefinition(description = "For a process that runs a proxy and never a member")
         boolean pprof$_$without$_$member() default false;
     }
 

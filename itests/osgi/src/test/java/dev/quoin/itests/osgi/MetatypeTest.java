@@ -8,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
@@ -38,23 +40,40 @@ final class MetatypeTest {
         assertThat(described).isGreaterThan(70);
     }
 
+    /** Consoles show only one description of a PID. */
     @Test
-    void everyConfiguredComponentHasADescriptionOfItsSettings() throws Exception {
+    void oneDescriptionOfEachPidHasAllKeysThatComponentsRead() throws Exception {
+        Map<String, Set<String>> described = new TreeMap<>();
         for (Path jar : bundles()) {
-            Set<String> configured = new TreeSet<>();
+            for (Element designate : elements(jar, "OSGI-INF/metatype/", "Designate")) {
+                Set<String> keys = values(designate.getOwnerDocument().getElementsByTagName("AD"), "id");
+                assertThat(described.put(designate.getAttribute("pid"), keys))
+                        .as(jar.toString())
+                        .isNull();
+            }
+        }
+        for (Path jar : bundles()) {
             for (Element component : elements(jar, "OSGI-INF/", "scr:component")) {
                 if (component.hasAttribute("configuration-pid")) {
-                    configured.addAll(List.of(component
-                            .getAttribute("configuration-pid")
-                            .replace(".effective", "")
-                            .split(" ")));
+                    Set<String> read = values(component.getElementsByTagName("property"), "name");
+                    // Service properties.
+                    read.removeIf(name -> name.contains(".") || name.equals("backend"));
+                    for (String pid :
+                            component.getAttribute("configuration-pid").split(" ", -1)) {
+                        read.removeAll(described.get(pid.replace(".effective", "")));
+                    }
+                    assertThat(read).as(component.getAttribute("name")).isEmpty();
                 }
             }
-            Set<String> designated = new TreeSet<>();
-            elements(jar, "OSGI-INF/metatype/", "Designate")
-                    .forEach(designate -> designated.add(designate.getAttribute("pid")));
-            assertThat(designated).as(jar.toString()).isEqualTo(configured);
         }
+    }
+
+    private static Set<String> values(NodeList elements, String attribute) {
+        Set<String> values = new TreeSet<>();
+        for (int i = 0; i < elements.getLength(); i++) {
+            values.add(((Element) elements.item(i)).getAttribute(attribute));
+        }
+        return values;
     }
 
     static List<Path> bundles() throws IOException {
