@@ -1,6 +1,7 @@
 package dev.quoin.peer;
 
-import dev.quoin.peer.http.Gate;
+import dev.quoin.api.endpoint.ServiceRoles;
+import dev.quoin.gocompat.tunnel.Gate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
@@ -16,7 +17,7 @@ public final class Isolation {
     private final Gate gate = new Gate();
 
     @Reference(
-            target = "(quoin.role=isolated)",
+            target = "(quoin.role=" + ServiceRoles.ISOLATED + ")",
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)

@@ -15,19 +15,19 @@ import dev.quoin.api.server.LeaseRequests;
 import dev.quoin.api.server.MaintenanceRequests;
 import dev.quoin.api.server.WatchRequests;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
-import dev.quoin.server.access.AuthCalls;
-import dev.quoin.server.access.AuthorizationFilter;
-import dev.quoin.server.access.AuthorizedCluster;
-import dev.quoin.server.access.AuthorizedKeyValues;
-import dev.quoin.server.access.AuthorizedLeases;
-import dev.quoin.server.access.AuthorizedMaintenance;
-import dev.quoin.server.access.AuthorizedWatches;
 import dev.quoin.server.apply.Headers;
 import dev.quoin.server.apply.Quota;
 import dev.quoin.server.apply.SlowRequests;
 import dev.quoin.server.apply.TxnApplier;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.enforcement.AuthCalls;
+import dev.quoin.server.enforcement.AuthorizationFilter;
+import dev.quoin.server.enforcement.AuthorizedCluster;
+import dev.quoin.server.enforcement.AuthorizedKeyValues;
+import dev.quoin.server.enforcement.AuthorizedLeases;
+import dev.quoin.server.enforcement.AuthorizedMaintenance;
+import dev.quoin.server.enforcement.AuthorizedWatches;
 import dev.quoin.server.http.PeerAuthorization;
 import dev.quoin.server.http.PeerHandlers;
 import dev.quoin.server.http.QuoinHandlers;
@@ -88,7 +88,6 @@ final class RequestPath {
     final MemberRequests offered;
     private final Watches streams;
     final PeerHandlers pages;
-    final Integrity integrity;
 
     final Guard guard;
     final Workers workers;
@@ -125,17 +124,9 @@ final class RequestPath {
         connections = new Connections(headers.memberId(), peers.transport(), clock);
         entries = new AllowedEntries(membership, level);
         timeouts = new Timeouts(loop, membership, connections, electionMillis, level);
-        proposals = new Proposals(
-                loop,
-                state.applied(),
-                ids,
-                clock,
-                timeoutMillis,
-                new RequestSizes(
-                        options.limits().maxRequestBytes(), () -> state.store().valueBytesMax()),
-                entries,
-                timeouts,
-                meters);
+        RequestSizes sizes = new RequestSizes(
+                options.limits().maxRequestBytes(), () -> state.store().valueBytesMax());
+        proposals = new Proposals(loop, state.applied(), ids, clock, timeoutMillis, sizes, entries, timeouts, meters);
         reads = new ReadIndexes(loop, state.applied(), ids, clock, timeoutMillis, meters);
         gate = new AuthorizationFilter(state.authorizer(), reads, state.applied()::get, parts.executors(), meters);
         auth = authCalls(parts, level, state, headers);
@@ -161,18 +152,10 @@ final class RequestPath {
         clusters = new AuthorizedCluster(gate, cluster);
         pages = new PeerHandlers(
                 membership, promotions, store, caughtUp, renewals, reads, workers, level, headers.clusterId());
-        integrity = new Integrity(
-                options,
-                level,
-                parts,
-                state,
-                headers,
-                new Integrity.Ways(loop, proposals, reads, workers, peers.requests()),
-                this::fence);
         quoinPages = new QuoinHandlers(state.hashes(), state::store, headers.clusterId());
         traffic = peers.traffic();
         v2 = new V2Service(state::tree, membership, proposals, reads, workers, loop, headers.clusterId(), traffic);
-        maintenances = new AuthorizedMaintenance(gate, maintenances(parts, level, state, loop, headers, quota), level);
+        maintenances = new AuthorizedMaintenance(gate, maintenances(parts, level, state, headers, quota), level);
         offered = new MemberRequests(keyValues, leases, watches, clusters, maintenances, auth, v2, ticker::now);
     }
 
@@ -183,12 +166,7 @@ final class RequestPath {
     }
 
     private MaintenanceService maintenances(
-            MemberDependencies parts,
-            CompatibilityLevel level,
-            ReplicatedState state,
-            RaftLoop loop,
-            Headers headers,
-            Quota quota) {
+            MemberDependencies parts, CompatibilityLevel level, ReplicatedState state, Headers headers, Quota quota) {
         MaintenanceService.State maintained = new MaintenanceService.State(
                 state::store,
                 state::keyValues,
@@ -219,7 +197,7 @@ final class RequestPath {
     }
 
     /** Keeps this member from answering and from leading. */
-    private void fence() {
+    void fence() {
         guard.fence();
         v2.refuse(EtcdError.CORRUPT);
         streams.stopped();

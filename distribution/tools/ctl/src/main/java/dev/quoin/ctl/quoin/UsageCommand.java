@@ -6,7 +6,6 @@ import dev.quoin.client.Client;
 import dev.quoin.ctl.Clients;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.Commands;
-import dev.quoin.ctl.TextTable;
 import dev.quoin.ctl.etcdutl.KeyUsage;
 import dev.quoin.ctl.etcdutl.KeyUsage.Row;
 import dev.quoin.ctl.etcdutl.Progress;
@@ -15,6 +14,7 @@ import dev.quoin.rpc.etcdserverpb.SnapshotRequest;
 import dev.quoin.rpc.etcdserverpb.SnapshotResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
 import dev.quoin.shell.commands.Sizes;
+import dev.quoin.shell.commands.TextTable;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -156,7 +156,7 @@ final class UsageCommand implements Callable<Integer> {
         String urls =
                 endpoints.isEmpty() ? System.getenv().getOrDefault("ETCDCTL_ENDPOINTS", "127.0.0.1:2379") : endpoints;
         Progress progress = new Progress(quoin.isTerminal() ? spec.commandLine().getErr() : null);
-        try (Client client = Clients.connect(urls, authority, certificate, key, user);
+        try (Client client = Clients.connect(urls, new Clients.Security(authority, certificate, key, false, user));
                 OutputStream target = Files.newOutputStream(snapshot)) {
             Iterator<SnapshotResponse> pieces =
                     MaintenanceGrpc.newBlockingStub(client.channel()).snapshot(SnapshotRequest.getDefaultInstance());

@@ -1,10 +1,14 @@
 package dev.quoin.ctl.rebuild;
 
+import dev.quoin.ctl.Clients;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.DirectoryOptions;
+import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.flags.GoDuration;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,25 +56,25 @@ public final class RebuildCommand implements Callable<Integer> {
 
     @Option(
             names = "--timeout",
-            paramLabel = "SECONDS",
+            paramLabel = "DURATION",
             defaultValue = "600",
-            description = "How long to wait for the member (default: ${DEFAULT-VALUE}).")
+            description = "How long to wait for the member: seconds, or such as 1m (default: ${DEFAULT-VALUE}).")
     private String timeout = "";
 
     @Option(names = "--cacert", paramLabel = "FILE", description = "CA bundle that verifies the members' certificates.")
-    private @Nullable String authority;
+    private @Nullable Path authority;
 
     @Option(names = "--cert", paramLabel = "FILE", description = "Client certificate.")
-    private @Nullable String certificate;
+    private @Nullable Path certificate;
 
     @Option(names = "--key", paramLabel = "FILE", description = "Key of the client certificate.")
-    private @Nullable String key;
+    private @Nullable Path key;
 
     @Option(names = "--insecure-skip-tls-verify", description = "Do not verify the members' certificates.")
     private boolean skipVerify;
 
     @Option(names = "--user", paramLabel = "NAME:PASSWORD", description = "Authenticate as this user.")
-    private @Nullable String user;
+    private String user = "";
 
     @Override
     public Integer call() throws IOException, CommandException {
@@ -84,11 +88,19 @@ public final class RebuildCommand implements Callable<Integer> {
     }
 
     RebuildOptions options() throws CommandException {
+        if ((certificate == null) != (key == null)) {
+            throw new CommandException("--cert and --key must be given together");
+        }
         return new RebuildOptions(
                 endpoints.stream().map(RebuildCommand::url).toList(),
                 from == null ? null : url(from),
                 member,
-                new ClientSecurity(authority, certificate, key, user, !skipVerify),
+                new Clients.Security(
+                        authority,
+                        certificate,
+                        key,
+                        skipVerify,
+                        user.isEmpty() || user.contains(":") ? user : user + ":"),
                 timeout());
     }
 
@@ -97,9 +109,14 @@ public final class RebuildCommand implements Callable<Integer> {
     }
 
     private Duration timeout() throws CommandException {
-        if (!timeout.matches("\\d{1,9}s?")) {
-            throw new CommandException("--timeout: " + timeout + " is not a number of seconds");
+        String problem = "--timeout: " + timeout + " is not a number of seconds or a duration such as 1m";
+        if (timeout.startsWith("-")) {
+            throw new CommandException(problem);
         }
-        return Duration.ofSeconds(Long.parseLong(timeout.replace("s", "")));
+        try {
+            return GoDuration.parse(timeout.matches("\\d+") ? timeout + "s" : timeout);
+        } catch (FlagValueException e) {
+            throw new CommandException(problem, e);
+        }
     }
 }

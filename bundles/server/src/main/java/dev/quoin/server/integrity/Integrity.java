@@ -1,0 +1,165 @@
+package dev.quoin.server.integrity;
+
+import dev.quoin.api.backend.StateStore;
+import dev.quoin.api.mvcc.MvccStore;
+import dev.quoin.api.peer.PeerRequests;
+import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.rpc.etcdserverpb.AlarmRequest;
+import dev.quoin.rpc.etcdserverpb.AlarmRequest.AlarmAction;
+import dev.quoin.rpc.etcdserverpb.AlarmType;
+import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import dev.quoin.server.apply.AppliedHashes;
+import dev.quoin.server.apply.Headers;
+import dev.quoin.server.config.MemberDependencies;
+import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.loop.RaftLoop;
+import dev.quoin.server.loop.Ticker;
+import dev.quoin.server.membership.MemberInquiry;
+import dev.quoin.server.membership.Membership;
+import dev.quoin.server.request.Proposals;
+import dev.quoin.server.request.ReadIndexes;
+import dev.quoin.server.request.Workers;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What looks after the data being right: the same as the other members', and the same as it was stored. */
+public final class Integrity {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Integrity.class);
+
+    /** In which a member has read a history of some gigabytes. */
+    private static final Duration READING = Duration.ofMinutes(1);
+
+    private final CorruptionCheck corruption;
+    private final Fencing fencing;
+    private final ReplicaComparison comparison;
+    private final Scrub scrub;
+    private final MemberOptions options;
+    private final CompatibilityLevel level;
+    private final CompactionHashCheck compactions;
+    private final Proposals proposals;
+
+    /** What is checked. */
+    public record State(
+            Supplier<StateStore> store, Supplier<MvccStore> keyValues, Membership membership, AppliedHashes hashes) {}
+
+    /** How requests get to the log and to the disk. */
+    public record Paths(RaftLoop loop, Proposals proposals, ReadIndexes reads, Workers workers, PeerRequests peers) {}
+
+    /**
+     * @param fence keeps this member from answering and from leading; run again from time to time
+     */
+    public Integrity(
+            MemberOptions options,
+            CompatibilityLevel level,
+            MemberDependencies parts,
+            State state,
+            Headers headers,
+            Paths paths,
+            Runnable fence) {
+        this.options = options;
+        this.level = level;
+        this.proposals = paths.proposals();
+        Membership membership = state.membership();
+        Workers workers = paths.workers();
+        RaftLoop loop = paths.loop();
+        long self = headers.memberId();
+        Duration timeout = Duration.ofMillis(options.requestTimeoutMillis());
+        PeerHashes hashes =
+                new PeerHashes(self, membership, new MemberInquiry(paths.peers(), headers.clusterId(), timeout));
+        boolean namesMembers = level.atLeast(CompatibilityLevel.V3_6);
+        corruption = new CorruptionCheck(
+                state.keyValues(),
+                hashes,
+                loop,
+                paths.reads(),
+                workers,
+                differs -> raiseCorrupt(namesMembers ? differs : 0));
+        compactions = new CompactionHashCheck(state.keyValues(), hashes, loop, namesMembers, this::raiseCorrupt);
+        fencing = new Fencing(new FenceMarker(options.directory(), parts.disk()), workers, parts.meters(), fence);
+        PeerHashes slow =
+                new PeerHashes(self, membership, new MemberInquiry(paths.peers(), headers.clusterId(), READING));
+        DivergenceCheck divergence = new DivergenceCheck(state.keyValues(), slow, workers, parts.clock(), fencing);
+        Duration turn = Duration.ofMillis(ReplicaComparison.INTERVAL_MILLIS);
+        ReplicaHashes others =
+                new ReplicaHashes(self, membership, new MemberInquiry(paths.peers(), headers.clusterId(), turn));
+        comparison = new ReplicaComparison(
+                state.hashes(),
+                others,
+                new HistoryComparison(state.keyValues(), slow, workers, parts.clock()),
+                divergence,
+                parts.meters());
+        scrub = new Scrub(
+                new Scrub.Stored(state.store(), state.keyValues()),
+                loop,
+                workers,
+                parts.clock(),
+                parts.meters(),
+                fencing,
+                () -> membership.voters().stream().anyMatch(voter -> voter.id() != self),
+                options.integrity().scrub());
+    }
+
+    /** Has all of it done from time to time. */
+    public void start(Ticker ticker) {
+        MemberOptions.Integrity wanted = options.integrity();
+        ticker.every(ReplicaComparison.INTERVAL_MILLIS, comparison);
+        if (wanted.scrub().bytesPerSecond() > 0) {
+            ticker.every(Scrub.INTERVAL_MILLIS, scrub);
+        }
+        every("enabled corruption checking", options.cluster().corruptCheckMillis(), ticker, corruption);
+        if (wanted.compactHashCheck() && level.atLeast(CompatibilityLevel.V3_5)) {
+            every("enabled compact hash checking", wanted.compactHashMillis(), ticker, compactions);
+        }
+    }
+
+    /** Fences the member again if it was fenced when it stopped. */
+    public void resumeFence() throws IOException {
+        fencing.resume();
+    }
+
+    /** Compares the data with the other members' now. May take long. */
+    public boolean agreesWithPeers() throws IOException {
+        return corruption.agrees();
+    }
+
+    /** Starts the checksum scan again, for a store that a snapshot has replaced. */
+    public void storeReplaced() {
+        scrub.again();
+    }
+
+    /** How the data differs from the other members'; the empty string if it does not. */
+    public String difference() {
+        return comparison.difference();
+    }
+
+    /** Why the member is fenced; the empty string if it is not. */
+    public String fenceReason() {
+        return fencing.reason();
+    }
+
+    /** What the checksum scan found; the empty string for nothing. */
+    public String damage() {
+        return scrub.damage();
+    }
+
+    private static void every(String message, long millis, Ticker ticker, Runnable task) {
+        if (millis > 0) {
+            LOG.atInfo().addKeyValue("interval", millis + "ms").log(message);
+            ticker.every(millis, task);
+        }
+    }
+
+    /** Raises CORRUPT for a member, or for 0 where it is not known which is wrong. */
+    private void raiseCorrupt(long member) {
+        AlarmRequest request = AlarmRequest.newBuilder()
+                .setAction(AlarmAction.ACTIVATE)
+                .setAlarm(AlarmType.CORRUPT)
+                .setMemberID(member)
+                .build();
+        proposals.propose(InternalRaftRequest.newBuilder().setAlarm(request), outcome -> {});
+    }
+}
