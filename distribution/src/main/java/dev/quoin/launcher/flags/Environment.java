@@ -85,7 +85,9 @@ final class Environment {
             settings.give(flag, value);
             return null;
         } catch (FlagValueException e) {
-            return new Refusal(Refusal.Form.VERIFY, "invalid value " + Quoted.text(value) + " for " + flag.variable() + ": " + e.getMessage());
+            return new Refusal(
+                    Refusal.Form.VERIFY,
+                    "invalid value " + Quoted.text(value) + " for " + flag.variable() + ": " + e.getMessage());
         }
     }
 }

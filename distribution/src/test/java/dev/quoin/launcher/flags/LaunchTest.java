@@ -32,8 +32,11 @@ class LaunchTest {
     @Test
     void printsTheVersionOfTheLevelInTheEnvironment() throws IOException {
         Map<String, String> variables = Map.of("ETCD_COMPATIBILITY_LEVEL", "3.7");
-        assertThat(Launched.with(directory, variables, List.of("--version")).out()).startsWith("etcd Version: 3.7.1\n");
-        assertThat(Launched.with(directory, variables, List.of("--version", "--compatibility-level=3.4")).out()).startsWith("etcd Version: 3.4.23\n");
+        assertThat(Launched.with(directory, variables, List.of("--version")).out())
+                .startsWith("etcd Version: 3.7.1\n");
+        assertThat(Launched.with(directory, variables, List.of("--version", "--compatibility-level=3.4"))
+                        .out())
+                .startsWith("etcd Version: 3.4.23\n");
     }
 
     @Test

@@ -50,7 +50,9 @@ public final class SavedDigest {
             byte[] computed = digest.digest();
             if (!MessageDigest.isEqual(computed, stored.array())) {
                 // etcd's words come first, for scripts.
-                throw new DamagedImageException("expected sha256 " + HexFormat.of().formatHex(stored.array()) + ", got " + HexFormat.of().formatHex(computed) + ": " + path + " does not match the SHA-256 at its end");
+                throw new DamagedImageException("expected sha256 "
+                        + HexFormat.of().formatHex(stored.array()) + ", got "
+                        + HexFormat.of().formatHex(computed) + ": " + path + " does not match the SHA-256 at its end");
             }
             return true;
         }
