@@ -1,7 +1,8 @@
 package dev.quoin.operations.work;
 
-import dev.quoin.api.endpoint.PortsOpen;
+import dev.quoin.api.endpoint.ServiceRoles;
 import java.util.Collection;
+import java.util.function.BooleanSupplier;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
@@ -11,8 +12,8 @@ import org.osgi.framework.ServiceReference;
 public record Ports(BundleContext context) {
     boolean open() {
         boolean open = false;
-        for (ServiceReference<PortsOpen> reference : references()) {
-            PortsOpen ports = context.getService(reference);
+        for (ServiceReference<BooleanSupplier> reference : references()) {
+            BooleanSupplier ports = context.getService(reference);
             open = ports != null && ports.getAsBoolean();
             context.ungetService(reference);
         }
@@ -23,9 +24,10 @@ public record Ports(BundleContext context) {
         return references().stream().anyMatch(reference -> bundle.equals(reference.getBundle()));
     }
 
-    private Collection<ServiceReference<PortsOpen>> references() {
+    /** By role, which the endpoint of an earlier release has too. */
+    private Collection<ServiceReference<BooleanSupplier>> references() {
         try {
-            return context.getServiceReferences(PortsOpen.class, null);
+            return context.getServiceReferences(BooleanSupplier.class, "(quoin.role=" + ServiceRoles.PORTS_OPEN + ")");
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException(e);
         }

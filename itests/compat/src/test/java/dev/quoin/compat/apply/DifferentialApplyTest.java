@@ -86,7 +86,7 @@ class DifferentialApplyTest {
     private static String state(Server server, int index, Path directory) {
         try {
             return State.above(server, index) + "\n" + StoredMembers.of(server, RandomLog.member(), directory);
-        } catch (IOException e) {
+        } catch (IOException | AssertionError e) {
             return String.valueOf(e.getMessage());
         }
     }

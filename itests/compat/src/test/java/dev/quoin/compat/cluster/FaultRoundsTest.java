@@ -66,7 +66,7 @@ class FaultRoundsTest {
                     String told = round(cluster, fault, "round" + i, seeds[i]);
                     System.out.printf(
                             "round %d, %s: %d ms, %s%n", i, fault, (System.nanoTime() - begun) / 1_000_000, told);
-                } catch (IOException | AssertionError e) {
+                } catch (IOException | RuntimeException | AssertionError e) {
                     throw new AssertionError(
                             "-Dtest=FaultRoundsTest -Dseed=" + seeds[i] + ", round " + i + ", " + fault + ": "
                                     + e.getMessage() + cluster.logs(),

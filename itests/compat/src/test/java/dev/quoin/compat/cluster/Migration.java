@@ -74,7 +74,7 @@ final class Migration implements Closeable {
             migration.workload.awaitAcknowledged(PROGRESS);
             migration.paid = migration.cost();
             return migration;
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | AssertionError e) {
             cluster.close();
             throw e;
         }

@@ -22,7 +22,7 @@ public final class Extent {
 
     /** What members are started with: as they are installed where all is tried and measured, else with less of all. */
     static Map<String, String> environment() {
-        return FULL ? Map.of("QUOIN_JAVA_OPTS", "") : Map.of("QUOIN_HEAP", "300m");
+        return FULL ? Map.of("QUOIN_JAVA_OPTS", "", "QUOIN_HEAP", "") : Map.of("QUOIN_HEAP", "300m");
     }
 
     public static int of(int few, int many) {
