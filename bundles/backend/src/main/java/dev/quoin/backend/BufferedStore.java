@@ -296,7 +296,7 @@ final class BufferedStore implements StateStore {
         FreeSpaceCheck freeSpace = new FreeSpaceCheck(directory.disk(), directory.path("."));
         freeSpace.require(writer.factory(), target, sizeInUse());
         Migration move = new Migration(
-                new Migration.Parts(
+                new Migration.Dependencies(
                         this, queue, writer, directory, freeSpace, limiter, checkpoint, this::underMarkerLock),
                 target,
                 configured,

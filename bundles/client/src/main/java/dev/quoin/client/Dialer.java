@@ -2,7 +2,7 @@ package dev.quoin.client;
 
 import dev.quoin.gocompat.net.Address;
 import dev.quoin.gocompat.net.ProxyRules;
-import dev.quoin.gocompat.tunnel.ProxyHandlers;
+import dev.quoin.gocompat.netty.ProxyHandlers;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.InternalNettyChannelBuilder;

@@ -10,7 +10,7 @@ import dev.quoin.endpoint.http.HttpDate;
 import dev.quoin.endpoint.http.HttpListener;
 import dev.quoin.endpoint.http.HttpPipeline;
 import dev.quoin.endpoint.http.HttpSite;
-import dev.quoin.gocompat.tunnel.Gate;
+import dev.quoin.gocompat.netty.Gate;
 import io.grpc.Server;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -41,23 +41,23 @@ final class Endpoint implements AutoCloseable {
     private record Kind(HttpPipeline http, ConnectionLimit connections, TransferLimits limits) {}
 
     private final EndpointSettings settings;
-    private final ListenerContext around;
+    private final ListenerContext context;
     private final Gate connections = new Gate();
     private final EventLoops loops;
     private final List<Server> servers = new ArrayList<>();
     private final List<Channel> channels = new ArrayList<>();
     private final List<Path> sockets = new ArrayList<>();
 
-    private Endpoint(EndpointSettings settings, ListenerContext around) {
+    private Endpoint(EndpointSettings settings, ListenerContext context) {
         this.settings = settings;
-        this.around = around;
+        this.context = context;
         this.loops = EventLoops.start();
     }
 
     /** Opens every listener, or none and throws. */
-    static Endpoint open(EndpointSettings settings, ListenerContext around) throws EndpointException {
+    static Endpoint open(EndpointSettings settings, ListenerContext context) throws EndpointException {
         TlsListeners tls = TlsListeners.open(settings);
-        Endpoint endpoint = new Endpoint(settings, around);
+        Endpoint endpoint = new Endpoint(settings, context);
         try {
             endpoint.openAll(tls);
             return endpoint;
@@ -73,13 +73,13 @@ final class Endpoint implements AutoCloseable {
         int clientsMax = settings.clientConnectionsMax() > 0
                 ? settings.clientConnectionsMax()
                 : ConnectionLimit.forClients(heap);
-        TransferLimits clients = TransferLimits.clients(bodyBytesMax, around.budget());
+        TransferLimits clients = TransferLimits.clients(bodyBytesMax, context.budget());
         Kind client = kind("client", settings.access(), clientsMax, clients);
         Kind metrics = kind("metrics", null, ConnectionLimit.INTERNAL_MAX, clients);
-        Kind peer = kind("peer", null, ConnectionLimit.INTERNAL_MAX, TransferLimits.peers(around.budget()));
+        Kind peer = kind("peer", null, ConnectionLimit.INTERNAL_MAX, TransferLimits.peers(context.budget()));
         boolean split = !settings.clientHttp().isEmpty();
         for (MemberUrl url : settings.peer()) {
-            listen(url, peer, tls.peer(url, loops), around.peers());
+            listen(url, peer, tls.peer(url, loops), context.peers());
             LOG.atInfo().addKeyValue("address", url.place()).log("serving peer traffic");
         }
         for (MemberUrl url : settings.client()) {
@@ -137,7 +137,7 @@ final class Endpoint implements AutoCloseable {
     }
 
     private Kind kind(String listener, @Nullable AccessRules access, int connectionsMax, TransferLimits limits) {
-        HttpSite site = new HttpSite(listener, around.paths(), access, limits, new HttpDate(System::currentTimeMillis));
+        HttpSite site = new HttpSite(listener, context.paths(), access, limits, new HttpDate(System::currentTimeMillis));
 
         return new Kind(new HttpPipeline(site), new ConnectionLimit(listener, connectionsMax, connections), limits);
     }
@@ -145,7 +145,7 @@ final class Endpoint implements AutoCloseable {
     private void serve(MemberUrl url, Kind kind, boolean withHttp, @Nullable TlsAdmission admission)
             throws EndpointException {
         GrpcListener listener = new GrpcListener(
-                loops.loops(), around.services(), settings.limits(), around.metering(), kind.connections, kind.limits);
+                loops.loops(), context.services(), settings.limits(), context.metering(), kind.connections, kind.limits);
         SocketAddress address = prepare(url);
         Server server =
                 listener.server(address, channels(address), options(url), admission, withHttp ? kind.http : null);
@@ -194,7 +194,7 @@ final class Endpoint implements AutoCloseable {
     private ChannelFactory<ServerChannel> channels(SocketAddress address) {
         return address instanceof UnixDomainSocketAddress
                 ? NioServerDomainSocketChannel::new
-                : () -> around.sockets().channel(address);
+                : () -> context.sockets().channel(address);
     }
 
     private Map<ChannelOption<Boolean>, Boolean> options(MemberUrl url) {

@@ -1,7 +1,7 @@
 package dev.quoin.endpoint;
 
 import dev.quoin.api.endpoint.ServiceRoles;
-import dev.quoin.gocompat.tunnel.Gate;
+import dev.quoin.gocompat.netty.Gate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;

@@ -4,7 +4,7 @@ import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.calls.ServiceTable;
 import dev.quoin.endpoint.grpc.Metering;
 import dev.quoin.endpoint.http.PathTable;
-import dev.quoin.gocompat.tunnel.Gate;
+import dev.quoin.gocompat.netty.Gate;
 
 /**
  * What listeners find when they open, and leave as it is when they close.

@@ -9,7 +9,7 @@ import dev.quoin.calls.ServiceTable;
 import dev.quoin.endpoint.grpc.CallMeters;
 import dev.quoin.endpoint.grpc.Metering;
 import dev.quoin.endpoint.http.PathTable;
-import dev.quoin.gocompat.tunnel.Gate;
+import dev.quoin.gocompat.netty.Gate;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
 import java.util.Objects;
@@ -36,7 +36,7 @@ final class LiveEndpoint implements AutoCloseable {
     private final Readiness readiness;
     private final FailureReport failure;
     private final ServiceTable services;
-    private final ListenerContext around;
+    private final ListenerContext context;
     private @Nullable ExecutorService worker;
     private @Nullable EndpointSettings settings;
     private @Nullable Meters meters;
@@ -69,7 +69,7 @@ final class LiveEndpoint implements AutoCloseable {
         this.metering = metering;
         this.services = new ServiceTable(clients, metering::register);
         this.paths = new PathTable(clients);
-        this.around = new ListenerContext(paths, services, metering, peers, sockets, MemoryBudget.PROCESS);
+        this.context = new ListenerContext(paths, services, metering, peers, sockets, MemoryBudget.PROCESS);
     }
 
     /** Whether a member may start: the ports are open, or cannot be opened in a container, which goes on without them. */
@@ -157,7 +157,7 @@ final class LiveEndpoint implements AutoCloseable {
         }
         closeEndpoint();
         try {
-            endpoint = Endpoint.open(next, around);
+            endpoint = Endpoint.open(next, context);
             open = true;
             readiness.portsOpened();
         } catch (EndpointException e) {

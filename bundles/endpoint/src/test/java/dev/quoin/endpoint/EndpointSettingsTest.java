@@ -9,7 +9,7 @@ import dev.quoin.calls.ReadinessGate;
 import dev.quoin.calls.ServiceTable;
 import dev.quoin.endpoint.grpc.Metering;
 import dev.quoin.endpoint.http.PathTable;
-import dev.quoin.gocompat.tunnel.Gate;
+import dev.quoin.gocompat.netty.Gate;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

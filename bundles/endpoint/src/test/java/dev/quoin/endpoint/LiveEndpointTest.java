@@ -6,7 +6,7 @@ import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.calls.CallScope;
 import dev.quoin.calls.ReadinessGate;
 import dev.quoin.endpoint.grpc.Metering;
-import dev.quoin.gocompat.tunnel.Gate;
+import dev.quoin.gocompat.netty.Gate;
 import dev.quoin.itests.support.Ports;
 import java.io.IOException;
 import java.net.ConnectException;

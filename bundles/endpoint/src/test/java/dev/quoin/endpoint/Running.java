@@ -7,7 +7,7 @@ import dev.quoin.calls.ReadinessGate;
 import dev.quoin.calls.ServiceTable;
 import dev.quoin.endpoint.grpc.Metering;
 import dev.quoin.endpoint.http.PathTable;
-import dev.quoin.gocompat.tunnel.Gate;
+import dev.quoin.gocompat.netty.Gate;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.util.Map;

@@ -3,15 +3,15 @@ package dev.quoin.operations;
 import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.server.Member;
 import dev.quoin.operations.admin.AdminSocket;
-import dev.quoin.operations.parts.BundleDependencies;
-import dev.quoin.operations.parts.BundleStates;
-import dev.quoin.operations.parts.ComponentStates;
-import dev.quoin.operations.parts.Components;
-import dev.quoin.operations.parts.FailedComponents;
-import dev.quoin.operations.parts.InstalledBundles;
-import dev.quoin.operations.parts.MissingParts;
-import dev.quoin.operations.parts.SingleVersions;
-import dev.quoin.operations.parts.UnsatisfiedReferences;
+import dev.quoin.operations.bundles.BundleDependencies;
+import dev.quoin.operations.bundles.BundleStates;
+import dev.quoin.operations.bundles.ComponentStates;
+import dev.quoin.operations.bundles.Components;
+import dev.quoin.operations.bundles.FailedComponents;
+import dev.quoin.operations.bundles.InstalledBundles;
+import dev.quoin.operations.bundles.MissingBundles;
+import dev.quoin.operations.bundles.SingleVersions;
+import dev.quoin.operations.bundles.UnsatisfiedReferences;
 import dev.quoin.operations.work.AddedBundles;
 import dev.quoin.operations.work.BundleInstall;
 import dev.quoin.operations.work.BundleUninstall;
@@ -58,12 +58,12 @@ final class Assembly implements AutoCloseable {
     private final BundleContext context;
     private final UpdateCheck check;
     private final Launcher launcher;
-    private final MissingParts missing;
+    private final MissingBundles missing;
     private final UnavailableHandler pages;
     private final OperationThread thread = new OperationThread(System::nanoTime);
     private final QueryExecutor questions = new QueryExecutor();
     private final StartStop startStop;
-    private final PartsOperations operations;
+    private final BundleOperations operations;
     private AdminSocket socket;
     private Path socketDirectory;
     private final BundleListener bundleListener = this::changed;
@@ -96,7 +96,7 @@ final class Assembly implements AutoCloseable {
                 questions::later);
         check = new UpdateCheck(bundles, watched, componentStates, readiness, new Ports(context));
         UnsatisfiedReferences lacks = new UnsatisfiedReferences(bundles, components, tracker::missingEngine);
-        missing = new MissingParts(lacks::find, readiness::failure, failedComponents);
+        missing = new MissingBundles(lacks::find, readiness::failure, failedComponents);
         pages = new UnavailableHandler(context, missing);
         MemberHold hold = new MemberHold(bundles, components);
         BundleStates states = new BundleStates(
@@ -105,8 +105,8 @@ final class Assembly implements AutoCloseable {
         startStop = new StartStop(states, missing, hold, readiness, check);
         BundleUpdate replacement = new BundleUpdate(new BundleUpdate.Tools(
                 context, overrides, needs, check, missing, hold, readiness, launcher, thread, tracker::engine));
-        operations = new PartsOperations(
-                new PartsOperations.Tools(
+        operations = new BundleOperations(
+                new BundleOperations.Tools(
                         context,
                         bundles,
                         states,
@@ -139,7 +139,7 @@ final class Assembly implements AutoCloseable {
         return config.data$_$dir().isEmpty() ? config.name() + ".etcd" : config.data$_$dir();
     }
 
-    PartsOperations operations() {
+    BundleOperations operations() {
         return operations;
     }
 
@@ -147,7 +147,7 @@ final class Assembly implements AutoCloseable {
         return check;
     }
 
-    MissingParts missing() {
+    MissingBundles missing() {
         return missing;
     }
 

@@ -5,7 +5,7 @@ import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.operations.Absence;
-import dev.quoin.operations.parts.UnsatisfiedReferences;
+import dev.quoin.operations.bundles.UnsatisfiedReferences;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;

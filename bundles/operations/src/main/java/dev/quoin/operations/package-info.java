@@ -1,4 +1,4 @@
-/** The one thread on which parts are stopped, started, updated and switched, and the socket by which it is asked to. */
+/** The one thread on which bundles are stopped, started, updated and switched, and the socket by which it is asked to. */
 @NullMarked
 package dev.quoin.operations;
 

@@ -24,20 +24,20 @@ final class HttpTransport implements PeerTransport {
 
     private final LocalPeer local;
     private final PeerReceiver receiver;
-    private final TransportContext around;
+    private final TransportContext context;
     private final RaftHandler pages;
     private final PeerTable table = new PeerTable();
     private final SnapshotReceiver.Means intakes;
     private final MessageReceiver intake;
     private boolean closed;
 
-    HttpTransport(LocalPeer local, PeerReceiver receiver, TransportContext around, RaftHandler pages) {
+    HttpTransport(LocalPeer local, PeerReceiver receiver, TransportContext context, RaftHandler pages) {
         this.local = local;
         this.receiver = receiver;
-        this.around = around;
+        this.context = context;
         this.pages = pages;
         this.intakes =
-                new SnapshotReceiver.Means(around.loops().transfers(), around.clock(), around.meters(), sender -> {
+                new SnapshotReceiver.Means(context.loops().transfers(), context.clock(), context.meters(), sender -> {
                     RemotePeer peer = table.find(sender);
                     return peer == null ? null : peer.meters();
                 });
@@ -84,7 +84,7 @@ final class HttpTransport implements PeerTransport {
             return;
         }
         try {
-            around.loops().transfers().execute(() -> {
+            context.loops().transfers().execute(() -> {
                 cargo.close();
                 receiver.snapshotSent(message.to(), false);
             });
@@ -110,7 +110,7 @@ final class HttpTransport implements PeerTransport {
         if (remote != null) {
             remote.close();
         }
-        table.peers().put(id, new RemotePeer(around, local, id, urls, receiver));
+        table.peers().put(id, new RemotePeer(context, local, id, urls, receiver));
         log("added remote peer", id, peerUrls);
     }
 
@@ -125,7 +125,7 @@ final class HttpTransport implements PeerTransport {
         if (needless || table.remotes().size() >= PeerTable.REMOTES_MAX) {
             return;
         }
-        table.remotes().put(id, new Remote(around, local, id, urls, receiver));
+        table.remotes().put(id, new Remote(context, local, id, urls, receiver));
         log("added new remote peer", id, peerUrls);
     }
 

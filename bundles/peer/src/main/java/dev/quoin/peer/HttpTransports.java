@@ -9,7 +9,7 @@ import dev.quoin.api.peer.PeerRequests;
 import dev.quoin.api.peer.PeerTransport;
 import dev.quoin.api.peer.PeerTransports;
 import dev.quoin.gocompat.net.ProxyRules;
-import dev.quoin.gocompat.tunnel.Gate;
+import dev.quoin.gocompat.netty.Gate;
 import dev.quoin.peer.http.Dialer;
 import dev.quoin.peer.http.PeerLoops;
 import dev.quoin.peer.http.SingleRequests;
@@ -78,8 +78,8 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
         if (started == null) {
             throw new IllegalStateException("no threads");
         }
-        TransportContext around = new TransportContext(started, through, requests, clock, meters);
-        HttpTransport transport = new HttpTransport(local, receiver, around, pages);
+        TransportContext context = new TransportContext(started, through, requests, clock, meters);
+        HttpTransport transport = new HttpTransport(local, receiver, context, pages);
         open = transport;
         return transport;
     }

@@ -16,11 +16,11 @@ final class Remote {
     private final PeerMeters meters;
     private final PeerStatus status;
 
-    Remote(TransportContext around, LocalPeer local, long id, List<MemberUrl> urls, PeerReceiver receiver) {
-        meters = new PeerMeters(around.meters(), local.memberId(), id);
-        status = new PeerStatus(id, around.clock()::nanos, meters);
+    Remote(TransportContext context, LocalPeer local, long id, List<MemberUrl> urls, PeerReceiver receiver) {
+        meters = new PeerMeters(context.meters(), local.memberId(), id);
+        status = new PeerStatus(id, context.clock()::nanos, meters);
         pipeline = new Pipeline(
-                local, new UrlPicker(urls), around.dialer(), status, meters, new PipelineReports(id, receiver));
+                local, new UrlPicker(urls), context.dialer(), status, meters, new PipelineReports(id, receiver));
     }
 
     void send(Message message) {

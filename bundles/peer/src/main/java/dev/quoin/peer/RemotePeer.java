@@ -48,23 +48,23 @@ final class RemotePeer {
     private final ScheduledFuture<?> heartbeats;
     private volatile long complainedAt = System.nanoTime() - COMPLAINT_NANOS;
 
-    RemotePeer(TransportContext around, LocalPeer local, long id, List<MemberUrl> urls, PeerReceiver receiver) {
+    RemotePeer(TransportContext context, LocalPeer local, long id, List<MemberUrl> urls, PeerReceiver receiver) {
         this.local = local;
         this.id = id;
         this.receiver = receiver;
-        this.meters = new PeerMeters(around.meters(), local.memberId(), id);
-        this.status = new PeerStatus(id, around.clock()::nanos, meters);
+        this.meters = new PeerMeters(context.meters(), local.memberId(), id);
+        this.status = new PeerStatus(id, context.clock()::nanos, meters);
         this.picker = new UrlPicker(urls);
         this.entries = writer(StreamType.MSG_APP_V2);
         this.others = writer(StreamType.MESSAGE);
-        this.pipeline = new Pipeline(local, picker, around.dialer(), status, meters, new PipelineReports(id, receiver));
-        this.snapshots = new SnapshotSender(local, around.sending(), picker, status, meters, receiver);
-        EventLoop loop = around.loops().loops().next();
+        this.pipeline = new Pipeline(local, picker, context.dialer(), status, meters, new PipelineReports(id, receiver));
+        this.snapshots = new SnapshotSender(local, context.sending(), picker, status, meters, receiver);
+        EventLoop loop = context.loops().loops().next();
         Absence absence = new Absence(() -> receiver.departed(id));
         this.readers = List.of(
-                reader(StreamType.MSG_APP_V2, around, loop, absence),
-                reader(StreamType.MESSAGE, around, loop, absence));
-        this.prober = new Prober(id, around.requests(), around.clock(), loop, meters, urls);
+                reader(StreamType.MSG_APP_V2, context, loop, absence),
+                reader(StreamType.MESSAGE, context, loop, absence));
+        this.prober = new Prober(id, context.requests(), context.clock(), loop, meters, urls);
         long heartbeatMillis = local.readMillis() / HEARTBEATS;
         this.heartbeats =
                 loop.scheduleAtFixedRate(this::heartbeat, heartbeatMillis, heartbeatMillis, TimeUnit.MILLISECONDS);
@@ -76,13 +76,13 @@ final class RemotePeer {
         return new StreamWriter(type, local, id, status, meters, () -> receiver.unreachable(id));
     }
 
-    private StreamReader reader(StreamType type, TransportContext around, EventLoop loop, Absence absence) {
+    private StreamReader reader(StreamType type, TransportContext context, EventLoop loop, Absence absence) {
         return new StreamReader(
                 type,
                 local,
                 id,
                 picker,
-                around.dialer(),
+                context.dialer(),
                 loop,
                 status,
                 this::received,

@@ -11,7 +11,7 @@ import dev.quoin.api.peer.PeerRequest;
 import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.endpoint.PeerPort;
 import dev.quoin.env.fixture.ManualClock;
-import dev.quoin.gocompat.tunnel.Gate;
+import dev.quoin.gocompat.netty.Gate;
 import dev.quoin.peer.stream.PeerMeters;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;

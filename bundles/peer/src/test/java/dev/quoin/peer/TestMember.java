@@ -4,7 +4,7 @@ import dev.quoin.api.peer.LocalPeer;
 import dev.quoin.api.peer.PeerTransport;
 import dev.quoin.endpoint.PeerPort;
 import dev.quoin.env.SystemClock;
-import dev.quoin.gocompat.tunnel.Gate;
+import dev.quoin.gocompat.netty.Gate;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

@@ -20,7 +20,7 @@ final class BackgroundTasks implements AutoCloseable {
     private static final long VERSION_MILLIS = 4_000;
 
     private final MemberOptions options;
-    private final MemberDependencies parts;
+    private final MemberDependencies dependencies;
     private final ReplicatedState state;
     private final Consensus consensus;
     private final RequestPath requests;
@@ -29,12 +29,12 @@ final class BackgroundTasks implements AutoCloseable {
 
     BackgroundTasks(
             MemberOptions options,
-            MemberDependencies parts,
+            MemberDependencies dependencies,
             ReplicatedState state,
             Consensus consensus,
             RequestPath requests) {
         this.options = options;
-        this.parts = parts;
+        this.dependencies = dependencies;
         this.state = state;
         this.consensus = consensus;
         this.requests = requests;
@@ -46,7 +46,7 @@ final class BackgroundTasks implements AutoCloseable {
                         consensus.loop(),
                         () -> state.keyValues().revision(),
                         requests.proposals,
-                        parts.clock()));
+                        dependencies.clock()));
     }
 
     /**
@@ -67,19 +67,19 @@ final class BackgroundTasks implements AutoCloseable {
                         requests.reads,
                         options.cluster().leaseCheckpoint(),
                         () -> requests.guard.entry(Caller.LOCAL),
-                        parts.meters()));
+                        dependencies.meters()));
         ticker.every(
                 V2Expiry.INTERVAL_MILLIS,
-                new V2Expiry(state::tree, consensus.loop(), requests.proposals, parts.clock()));
+                new V2Expiry(state::tree, consensus.loop(), requests.proposals, dependencies.clock()));
         ticker.every(PURGE_MILLIS, consensus.snapshots()::purgeSoon);
         if (state.authorizer().store().signsTokens()) {
-            ticker.every(KEY_RELOAD_MILLIS, requests.gate::reloadKeys);
+            ticker.every(KEY_RELOAD_MILLIS, requests.filter::reloadKeys);
         }
         ticker.every(VERSION_MILLIS, monitorVersion);
         integrity.start(ticker);
         ticker.every(
                 DiskSpaceWatch.INTERVAL_MILLIS,
-                new DiskSpaceWatch(parts.disk(), options.directory().wal(), requests.noSpace));
+                new DiskSpaceWatch(dependencies.disk(), options.directory().wal(), requests.noSpace));
         compact(options.compaction());
     }
 

@@ -33,7 +33,7 @@ record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall) {
      */
     static Consensus open(
             LevelSettings settings,
-            MemberDependencies parts,
+            MemberDependencies dependencies,
             Booted booted,
             ReplicatedState state,
             Checkpoints checkpoints,
@@ -42,16 +42,16 @@ record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall) {
             throws IOException {
         Path directory = settings.options().directory().snap();
         SnapshotSettings snapshotSettings = settings.snapshots();
-        DiskStall stall = new DiskStall(parts.clock(), settings.stallMillis());
+        DiskStall stall = new DiskStall(dependencies.clock(), settings.stallMillis());
         LogWriter log = new LogWriter(
                 booted.log(),
-                snapshot -> parts.snapshots().save(directory, snapshot.metadata(), peers.trees.of(snapshot)),
+                snapshot -> dependencies.snapshots().save(directory, snapshot.metadata(), peers.trees.of(snapshot)),
                 stall,
                 snapshotSettings.markWithConfState(),
-                parts.executors());
+                dependencies.executors());
         SnapshotTaker snapshots = new SnapshotTaker(
                 snapshotSettings,
-                parts,
+                dependencies,
                 state::store,
                 state::tree,
                 state::keyValues,
@@ -62,11 +62,11 @@ record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall) {
                 booted.hardState().commit(),
                 peers.sender::keepsLog,
                 failed);
-        Raft raft = raft(settings.raft(booted.memberId(), parts.random()), parts.rafts(), booted, snapshots);
+        Raft raft = raft(settings.raft(booted.memberId(), dependencies.random()), dependencies.rafts(), booted, snapshots);
         Transport transport = new HeartbeatMonitor(
-                peers.peers, parts.clock(), settings.options().raft().heartbeatMillis(), parts.meters());
+                peers.peers, dependencies.clock(), settings.options().raft().heartbeatMillis(), dependencies.meters());
         RaftLoop loop = new RaftLoop(
-                raft, booted.memberId(), log, new ApplyLoop(parts.executors()), transport, parts.executors());
+                raft, booted.memberId(), log, new ApplyLoop(dependencies.executors()), transport, dependencies.executors());
         state.current().checkpointBy(watcher -> snapshots.checkpoint(loop, watcher));
         return new Consensus(loop, snapshots, stall);
     }

@@ -79,12 +79,12 @@ final class EtcdServer implements AutoCloseable {
      * @param closing whether the result is no longer wanted
      */
     static EtcdServer open(
-            MemberOptions options, MemberDependencies parts, MemberEvents.Observer observer, BooleanSupplier closing)
+            MemberOptions options, MemberDependencies dependencies, MemberEvents.Observer observer, BooleanSupplier closing)
             throws IOException, BootException {
-        Checkpoints checkpoints = new Checkpoints(options.directory(), parts.disk(), parts.images());
-        Bootstrap bootstrap = new Bootstrap(options, parts, checkpoints, closing);
+        Checkpoints checkpoints = new Checkpoints(options.directory(), dependencies.disk(), dependencies.images());
+        Bootstrap bootstrap = new Bootstrap(options, dependencies, checkpoints, closing);
         try {
-            return build(options, parts, bootstrap.boot(), checkpoints, observer);
+            return build(options, dependencies, bootstrap.boot(), checkpoints, observer);
         } catch (EngineMissingException | StoreInUseException e) {
             throw e;
         } catch (BackendException e) {
@@ -92,25 +92,25 @@ final class EtcdServer implements AutoCloseable {
                 throw e;
             }
             LOG.error("the backend is damaged; the member rebuilds it from its checkpoint and its log", e);
-            return build(options, parts, bootstrap.bootWithoutBackend(), checkpoints, observer);
+            return build(options, dependencies, bootstrap.bootWithoutBackend(), checkpoints, observer);
         }
     }
 
     private static EtcdServer build(
             MemberOptions options,
-            MemberDependencies parts,
+            MemberDependencies dependencies,
             Booted booted,
             Checkpoints checkpoints,
             MemberEvents.Observer observer)
             throws IOException, BootException {
         try {
-            EtcdRelease release = booted.release(options, parts.v2stores());
+            EtcdRelease release = booted.release(options, dependencies.v2stores());
             observer.identified(
                     release,
                     booted.clusterVersion()
                             .map(version -> version.cluster().toString())
                             .orElse(""));
-            return new EtcdServer(options, parts, booted, release, checkpoints, observer);
+            return new EtcdServer(options, dependencies, booted, release, checkpoints, observer);
         } catch (IOException | BootException | RuntimeException | LinkageError e) {
             booted.log().close();
             booted.store().close();
@@ -120,7 +120,7 @@ final class EtcdServer implements AutoCloseable {
 
     private EtcdServer(
             MemberOptions options,
-            MemberDependencies parts,
+            MemberDependencies dependencies,
             Booted booted,
             EtcdRelease release,
             Checkpoints checkpoints,
@@ -129,37 +129,37 @@ final class EtcdServer implements AutoCloseable {
         this.options = options;
         this.observer = observer;
         level = release.level();
-        backend = parts.backend();
+        backend = dependencies.backend();
         LevelSettings settings = new LevelSettings(options, level);
-        state = ReplicatedState.open(booted, parts, settings.keyValues(), options.auth());
+        state = ReplicatedState.open(booted, dependencies, settings.keyValues(), options.auth());
         state.identify(release, booted.remote());
-        peers = new PeerPath(settings, parts, booted, state, checkpoints, this::removedFromCluster);
-        consensus = Consensus.open(settings, parts, booted, state, checkpoints, peers, observer::fatal);
+        peers = new PeerPath(settings, dependencies, booted, state, checkpoints, this::removedFromCluster);
+        consensus = Consensus.open(settings, dependencies, booted, state, checkpoints, peers, observer::fatal);
         peers.connect(consensus);
         headers = new Headers(booted.clusterId(), booted.memberId(), loop()::term);
-        quota = state.quota(options.storage().quotaBytes(), parts.meters());
+        quota = state.quota(options.storage().quotaBytes(), dependencies.meters());
         SlowRequests slow =
-                new SlowRequests(parts.clock(), parts.meters(), options.limits().warningApplyMillis());
+                new SlowRequests(dependencies.clock(), dependencies.meters(), options.limits().warningApplyMillis());
         TxnApplier txns = new TxnApplier(
                 state::keyValues, headers, () -> state.membership().appliesFrom(CompatibilityLevel.V3_7));
         PeerAccess access = peers.access();
-        requests = new RequestPath(options, level, parts, state, loop(), headers, txns, quota, slow, access);
+        requests = new RequestPath(options, level, dependencies, state, loop(), headers, txns, quota, slow, access);
         Integrity.State checked =
                 new Integrity.State(state::store, state::keyValues, state.membership(), state.hashes());
         Integrity.Paths paths =
                 new Integrity.Paths(loop(), requests.proposals, requests.reads, requests.workers, access.requests());
-        integrity = new Integrity(options, level, parts, checked, headers, paths, requests::fence);
+        integrity = new Integrity(options, level, dependencies, checked, headers, paths, requests::fence);
         events = new MemberEvents(
-                observer, options, headers, state, consensus, requests, access.requests(), parts.meters());
-        applier = applier(parts, booted, txns, slow, access.transport());
-        fetched = new FetchedDatabase(options.directory(), parts);
+                observer, options, headers, state, consensus, requests, access.requests(), dependencies.meters());
+        applier = applier(dependencies, booted, txns, slow, access.transport());
+        fetched = new FetchedDatabase(options.directory(), dependencies);
         integrity.resumeFence();
-        LostEntriesMarker lost = new LostEntriesMarker(options.directory(), parts.disk());
-        refill = new LogRefill(lost, booted.acknowledged(), loop(), requests.workers, parts.meters());
-        background = new BackgroundTasks(options, parts, state, consensus, requests);
-        new MemberMeters(parts.meters()).register(this, quota);
-        new MemberMeters(parts.meters()).register(options.cluster().gates(), level);
-        clusterMeters = new ClusterMeters(parts.meters(), state.membership(), booted.memberId());
+        LostEntriesMarker lost = new LostEntriesMarker(options.directory(), dependencies.disk());
+        refill = new LogRefill(lost, booted.acknowledged(), loop(), requests.workers, dependencies.meters());
+        background = new BackgroundTasks(options, dependencies, state, consensus, requests);
+        new MemberMeters(dependencies.meters()).register(this, quota);
+        new MemberMeters(dependencies.meters()).register(options.cluster().gates(), level);
+        clusterMeters = new ClusterMeters(dependencies.meters(), state.membership(), booted.memberId());
     }
 
     /**
@@ -295,7 +295,7 @@ final class EtcdServer implements AutoCloseable {
     }
 
     private EntryApplier applier(
-            MemberDependencies parts, Booted booted, TxnApplier txns, SlowRequests slow, PeerTransport transport)
+            MemberDependencies dependencies, Booted booted, TxnApplier txns, SlowRequests slow, PeerTransport transport)
             throws IOException {
         RequestApplier requestApplier = new RequestApplier(state::keyValues, state.alarms(), quota, headers, txns);
         requestApplier.authorizeWith(new AuthApplier(state.authorizer(), this::header));
@@ -315,6 +315,6 @@ final class EtcdServer implements AutoCloseable {
                     integrity.storeReplaced();
                 });
         return new EntryApplier(
-                applied, parts.rafts(), loop()::applyConfChange, requestApplier, requests.proposals, events, slow);
+                applied, dependencies.rafts(), loop()::applyConfChange, requestApplier, requests.proposals, events, slow);
     }
 }

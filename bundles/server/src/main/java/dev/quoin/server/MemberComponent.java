@@ -13,7 +13,7 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 
-/** The member of this framework: there as long as its parts are, and serving once {@link MemberSupervisor} has opened it. */
+/** The member of this framework: there as long as its dependencies are, and serving once {@link MemberSupervisor} has opened it. */
 @Component(
         service = MemberComponent.class,
         immediate = true,
@@ -32,11 +32,11 @@ public final class MemberComponent {
     private volatile long warningUnaryMillis;
 
     @Activate
-    public MemberComponent(@Reference AssembledParts parts, BundleContext context, MemberConfig config) {
+    public MemberComponent(@Reference DependenciesComponent dependencies, BundleContext context, MemberConfig config) {
         warningUnaryMillis = config.warning$_$unary$_$request$_$duration();
         this.context = context;
         supervisor = new MemberSupervisor(
-                MemberOptions.of(config), parts.all(), new FrameworkNotifier(context), StartConditions.of(context));
+                MemberOptions.of(config), dependencies.all(), new FrameworkNotifier(context), StartConditions.of(context));
         service = new MemberService(context, bundle -> new BundleMember(supervisor, () -> warningUnaryMillis, bundle));
         supervisor.start(service.ready());
     }

@@ -68,7 +68,7 @@ final class MemberMeters {
 
     /** The feature gates of etcd 3.6 and later. */
     void register(FeatureGates gates, CompatibilityLevel level) {
-        for (FeatureGates.AuthorizationFilter gate : gates.known(level)) {
+        for (FeatureGates.Gate gate : gates.known(level)) {
             meters.gauge(
                     "etcd_server_feature_enabled",
                     "1 if the feature gate is on, 0 if it is off.",

@@ -48,7 +48,7 @@ final class MemberSupervisor {
 
     final MemberStatus status;
 
-    private final MemberDependencies parts;
+    private final MemberDependencies dependencies;
     private final FrameworkNotifier notifier;
     private final StartConditions conditions;
     private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, task -> {
@@ -67,10 +67,10 @@ final class MemberSupervisor {
     private volatile @Nullable ServiceFactory<Ready> ready;
 
     MemberSupervisor(
-            MemberOptions options, MemberDependencies parts, FrameworkNotifier notifier, StartConditions conditions) {
+            MemberOptions options, MemberDependencies dependencies, FrameworkNotifier notifier, StartConditions conditions) {
         this.status = new MemberStatus(options);
         this.options = options;
-        this.parts = parts;
+        this.dependencies = dependencies;
         this.notifier = notifier;
         this.conditions = conditions;
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -268,15 +268,15 @@ final class MemberSupervisor {
         }
 
         EtcdServer open() throws IOException, BootException {
-            if (parts.logs().exists(startOptions.directory().wal())) {
+            if (dependencies.logs().exists(startOptions.directory().wal())) {
                 step("reading the data directory");
             } else {
                 step("bootstrapping the cluster, or joining it");
                 status.identified(status.release(), "");
             }
-            KeptIndex kept = new KeptIndex(parts.keyValues(), startOptions.directory(), parts.disk());
+            KeptIndex kept = new KeptIndex(dependencies.keyValues(), startOptions.directory(), dependencies.disk());
             index = kept;
-            EtcdServer opened = EtcdServer.open(startOptions, parts.with(kept), this, () -> !is(State.STARTING));
+            EtcdServer opened = EtcdServer.open(startOptions, dependencies.with(kept), this, () -> !is(State.STARTING));
             try {
                 step("comparing its data with the other members");
                 opened.checkData();

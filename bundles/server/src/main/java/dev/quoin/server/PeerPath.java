@@ -38,7 +38,7 @@ final class PeerPath implements AutoCloseable {
     final SnapshotTrees trees;
 
     private final MemberOptions options;
-    private final MemberDependencies parts;
+    private final MemberDependencies dependencies;
     private final long memberId;
     private final long clusterId;
     private final @Nullable RemoteCluster joined;
@@ -50,31 +50,31 @@ final class PeerPath implements AutoCloseable {
 
     PeerPath(
             LevelSettings settings,
-            MemberDependencies parts,
+            MemberDependencies dependencies,
             Booted booted,
             ReplicatedState state,
             Checkpoints checkpoints,
             Peers.Removal removal) {
         this.options = settings.options();
-        this.parts = parts;
+        this.dependencies = dependencies;
         // Not all of it: its entries and its tree would stay on the heap for good.
         this.memberId = booted.memberId();
         this.clusterId = booted.clusterId();
         this.joined = booted.remote();
         this.state = state;
-        traffic = new AppendTraffic(options.name(), booted.memberId(), parts.clock());
+        traffic = new AppendTraffic(options.name(), booted.memberId(), dependencies.clock());
         peers = new Peers(booted.memberId(), state.membership(), removal, traffic);
         MemberInquiry inquiry = new MemberInquiry(
                 access().requests(),
                 booted.clusterId(),
                 Duration.ofMillis(options.raft().electionMillis()));
         StoreFormats formats = new StoreFormats(state.membership(), inquiry);
-        trees = new SnapshotTrees(options.directory(), parts.disk());
-        sender = new SnapshotSender(peers.transport(), parts.images(), state::store, formats, trees, parts.executors());
-        databases = new ReceivedDatabases(options.directory(), parts.disk(), parts.images());
+        trees = new SnapshotTrees(options.directory(), dependencies.disk());
+        sender = new SnapshotSender(peers.transport(), dependencies.images(), state::store, formats, trees, dependencies.executors());
+        databases = new ReceivedDatabases(options.directory(), dependencies.disk(), dependencies.images());
         install = new SnapshotInstall(
                 options.directory(),
-                parts,
+                dependencies,
                 settings.keyValues(),
                 databases,
                 trees,
@@ -85,20 +85,20 @@ final class PeerPath implements AutoCloseable {
 
     /** What other parts need to reach members. */
     PeerAccess access() {
-        PeerTransports transports = parts.peers();
+        PeerTransports transports = dependencies.peers();
         return new PeerAccess(peers.transport(), transports == null ? new NoPeers() : transports.requests(), traffic);
     }
 
     /** Connects what comes in with who takes it. Before the executors start. */
     void connect(Consensus consensus) {
         sender.connect(consensus.loop(), consensus.snapshots()::pin);
-        receiver = new SnapshotReceiver(databases, trees, consensus.loop(), parts.executors());
+        receiver = new SnapshotReceiver(databases, trees, consensus.loop(), dependencies.executors());
         peers.connect(consensus.loop(), sender, receiver);
     }
 
     /** Begins to talk to the others, where there is a way to them. */
     void open() {
-        PeerTransports transports = parts.peers();
+        PeerTransports transports = dependencies.peers();
         if (transports != null) {
             LocalPeer local = new LocalPeer(
                     memberId,

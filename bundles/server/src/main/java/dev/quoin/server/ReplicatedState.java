@@ -42,13 +42,13 @@ record ReplicatedState(
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicatedState.class);
 
-    static ReplicatedState open(Booted booted, MemberDependencies parts, MvccOptions options, AuthOptions flags)
+    static ReplicatedState open(Booted booted, MemberDependencies dependencies, MvccOptions options, AuthOptions flags)
             throws IOException {
-        AuthStores installed = parts.auth();
+        AuthStores installed = dependencies.auth();
         AuthStore auth =
                 installed == null ? AbsentAuthStore.open(booted.store()) : installed.open(booted.store(), flags);
         try {
-            return open(booted, parts.keyValues(), options, auth, flags.clientCertAuth());
+            return open(booted, dependencies.keyValues(), options, auth, flags.clientCertAuth());
         } catch (IOException | RuntimeException | LinkageError e) {
             auth.close();
             throw e;
@@ -96,13 +96,13 @@ record ReplicatedState(
 
     /** The limits of this state, on disk and in the heap of this process. */
     Quota quota(long bytes, Meters meters) {
-        HeapLimit.Parts parts = new HeapLimit.Parts(
+        HeapLimit.Dependencies dependencies = new HeapLimit.Dependencies(
                 this::keyValues,
                 () -> store().durable() ? 0 : store().sizeInUse(),
                 this::tree,
                 () -> authorizer.store().state(),
                 alarms);
-        HeapLimit heap = new HeapLimit(parts, Runtime.getRuntime().maxMemory());
+        HeapLimit heap = new HeapLimit(dependencies, Runtime.getRuntime().maxMemory());
         heap.observe(meters);
         return new Quota(
                 bytes, () -> membership.appliesFrom(CompatibilityLevel.V3_5), () -> store().sizeOnDisk(), heap);

@@ -84,7 +84,7 @@ final class RequestPath {
     final ClusterRequests clusters;
     final MaintenanceRequests maintenances;
     final AuthCalls auth;
-    final AuthorizationFilter gate;
+    final AuthorizationFilter filter;
     final MemberRequests offered;
     private final Watches streams;
     final PeerHandlers pages;
@@ -102,7 +102,7 @@ final class RequestPath {
     RequestPath(
             MemberOptions options,
             CompatibilityLevel level,
-            MemberDependencies parts,
+            MemberDependencies dependencies,
             ReplicatedState state,
             RaftLoop loop,
             Headers headers,
@@ -113,14 +113,14 @@ final class RequestPath {
         this.membership = state.membership();
         this.loop = loop;
         Supplier<MvccStore> store = state::keyValues;
-        Clock clock = parts.clock();
-        Meters meters = parts.meters();
+        Clock clock = dependencies.clock();
+        Meters meters = dependencies.meters();
         RequestIds ids = new RequestIds(headers.memberId(), clock.wallMillis());
         long timeoutMillis = options.requestTimeoutMillis();
         long electionMillis = options.raft().electionMillis();
         guard = new Guard(() -> membership.learner(headers.memberId()), level, state.authorizer()::identity);
-        workers = new Workers(parts.executors());
-        ticker = new Ticker(parts.executors());
+        workers = new Workers(dependencies.executors());
+        ticker = new Ticker(dependencies.executors());
         connections = new Connections(headers.memberId(), peers.transport(), clock);
         entries = new AllowedEntries(membership, level);
         timeouts = new Timeouts(loop, membership, connections, electionMillis, level);
@@ -128,8 +128,8 @@ final class RequestPath {
                 options.limits().maxRequestBytes(), () -> state.store().valueBytesMax());
         proposals = new Proposals(loop, state.applied(), ids, clock, timeoutMillis, sizes, entries, timeouts, meters);
         reads = new ReadIndexes(loop, state.applied(), ids, clock, timeoutMillis, meters);
-        gate = new AuthorizationFilter(state.authorizer(), reads, state.applied()::get, parts.executors(), meters);
-        auth = authCalls(parts, level, state, headers);
+        filter = new AuthorizationFilter(state.authorizer(), reads, state.applied()::get, dependencies.executors(), meters);
+        auth = authCalls(dependencies, level, state, headers);
         noSpace = new NoSpaceAlarm(headers.memberId(), state.alarms(), proposals);
         leader = new LeaderCalls(loop, membership, peers.requests(), ticker, clock, timeoutMillis, electionMillis);
         transfers = new Transfers(
@@ -137,36 +137,36 @@ final class RequestPath {
         QuotaCheck room = new QuotaCheck(quota, noSpace);
         room.guard(proposals);
         keyValues = new AuthorizedKeyValues(
-                gate, new KeyValues(store, proposals, reads, guard, headers, txns, room, workers, slow));
+                filter, new KeyValues(store, proposals, reads, guard, headers, txns, room, workers, slow));
         CaughtUp caughtUp = new CaughtUp(loop, state.applied(), ticker);
         Renewals renewals = new Renewals(() -> store.get().lessor(), primacy, reads);
         LeaseCalls calls = new LeaseCalls(() -> store.get().lessor(), leader, renewals);
         leases = new AuthorizedLeases(
-                gate, new Leases(store, proposals, caughtUp, calls, guard, headers, room, ids, workers));
+                filter, new Leases(store, proposals, caughtUp, calls, guard, headers, room, ids, workers));
         streams = new Watches(state.current()::watch, guard);
-        watches = new AuthorizedWatches(gate, streams);
+        watches = new AuthorizedWatches(filter, streams);
         Reconfiguration rules = new Reconfiguration(options.cluster().strictReconfigCheck(), membership, connections);
         Promotions promotions = new Promotions(loop, membership, rules, proposals, leader, meters);
         ClusterService cluster = new ClusterService(
                 membership, rules, promotions, proposals, reads, guard, headers, () -> clock.wallMillis() / 1_000);
-        clusters = new AuthorizedCluster(gate, cluster);
+        clusters = new AuthorizedCluster(filter, cluster);
         pages = new PeerHandlers(
                 membership, promotions, store, caughtUp, renewals, reads, workers, level, headers.clusterId());
         quoinPages = new QuoinHandlers(state.hashes(), state::store, headers.clusterId());
         traffic = peers.traffic();
         v2 = new V2Service(state::tree, membership, proposals, reads, workers, loop, headers.clusterId(), traffic);
-        maintenances = new AuthorizedMaintenance(gate, maintenances(parts, level, state, headers, quota), level);
+        maintenances = new AuthorizedMaintenance(filter, maintenances(dependencies, level, state, headers, quota), level);
         offered = new MemberRequests(keyValues, leases, watches, clusters, maintenances, auth, v2, ticker::now);
     }
 
     private AuthCalls authCalls(
-            MemberDependencies parts, CompatibilityLevel level, ReplicatedState state, Headers headers) {
+            MemberDependencies dependencies, CompatibilityLevel level, ReplicatedState state, Headers headers) {
         Supplier<ResponseHeader> header = () -> headers.at(state.keyValues().revision());
-        return new AuthCalls(state.authorizer(), gate, guard, proposals, reads, header, level, parts.executors());
+        return new AuthCalls(state.authorizer(), filter, guard, proposals, reads, header, level, dependencies.executors());
     }
 
     private MaintenanceService maintenances(
-            MemberDependencies parts, CompatibilityLevel level, ReplicatedState state, Headers headers, Quota quota) {
+            MemberDependencies dependencies, CompatibilityLevel level, ReplicatedState state, Headers headers, Quota quota) {
         MaintenanceService.State maintained = new MaintenanceService.State(
                 state::store,
                 state::keyValues,
@@ -174,7 +174,7 @@ final class RequestPath {
                 state.applied(),
                 loop,
                 state.membership(),
-                parts.images(),
+                dependencies.images(),
                 level,
                 quota,
                 new Downgrades(
@@ -184,7 +184,7 @@ final class RequestPath {
                         guard,
                         () -> headers.at(state.keyValues().revision())));
         return new MaintenanceService(
-                maintained, proposals, guard, headers, transfers, workers, parts.clock(), parts.meters());
+                maintained, proposals, guard, headers, transfers, workers, dependencies.clock(), dependencies.meters());
     }
 
     /** Answers another member's request. An event loop. */
@@ -224,7 +224,7 @@ final class RequestPath {
     void close() {
         proposals.stopped();
         auth.close();
-        gate.close();
+        filter.close();
         workers.close();
     }
 }

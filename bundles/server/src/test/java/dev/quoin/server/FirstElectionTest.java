@@ -71,8 +71,8 @@ final class FirstElectionTest {
         Map<String, Object> settings = WiredMember.settings(name, CLUSTER);
         settings.put("initial$_$election$_$tick$_$advance", advance);
         CrashableDisk disk = new CrashableDisk();
-        MemberDependencies usual = WiredMember.parts(disk, network, MemoryBackends.on(disk), new CountedMeters());
-        MemberDependencies parts = new MemberDependencies(
+        MemberDependencies usual = WiredMember.dependencies(disk, network, MemoryBackends.on(disk), new CountedMeters());
+        MemberDependencies dependencies = new MemberDependencies(
                 counted(Rafts.class, usual.rafts()),
                 usual.logs(),
                 usual.snapshots(),
@@ -87,7 +87,7 @@ final class FirstElectionTest {
                 new StandingTimers(new ThreadExecutors(), timers),
                 usual.random(),
                 null);
-        EtcdServer member = EtcdServer.open(Flags.options(settings), parts, new Witness(), () -> false);
+        EtcdServer member = EtcdServer.open(Flags.options(settings), dependencies, new Witness(), () -> false);
         member.start();
         return member;
     }

@@ -28,7 +28,7 @@ final class MemberSupervisorTest {
 
     private final CountDownLatch letGo = new CountDownLatch(1);
 
-    private final MemberDependencies parts = new MemberDependencies(
+    private final MemberDependencies dependencies = new MemberDependencies(
             null,
             slow(WriteAheadLogs.class),
             null,
@@ -107,7 +107,7 @@ final class MemberSupervisorTest {
 
     private MemberSupervisor run(Predicate<String> met) {
         BundleContext context = proxy(BundleContext.class, method -> List.of());
-        return new MemberSupervisor(OPTIONS, parts, new FrameworkNotifier(context), new StartConditions(met));
+        return new MemberSupervisor(OPTIONS, dependencies, new FrameworkNotifier(context), new StartConditions(met));
     }
 
     /** What a proxy answers to every call. */

@@ -28,7 +28,7 @@ record OpenedDirectory(Booted booted) implements AutoCloseable {
             throws IOException, BootException {
         SystemClock clock = new SystemClock();
         MemberOptions options = Flags.options(settings);
-        MemberDependencies parts = new MemberDependencies(
+        MemberDependencies dependencies = new MemberDependencies(
                 new RaftCores(),
                 new SegmentedLogs(disk, clock, Runnable::run, SEGMENT_BYTES),
                 new DurableSnapshotFiles(disk, clock),
@@ -43,8 +43,8 @@ record OpenedDirectory(Booted booted) implements AutoCloseable {
                 null,
                 new Random(0),
                 null);
-        Checkpoints checkpoints = new Checkpoints(options.directory(), disk, parts.images());
-        return new OpenedDirectory(new Bootstrap(options, parts, checkpoints, () -> false).boot());
+        Checkpoints checkpoints = new Checkpoints(options.directory(), disk, dependencies.images());
+        return new OpenedDirectory(new Bootstrap(options, dependencies, checkpoints, () -> false).boot());
     }
 
     @Override

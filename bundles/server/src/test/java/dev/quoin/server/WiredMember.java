@@ -95,16 +95,16 @@ final class WiredMember implements AutoCloseable {
         this.name = (String) settings.get("name");
         this.disk = kept;
         this.stalling = disk;
-        MemberDependencies parts = parts(disk, network, backend, meters, auth);
-        member = EtcdServer.open(Flags.options(settings), parts, observer(), () -> false);
+        MemberDependencies dependencies = dependencies(disk, network, backend, meters, auth);
+        member = EtcdServer.open(Flags.options(settings), dependencies, observer(), () -> false);
     }
 
     /** What such a member is made of. */
-    static MemberDependencies parts(Disk disk, WiredPeers network, ActiveBackend backend, Meters meters) {
-        return parts(disk, network, backend, meters, null);
+    static MemberDependencies dependencies(Disk disk, WiredPeers network, ActiveBackend backend, Meters meters) {
+        return dependencies(disk, network, backend, meters, null);
     }
 
-    private static MemberDependencies parts(
+    private static MemberDependencies dependencies(
             Disk disk, WiredPeers network, ActiveBackend backend, Meters meters, AuthStores auth) {
         Clock clock = new SystemClock();
         return new MemberDependencies(

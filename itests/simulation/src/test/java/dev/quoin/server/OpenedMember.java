@@ -87,7 +87,7 @@ public final class OpenedMember {
             throws IOException, BootException {
         MemberOptions options = Flags.options(settings);
         KeptIndex index = new KeptIndex(around.keyValues(), options.directory(), around.disk());
-        MemberDependencies parts = new MemberDependencies(
+        MemberDependencies dependencies = new MemberDependencies(
                 around.rafts(),
                 around.logs(),
                 new DurableSnapshotFiles(around.disk(), around.clock()),
@@ -114,7 +114,7 @@ public final class OpenedMember {
                 fatal.accept(cause);
             }
         };
-        return new OpenedMember(EtcdServer.open(options, parts, observer, () -> false), index);
+        return new OpenedMember(EtcdServer.open(options, dependencies, observer, () -> false), index);
     }
 
     public AuthRequests auth() {

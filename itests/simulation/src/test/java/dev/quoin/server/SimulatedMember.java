@@ -50,7 +50,7 @@ public final class SimulatedMember implements AutoCloseable {
 
     private SimulatedMember(Disk disk, long snapshotCount) throws IOException, BootException {
         Clock clock = new SystemClock();
-        MemberDependencies parts = new MemberDependencies(
+        MemberDependencies dependencies = new MemberDependencies(
                 new RaftCores(),
                 new SegmentedLogs(disk, clock, Runnable::run, SEGMENT_BYTES),
                 new DurableSnapshotFiles(disk, clock),
@@ -65,7 +65,7 @@ public final class SimulatedMember implements AutoCloseable {
                 new ThreadExecutors(),
                 new Random(),
                 null);
-        member = EtcdServer.open(options(snapshotCount), parts, observer(), () -> false);
+        member = EtcdServer.open(options(snapshotCount), dependencies, observer(), () -> false);
     }
 
     private MemberEvents.Observer observer() {

@@ -4,7 +4,7 @@ import java.util.function.DoubleSupplier;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Makes meters. Asking again for a name gives the same meter, so that a part which is stopped and started goes on
+ * Makes meters. Asking again for a name gives the same meter, so that a bundle which is stopped and started goes on
  * counting; what is read from a supplier reads from the newest one, until its bundle releases this service.
  */
 @ProviderType

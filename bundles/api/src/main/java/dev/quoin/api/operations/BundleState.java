@@ -13,9 +13,9 @@ public record BundleState(String name, String version, Condition condition, Stri
 
     /** How a bundle stands. */
     public enum Condition {
-        /** Started, and none of its parts waits for another. */
+        /** Started, and none of its components waits for another. */
         RUNNING,
-        /** Started, but a part of it waits for what no other bundle offers just now, or has failed. */
+        /** Started, but one of its components waits for what no other bundle offers just now, or has failed. */
         WAITING,
         /** Not started. */
         STOPPED,

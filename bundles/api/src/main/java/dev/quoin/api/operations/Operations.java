@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * What can be asked of the parts of this system, and done to them. Questions may block for at most two seconds. Any thread
+ * What can be asked of the bundles of this system, and done to them. Questions may block for at most two seconds. Any thread
  * but an event loop.
  *
  * <p>There is one operation at a time; it runs on a thread of its own and goes on when whoever began it is gone. A bundle

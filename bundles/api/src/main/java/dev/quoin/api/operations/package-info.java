@@ -1,5 +1,5 @@
 /**
- * Work on the parts of a running system: what is installed, what is stopped, started, updated and switched, and what a
+ * Work on the bundles of a running system: what is installed, what is stopped, started, updated and switched, and what a
  * member lacks. Provided by {@code operations}; used by its own socket, by {@code shell}, and by the edges, which tell
  * their callers what is missing.
  */

@@ -4,7 +4,7 @@ import dev.quoin.backend.directory.SharedSnapshot;
 
 /**
  * What a reader looks through, newest first: the batch being written, those on their way, the engine. Immutable; replaced
- * when one of them changes.. An array, because a loop over it is part of every read.
+ * when one of them changes. An array, because a loop over it is part of every read.
  */
 public final class View {
 

@@ -28,7 +28,7 @@ final class SplittingBackend implements Backend {
     }
 
     /** Takes over an open engine, and closes it on failure. */
-    static Backend around(Backend engine) throws BackendException {
+    static Backend wrap(Backend engine) throws BackendException {
         if (engine.valueBytesMax() == Integer.MAX_VALUE) {
             return engine;
         }

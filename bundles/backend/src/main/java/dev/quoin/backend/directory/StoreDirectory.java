@@ -96,7 +96,7 @@ public final class StoreDirectory {
         if (factory.durable() && !disk.exists(path)) {
             make(path);
         }
-        return new OpenEngine(factory, SplittingBackend.around(factory.open(path)), directory);
+        return new OpenEngine(factory, SplittingBackend.wrap(factory.open(path)), directory);
     }
 
     /** Makes a directory for a store whose files are somewhere else already, and stay there too. */

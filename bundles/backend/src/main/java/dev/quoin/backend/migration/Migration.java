@@ -47,7 +47,7 @@ public final class Migration implements StoreMove {
         SEALED
     }
 
-    private final Parts parts;
+    private final Dependencies dependencies;
     private final String from;
     private final BackendFactory target;
     private final @Nullable String configured;
@@ -56,7 +56,7 @@ public final class Migration implements StoreMove {
     private final CompletableFuture<MoveProgress> ended = new CompletableFuture<>();
 
     /** Completed after {@link #ended}, so that whoever waits for the end never waits for what follows it. */
-    private final CompletableFuture<@Nullable Void> told = new CompletableFuture<>();
+    private final CompletableFuture<@Nullable Void> notified = new CompletableFuture<>();
 
     private volatile @Nullable BackendException failure;
     private volatile String canceledFor = "";
@@ -67,7 +67,7 @@ public final class Migration implements StoreMove {
     }
 
     /** What it works on. */
-    public record Parts(
+    public record Dependencies(
             StateStore store,
             BatchQueue queue,
             EngineWriter writer,
@@ -80,9 +80,9 @@ public final class Migration implements StoreMove {
     /**
      * @param configured the configured engine that the new marker is to name; null leaves it as it is
      */
-    public Migration(Parts parts, BackendFactory target, @Nullable String configured, Consumer<MoveProgress> listener) {
-        this.parts = parts;
-        this.from = parts.writer().factory().name();
+    public Migration(Dependencies dependencies, BackendFactory target, @Nullable String configured, Consumer<MoveProgress> listener) {
+        this.dependencies = dependencies;
+        this.from = dependencies.writer().factory().name();
         this.target = target;
         this.configured = configured;
         this.report = new ProgressReport(listener);
@@ -98,7 +98,7 @@ public final class Migration implements StoreMove {
                         report.step(end);
                     } finally {
                         ended.complete(report.latest());
-                        told.complete(null);
+                        notified.complete(null);
                     }
                 },
                 "backend-copier");
@@ -185,14 +185,14 @@ public final class Migration implements StoreMove {
 
     /** Runs a task once the end was told, on the move's thread; at once where that has been. */
     public void afterwards(Runnable task) {
-        var unused = told.thenRun(task);
+        var unused = notified.thenRun(task);
     }
 
     private void checkGoingOn() throws BackendException {
         if (fate.get() == Fate.CANCELED) {
             throw new MoveCanceledException("the migration to " + target.name() + " was canceled" + canceledFor);
         }
-        BackendException broken = parts.queue().failure();
+        BackendException broken = dependencies.queue().failure();
         if (broken != null) {
             throw new BackendException("the store failed: " + broken.getMessage(), broken);
         }
@@ -203,14 +203,14 @@ public final class Migration implements StoreMove {
         checkGoingOn();
         tee.sync();
         if (target.durable()) {
-            parts.freeSpace().requireReserve();
+            dependencies.freeSpace().requireReserve();
         }
     }
 
     /** Only a serving member compacts, and only it sets a checkpoint writer. */
     private void awaitCompaction() throws BackendException {
-        PendingCompaction compaction = new PendingCompaction(parts.store());
-        if (parts.checkpoint() == null || compaction.finished()) {
+        PendingCompaction compaction = new PendingCompaction(dependencies.store());
+        if (dependencies.checkpoint() == null || compaction.finished()) {
             return;
         }
         log.info("defragmentation waits for the compaction at revision {}", compaction.revision());
@@ -222,13 +222,13 @@ public final class Migration implements StoreMove {
     }
 
     private void move() throws BackendException {
-        if (!target.durable() && parts.writer().factory().durable()) {
+        if (!target.durable() && dependencies.writer().factory().durable()) {
             report.step(Step.CHECKPOINT);
-            if (parts.checkpoint() == null) {
+            if (dependencies.checkpoint() == null) {
                 throw new BackendException(
                         target.name() + " is not durable and the member cannot write a" + " checkpoint yet");
             }
-            parts.checkpoint().complete((bytes, bytesTotal) -> {
+            dependencies.checkpoint().complete((bytes, bytesTotal) -> {
                 report.saved(bytes, bytesTotal);
                 return fate.get() != Fate.CANCELED;
             });
@@ -238,8 +238,8 @@ public final class Migration implements StoreMove {
         }
         checkGoingOn();
         // Deletions that are still buffered would otherwise be copied first and deleted afterwards.
-        parts.queue().flush(false);
-        StoreDirectory directory = parts.directory();
+        dependencies.queue().flush(false);
+        StoreDirectory directory = dependencies.directory();
         Marker marker = directory.marker();
         if (marker == null) {
             throw new BackendException("the backend marker is missing");
@@ -260,7 +260,7 @@ public final class Migration implements StoreMove {
     }
 
     private void move(OpenEngine to, Marker marker, TeeQueue tee) throws BackendException {
-        EngineWriter writer = parts.writer();
+        EngineWriter writer = dependencies.writer();
         AtomicReference<@Nullable SharedSnapshot> pinned = new AtomicReference<>();
         writer.callAtBoundary(() -> {
             pinned.set(writer.engine().snapshot());
@@ -286,7 +286,7 @@ public final class Migration implements StoreMove {
         if (!fate.compareAndSet(Fate.OPEN, Fate.SEALED)) {
             checkGoingOn();
         }
-        writer.callAtBoundary(() -> parts.guard().flip(() -> flip(to, marker, written)));
+        writer.callAtBoundary(() -> dependencies.guard().flip(() -> flip(to, marker, written)));
     }
 
     private static long pairs(SharedSnapshot snapshot) throws BackendException {
@@ -301,21 +301,21 @@ public final class Migration implements StoreMove {
     private void flip(OpenEngine to, Marker marker, CatchUp written) throws BackendException {
         checkGoingOn();
         written.finish();
-        EngineWriter writer = parts.writer();
+        EngineWriter writer = dependencies.writer();
         SharedSnapshot newest = to.snapshot();
         OpenEngine old = writer.engine();
         try {
-            parts.directory().prepare(to, marker);
+            dependencies.directory().prepare(to, marker);
         } catch (BackendException e) {
             newest.release();
             throw e;
         }
         try {
-            parts.directory().activate();
+            dependencies.directory().activate();
         } catch (BackendException e) {
             // Which of the two counts after a restart is unknown, so neither may get further than the other.
             newest.release();
-            parts.queue().fail(e);
+            dependencies.queue().fail(e);
             throw e;
         }
         writer.retire(old, () -> removeOld(old.directory));
@@ -324,7 +324,7 @@ public final class Migration implements StoreMove {
 
     private void removeOld(String name) {
         try {
-            parts.directory().remove(name);
+            dependencies.directory().remove(name);
         } catch (BackendException e) {
             log.warn("{}; will retry at the next start", e.getMessage());
         }
@@ -333,12 +333,12 @@ public final class Migration implements StoreMove {
     /** Leaves nothing of the new directory, unless it is unknown whether it is the one that counts. */
     private void giveUp(OpenEngine to) throws BackendException {
         try {
-            parts.writer().callAtBoundary(() -> parts.writer().teeInto(null));
+            dependencies.writer().callAtBoundary(() -> dependencies.writer().teeInto(null));
         } finally {
             to.backend.close();
         }
-        if (parts.queue().failure() == null) {
-            parts.directory().remove(to.directory);
+        if (dependencies.queue().failure() == null) {
+            dependencies.directory().remove(to.directory);
         }
     }
 
@@ -353,7 +353,7 @@ public final class Migration implements StoreMove {
         @Override
         public void copied(long keys, long bytes) throws BackendException {
             report.copied(keys, bytes);
-            parts.limiter().acquire(bytes, () -> fate.get() == Fate.CANCELED);
+            dependencies.limiter().acquire(bytes, () -> fate.get() == Fate.CANCELED);
             betweenPieces(tee);
         }
 

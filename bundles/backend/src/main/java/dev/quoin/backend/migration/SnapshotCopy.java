@@ -55,21 +55,21 @@ public final class SnapshotCopy {
 
     private Tally tally(Backend of) throws BackendException {
         Tally found = new Tally();
-        long told = 0;
+        long reported = 0;
         try (BackendSnapshot written = of.snapshot()) {
             for (Bucket bucket : Bucket.values()) {
                 try (BackendSnapshot.Cursor pairs = written.scan(bucket, FIRST, null)) {
                     while (pairs.next()) {
                         found.add(bucket, pairs.key(), pairs.value());
-                        if (found.pairs - told >= CHUNK_PAIRS_MAX) {
-                            progress.checked(found.pairs - told);
-                            told = found.pairs;
+                        if (found.pairs - reported >= CHUNK_PAIRS_MAX) {
+                            progress.checked(found.pairs - reported);
+                            reported = found.pairs;
                         }
                     }
                 }
             }
         }
-        progress.checked(found.pairs - told);
+        progress.checked(found.pairs - reported);
         return found;
     }
 

@@ -4,7 +4,7 @@ import dev.quoin.endpoint.connection.ConnectionLimit;
 import dev.quoin.endpoint.connection.FirstBytes;
 import dev.quoin.endpoint.connection.Protocols;
 import dev.quoin.endpoint.connection.TlsAdmission;
-import dev.quoin.gocompat.tunnel.Gate;
+import dev.quoin.gocompat.netty.Gate;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;

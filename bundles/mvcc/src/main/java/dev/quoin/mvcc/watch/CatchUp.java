@@ -168,7 +168,7 @@ final class CatchUp {
         return new EventRun(history, from, eventBatch.upTo(upTo), eventBatch.events());
     }
 
-    /** Serves watchers whose next revision is too large for a eventBatch; returns those that need another pass. */
+    /** Serves watchers whose next revision is too large for a batch; returns those that need another pass. */
     private List<Watcher> serveLarge(List<Watcher> watchers, long revision, long target) throws BackendException {
         List<Watcher> putOff = new ArrayList<>();
         for (LargeRevision.Group group : new LargeRevision(history, watchers, revisionBytesMax).read(revision)) {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Events of whole revisions, gathered until there are so many, or they are so large, that a response is full. One revision is
- * never split, so that both bounds may be exceeded by the last one. A revision that takes the eventBatch beyond {@link
+ * never split, so that both bounds may be exceeded by the last one. A revision that takes the batch beyond {@link
  * #HEAP_BYTES_MAX} is left out instead, and has to be read as a {@link #passing stream}. Used by one thread.
  */
 public final class EventBatch {
@@ -28,7 +28,7 @@ public final class EventBatch {
     private long cutAt = Long.MAX_VALUE;
 
     /**
-     * An empty eventBatch.
+     * An empty batch.
      *
      * @param eventsMax events at which it is full
      * @param bytesMax encoded bytes of these at which it is full
@@ -53,7 +53,7 @@ public final class EventBatch {
         return bytes + events * EVENT_BYTES;
     }
 
-    /** Adds an event; where it begins another revision the eventBatch was not {@link #full}. */
+    /** Adds an event; where it begins another revision the batch was not {@link #full}. */
     public void add(Event event) {
         if (sink != null) {
             sink.accept(event);
@@ -77,7 +77,7 @@ public final class EventBatch {
         return events.size() >= eventsMax || bytes >= bytesMax || cut();
     }
 
-    /** The last revision that the eventBatch covers, given the last one that was added. */
+    /** The last revision that the batch covers, given the last one that was added. */
     long upTo(long added) {
         return Math.min(added, cutAt - 1);
     }

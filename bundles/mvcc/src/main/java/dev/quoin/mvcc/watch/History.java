@@ -21,12 +21,12 @@ public interface History {
     long compactRevision();
 
     /**
-     * Adds the events of whole revisions in order until the eventBatch is full or there are no more. A put carries the whole
+     * Adds the events of whole revisions in order until the batch is full or there are no more. A put carries the whole
      * key-value, a deletion the key and its revision.
      *
      * @param fromRevision first revision, inclusive
      * @param toRevision last revision, inclusive; not above {@link #revision()}
-     * @return the last revision that was looked at: {@code toRevision} unless the eventBatch was full before
+     * @return the last revision that was looked at: {@code toRevision} unless the batch was full before
      */
     long read(long fromRevision, long toRevision, EventBatch eventBatch) throws BackendException;
 

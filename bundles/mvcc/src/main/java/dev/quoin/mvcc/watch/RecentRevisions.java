@@ -45,7 +45,7 @@ final class RecentRevisions {
         bytes = 0;
     }
 
-    /** A run from a revision on, of as many whole revisions as it takes to fill the eventBatch; null if too old. */
+    /** A run from a revision on, of as many whole revisions as it takes to fill the batch; null if too old. */
     @Nullable
     EventRun from(long fromRevision, EventBatch eventBatch, History history) {
         if (revisions.isEmpty() || revisions.getFirst().revision() > fromRevision) {

@@ -2,9 +2,9 @@ package dev.quoin.operations.work;
 
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.server.Ready;
-import dev.quoin.operations.parts.Components;
-import dev.quoin.operations.parts.InstalledBundles;
-import dev.quoin.operations.parts.MissingRequirements;
+import dev.quoin.operations.bundles.Components;
+import dev.quoin.operations.bundles.InstalledBundles;
+import dev.quoin.operations.bundles.MissingRequirements;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -2,9 +2,9 @@ package dev.quoin.operations.work;
 
 import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.operations.OperationException;
-import dev.quoin.operations.parts.BundleDependencies;
-import dev.quoin.operations.parts.InstalledBundles;
-import dev.quoin.operations.parts.MissingParts;
+import dev.quoin.operations.bundles.BundleDependencies;
+import dev.quoin.operations.bundles.InstalledBundles;
+import dev.quoin.operations.bundles.MissingBundles;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -23,7 +23,7 @@ public final class BundleUninstall {
     private final BundleDependencies needs;
     private final AddedBundles added;
     private final Overrides overrides;
-    private final MissingParts missing;
+    private final MissingBundles missing;
     private final Readiness readiness;
     private final Supplier<String> engine;
 
@@ -32,7 +32,7 @@ public final class BundleUninstall {
             BundleDependencies needs,
             AddedBundles added,
             Overrides overrides,
-            MissingParts missing,
+            MissingBundles missing,
             Readiness readiness,
             Supplier<String> engine) {
         this.needs = needs;

@@ -1,9 +1,9 @@
 package dev.quoin.operations.work;
 
 import dev.quoin.api.operations.OperationException;
-import dev.quoin.operations.parts.BundleDependencies;
-import dev.quoin.operations.parts.InstalledBundles;
-import dev.quoin.operations.parts.MissingParts;
+import dev.quoin.operations.bundles.BundleDependencies;
+import dev.quoin.operations.bundles.InstalledBundles;
+import dev.quoin.operations.bundles.MissingBundles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ public final class BundleUpdate {
             Overrides overrides,
             BundleDependencies needs,
             UpdateCheck check,
-            MissingParts missing,
+            MissingBundles missing,
             MemberHold hold,
             Readiness readiness,
             Launcher launcher,

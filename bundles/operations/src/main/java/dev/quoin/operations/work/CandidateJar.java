@@ -1,7 +1,7 @@
 package dev.quoin.operations.work;
 
 import dev.quoin.api.operations.OperationException;
-import dev.quoin.operations.parts.InstalledBundles;
+import dev.quoin.operations.bundles.InstalledBundles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

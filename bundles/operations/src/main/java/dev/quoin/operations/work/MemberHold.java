@@ -1,16 +1,16 @@
 package dev.quoin.operations.work;
 
-import dev.quoin.operations.parts.Components;
-import dev.quoin.operations.parts.InstalledBundles;
-import dev.quoin.operations.parts.UnsatisfiedReferences;
+import dev.quoin.operations.bundles.Components;
+import dev.quoin.operations.bundles.InstalledBundles;
+import dev.quoin.operations.bundles.UnsatisfiedReferences;
 import org.osgi.framework.Bundle;
 
 /**
- * Ends the member in good order and lets it begin again, by the one component that holds all its parts: leadership is handed
- * over while everything that it needs still works, and its pages go on telling what is the matter.
+ * Stops and starts the member by the component that binds its dependencies. So it transfers leadership while they all still work,
+ * and its health pages stay up.
  */
 public final class MemberHold {
-    private static final String PARTS = UnsatisfiedReferences.SERVER + ".AssembledParts";
+    private static final String COMPONENT = UnsatisfiedReferences.SERVER + ".AssembledParts";
 
     private final InstalledBundles bundles;
     private final Components components;
@@ -24,16 +24,16 @@ public final class MemberHold {
     void end() {
         for (Bundle bundle : bundles.list(false)) {
             if (isServer(bundle)) {
-                components.disable(bundle, PARTS);
+                components.disable(bundle, COMPONENT);
             }
         }
     }
 
-    /** Lets the member begin where its parts are there. */
+    /** Lets the member start once its dependencies are there. */
     void begin() {
         for (Bundle bundle : bundles.list(false)) {
             if (isServer(bundle)) {
-                components.enable(bundle, PARTS);
+                components.enable(bundle, COMPONENT);
             }
         }
     }

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread on which parts are stopped, started, updated and switched, one operation at a time. It is never interrupted:
+ * The thread on which bundles are stopped, started, updated and switched, one operation at a time. It is never interrupted:
  * what it stops may be writing to a store.
  */
 public final class OperationThread implements AutoCloseable {

@@ -1,10 +1,10 @@
 package dev.quoin.operations.work;
 
 import dev.quoin.api.operations.OperationException;
-import dev.quoin.operations.parts.ComponentState;
-import dev.quoin.operations.parts.ComponentState.Phase;
-import dev.quoin.operations.parts.ComponentStates;
-import dev.quoin.operations.parts.InstalledBundles;
+import dev.quoin.operations.bundles.ComponentState;
+import dev.quoin.operations.bundles.ComponentState.Phase;
+import dev.quoin.operations.bundles.ComponentStates;
+import dev.quoin.operations.bundles.InstalledBundles;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -108,9 +108,9 @@ public final class RunningOperation implements Operation {
         }
     }
 
-    private static boolean tell(Consumer<Step> listener, Step told) {
+    private static boolean tell(Consumer<Step> listener, Step step) {
         try {
-            listener.accept(told);
+            listener.accept(step);
             return true;
         } catch (RuntimeException e) {
             LOG.debug("an operation listener failed", e);

@@ -3,10 +3,10 @@ package dev.quoin.operations.work;
 import dev.quoin.api.operations.BundleState;
 import dev.quoin.api.operations.BundleState.Condition;
 import dev.quoin.api.operations.OperationException;
-import dev.quoin.operations.parts.BundleDependencies;
-import dev.quoin.operations.parts.BundleStates;
-import dev.quoin.operations.parts.InstalledBundles;
-import dev.quoin.operations.parts.MissingParts;
+import dev.quoin.operations.bundles.BundleDependencies;
+import dev.quoin.operations.bundles.BundleStates;
+import dev.quoin.operations.bundles.InstalledBundles;
+import dev.quoin.operations.bundles.MissingBundles;
 import java.util.List;
 import java.util.Set;
 import org.osgi.framework.Bundle;
@@ -19,13 +19,13 @@ public final class StartStop {
             Set.of(InstalledBundles.PREFIX + "peer", InstalledBundles.PREFIX + "auth");
 
     private final BundleStates states;
-    private final MissingParts missing;
+    private final MissingBundles missing;
     private final MemberHold hold;
     private final Readiness readiness;
     private final UpdateCheck check;
 
     public StartStop(
-            BundleStates states, MissingParts missing, MemberHold hold, Readiness readiness, UpdateCheck check) {
+            BundleStates states, MissingBundles missing, MemberHold hold, Readiness readiness, UpdateCheck check) {
         this.check = check;
         this.readiness = readiness;
         this.states = states;

@@ -37,7 +37,7 @@ final class StreamHandler extends SimpleChannelInboundHandler<HttpObject> {
     private final StringBuilder refusal = new StringBuilder();
     private int status;
     private String clusterId = "";
-    private boolean told;
+    private boolean reported;
 
     StreamHandler(Listener listener, FrameDecoder decoder, ObjLongConsumer<Message> messages) {
         this.listener = listener;
@@ -47,7 +47,7 @@ final class StreamHandler extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, HttpObject message) throws IOException {
-        if (told) {
+        if (reported) {
             return;
         }
         if (message.decoderResult().isFailure()) {
@@ -86,10 +86,10 @@ final class StreamHandler extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private void end(boolean quietly, String reason) {
-        if (told) {
+        if (reported) {
             return;
         }
-        told = true;
+        reported = true;
         if (status == OK) {
             listener.ended(quietly, reason);
         } else if (status == 0) {

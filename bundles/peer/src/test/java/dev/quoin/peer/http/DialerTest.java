@@ -11,7 +11,7 @@ import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.endpoint.PeerPort;
 import dev.quoin.gocompat.net.Address;
 import dev.quoin.gocompat.net.ProxyRules;
-import dev.quoin.gocompat.tunnel.Gate;
+import dev.quoin.gocompat.netty.Gate;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

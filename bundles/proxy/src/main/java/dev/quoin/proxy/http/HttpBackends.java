@@ -6,7 +6,7 @@ import dev.quoin.api.endpoint.MemberUrl;
 import dev.quoin.client.ClientTls;
 import dev.quoin.gocompat.net.Address;
 import dev.quoin.gocompat.net.ProxyRules;
-import dev.quoin.gocompat.tunnel.ProxyHandlers;
+import dev.quoin.gocompat.netty.ProxyHandlers;
 import dev.quoin.proxy.host.Network;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

@@ -31,10 +31,10 @@ public final class HeapCosts {
     /** More than the members of a cluster raise by themselves. */
     private static final int FREE_ALARMS = 1_000;
 
-    private final HeapLimit.Parts parts;
+    private final HeapLimit.Dependencies dependencies;
 
-    HeapCosts(HeapLimit.Parts parts) {
-        this.parts = parts;
+    HeapCosts(HeapLimit.Dependencies dependencies) {
+        this.dependencies = dependencies;
     }
 
     /** What the request adds to keys and leases. */
@@ -74,20 +74,20 @@ public final class HeapCosts {
                 : HeapLimit.COPIES
                         * Math.max(
                                 0,
-                                V2Operations.growth(parts.tree().get(), request).heapBytes());
+                                V2Operations.growth(dependencies.tree().get(), request).heapBytes());
     }
 
     /** The NOSPACE alarm that a refusal raises must not be refused itself. */
     private long of(AlarmRequest request) {
         boolean free = request.getAction() != AlarmRequest.AlarmAction.ACTIVATE
-                || parts.alarms().get(AlarmType.NONE).size() < FREE_ALARMS
-                || (request.getAlarm() == AlarmType.NOSPACE && !parts.alarms().raised(AlarmType.NOSPACE));
+                || dependencies.alarms().get(AlarmType.NONE).size() < FREE_ALARMS
+                || (request.getAlarm() == AlarmType.NOSPACE && !dependencies.alarms().raised(AlarmType.NOSPACE));
         return free ? 0 : HeapLimit.ALARM_BYTES;
     }
 
     private long of(PutRequest put) {
         long key = put.getKey().size();
-        boolean valuesOnHeap = parts.engineBytes().getAsLong() > 0;
+        boolean valuesOnHeap = dependencies.engineBytes().getAsLong() > 0;
         return KEY_BYTES
                 + key * 7 / 2
                 + (put.getLease() == 0 ? 0 : ATTACHMENT_BYTES + key)

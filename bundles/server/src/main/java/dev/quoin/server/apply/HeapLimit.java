@@ -37,7 +37,7 @@ public final class HeapLimit {
 
     static final int ALARM_BYTES = 64;
 
-    private final Parts parts;
+    private final Dependencies dependencies;
     private final long heapBytes;
     private final long limitBytes;
     private final AtomicLong proposedBytes = new AtomicLong();
@@ -51,7 +51,7 @@ public final class HeapLimit {
      *
      * @param engineBytes what the storage engine keeps on the heap: the data itself, where it is the engine {@code memory}
      */
-    public record Parts(
+    public record Dependencies(
             Supplier<MvccStore> keyValues,
             LongSupplier engineBytes,
             Supplier<V2Store> tree,
@@ -70,8 +70,8 @@ public final class HeapLimit {
         FULL
     }
 
-    public HeapLimit(Parts parts, long heapBytes) {
-        this.parts = parts;
+    public HeapLimit(Dependencies dependencies, long heapBytes) {
+        this.dependencies = dependencies;
         this.heapBytes = heapBytes;
         this.limitBytes = Math.max(heapBytes - BASE_BYTES, heapBytes / 4) / 100 * PERCENT;
         this.lastOtherBytes = otherBytes();
@@ -91,24 +91,24 @@ public final class HeapLimit {
 
     /** What requests would add. */
     public HeapCosts costs() {
-        return new HeapCosts(parts);
+        return new HeapCosts(dependencies);
     }
 
     private long usedBytes() {
-        return heldBytes() + parts.keyValues().get().deletionHeapBytes(ByteString.EMPTY, ByteString.EMPTY);
+        return heldBytes() + dependencies.keyValues().get().deletionHeapBytes(ByteString.EMPTY, ByteString.EMPTY);
     }
 
     private long heldBytes() {
-        return parts.keyValues().get().heapBytes()
-                + parts.engineBytes().getAsLong()
+        return dependencies.keyValues().get().heapBytes()
+                + dependencies.engineBytes().getAsLong()
                 + otherBytes()
-                + parts.tree().get().historyHeapBytes();
+                + dependencies.tree().get().historyHeapBytes();
     }
 
     /** What the v2 tree, the accounts and the alarms count: the state that grows even while NOSPACE is raised. */
     public long otherBytes() {
-        return COPIES * (parts.tree().get().heapBytes() + parts.accounts().get().heapBytes())
-                + (long) ALARM_BYTES * parts.alarms().get(AlarmType.NONE).size();
+        return COPIES * (dependencies.tree().get().heapBytes() + dependencies.accounts().get().heapBytes())
+                + (long) ALARM_BYTES * dependencies.alarms().get(AlarmType.NONE).size();
     }
 
     /** Reserves bytes for a write that is about to be proposed, if they fit beside those of the writes in flight. */
@@ -161,8 +161,8 @@ public final class HeapLimit {
             reached = true;
             LOG.atWarn()
                     .addKeyValue("used-bytes", used)
-                    .addKeyValue("v2-bytes", COPIES * parts.tree().get().heapBytes())
-                    .addKeyValue("auth-bytes", COPIES * parts.accounts().get().heapBytes())
+                    .addKeyValue("v2-bytes", COPIES * dependencies.tree().get().heapBytes())
+                    .addKeyValue("auth-bytes", COPIES * dependencies.accounts().get().heapBytes())
                     .addKeyValue("limit-bytes", limitBytes)
                     .addKeyValue("heap-bytes", heapBytes)
                     .log(
@@ -184,7 +184,7 @@ public final class HeapLimit {
         long needed = 0;
         for (DeleteRangeRequest deletion : deletions) {
             needed +=
-                    parts.keyValues().get().deletionHeapBytes(deletion.getKey(), KeyRanges.end(deletion.getRangeEnd()));
+                    dependencies.keyValues().get().deletionHeapBytes(deletion.getKey(), KeyRanges.end(deletion.getRangeEnd()));
         }
         // Small deletions always pass: they are the way out.
         long free = Math.max(limitBytes + limitBytes / 8 - heldBytes(), heapBytes / 32);

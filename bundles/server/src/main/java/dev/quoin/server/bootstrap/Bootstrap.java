@@ -52,7 +52,7 @@ public final class Bootstrap {
     private static final long EVERY_INDEX = -1;
     private final MemberOptions options;
     private final DataDirectory directory;
-    private final MemberDependencies parts;
+    private final MemberDependencies dependencies;
     private final ClusterSource source;
     private final Checkpoints checkpoints;
     private final ReceivedDatabases received;
@@ -63,23 +63,23 @@ public final class Bootstrap {
 
     /** @param closing whether to stop waiting for discovery */
     public Bootstrap(
-            MemberOptions options, MemberDependencies parts, Checkpoints checkpoints, BooleanSupplier closing) {
+            MemberOptions options, MemberDependencies dependencies, Checkpoints checkpoints, BooleanSupplier closing) {
         this.options = options;
-        this.source = new ClusterSource(options, parts.discovery(), closing);
+        this.source = new ClusterSource(options, dependencies.discovery(), closing);
         this.directory = options.directory();
-        this.parts = parts;
+        this.dependencies = dependencies;
         this.checkpoints = checkpoints;
-        this.received = new ReceivedDatabases(directory, parts.disk(), parts.images());
-        this.fetched = new FetchedDatabase(directory, parts);
-        this.etcdDatabase = new EtcdDatabase(directory, parts);
-        this.owed = new LostEntriesMarker(directory, parts.disk());
-        this.earlier = new EarlierRelease(parts.disk(), directory.snap());
+        this.received = new ReceivedDatabases(directory, dependencies.disk(), dependencies.images());
+        this.fetched = new FetchedDatabase(directory, dependencies);
+        this.etcdDatabase = new EtcdDatabase(directory, dependencies);
+        this.owed = new LostEntriesMarker(directory, dependencies.disk());
+        this.earlier = new EarlierRelease(dependencies.disk(), directory.snap());
     }
 
     /** Opens the directory. Takes as long as opening the store and reading the log takes. */
     public Booted boot() throws IOException, BootException {
-        parts.logs().checkUnused(directory.wal());
-        if (!parts.logs().exists(directory.wal())) {
+        dependencies.logs().checkUnused(directory.wal());
+        if (!dependencies.logs().exists(directory.wal())) {
             return found();
         }
         source.warnIfIgnored();
@@ -101,28 +101,28 @@ public final class Bootstrap {
         try {
             return restart(damagedBackend);
         } catch (DamagedLogException damage) {
-            new LogRepair(parts, directory, checkpoints).repair(damage);
+            new LogRepair(dependencies, directory, checkpoints).repair(damage);
             return restart(damagedBackend);
         }
     }
 
     /** A directory that a crash could take away would take with it a log that was synced. */
     private void createDirectories() throws IOException {
-        parts.disk().createDirectories(directory.snap());
+        dependencies.disk().createDirectories(directory.snap());
         Path above = directory.root().toAbsolutePath().getParent();
         if (above != null) {
-            parts.disk().syncDirectory(above);
+            dependencies.disk().syncDirectory(above);
         }
-        parts.disk().syncDirectory(directory.root());
-        parts.disk().syncDirectory(directory.root().resolve(DataDirectory.MEMBER));
+        dependencies.disk().syncDirectory(directory.root());
+        dependencies.disk().syncDirectory(directory.root().resolve(DataDirectory.MEMBER));
     }
 
     private Booted found() throws IOException, BootException {
-        if (parts.backend().exists(directory.snap())) {
+        if (dependencies.backend().exists(directory.snap())) {
             throw new BootException("there is a backend in " + directory.snap() + " but no log in " + directory.wal()
                     + "; give the right --wal-dir, or restore a snapshot into a new --data-dir");
         }
-        if (options.cluster().forceNewCluster() && parts.disk().exists(directory.snap())) {
+        if (options.cluster().forceNewCluster() && dependencies.disk().exists(directory.snap())) {
             throw new BootException(
                     "--force-new-cluster found " + directory.snap() + " but no log in " + directory.wal()
                             + ", as after a backup that failed (etcd's etcdctl backup --with-v3 fails on Quoin's directory);"
@@ -156,10 +156,10 @@ public final class Bootstrap {
     /** A new log, and after it a new store: a backend without a log is what a lost log looks like. */
     private Booted begin(long memberId, long clusterId, List<BootstrapPeer> founders, @Nullable RemoteCluster joined)
             throws IOException {
-        WriteAheadLog log = parts.logs().create(directory.wal(), InitialCluster.metadata(memberId, clusterId));
+        WriteAheadLog log = dependencies.logs().create(directory.wal(), InitialCluster.metadata(memberId, clusterId));
         try {
             earlier.endAt(0);
-            StateStore store = parts.backend().open(directory.snap());
+            StateStore store = dependencies.backend().open(directory.snap());
             LOG.atInfo()
                     .addKeyValue("local-member-id", MemberIds.hex(memberId))
                     .addKeyValue("cluster-id", MemberIds.hex(clusterId))
@@ -173,7 +173,7 @@ public final class Bootstrap {
                     List.of(),
                     log,
                     store,
-                    parts.v2stores().create(),
+                    dependencies.v2stores().create(),
                     LogPosition.START,
                     0,
                     joined);
@@ -188,7 +188,7 @@ public final class Bootstrap {
     }
 
     private PeerTransports transports(String why) throws BootException {
-        PeerTransports peers = parts.peers();
+        PeerTransports peers = dependencies.peers();
         if (peers == null) {
             throw new BootException(why + ", which needs the peer transport; install the bundle dev.quoin.peer");
         }
@@ -202,14 +202,14 @@ public final class Bootstrap {
         try {
             Optional<StoredSnapshot> start = newest;
             if (rebuiltByPeer != null) {
-                KeptIndex.forget(parts.disk(), directory.keptIndex());
+                KeptIndex.forget(dependencies.disk(), directory.keptIndex());
                 tidy(newest);
                 fetched.taken(indexOf(newest), checkpoints);
                 return replay(start, store);
             }
             if (damaged || mustRebuild(store, indexOf(newest))) {
                 store.close();
-                KeptIndex.forget(parts.disk(), directory.keptIndex());
+                KeptIndex.forget(dependencies.disk(), directory.keptIndex());
                 Rebuilt rebuilt = rebuildFromBest(newest);
                 start = rebuilt.start();
                 store = rebuilt.store();
@@ -226,14 +226,14 @@ public final class Bootstrap {
 
     /** Mostly the snapshot of the newest mark is there, and not all of the log has to be read for older ones. */
     private Optional<StoredSnapshot> newestSnapshot() throws IOException {
-        Optional<SnapshotMark> mark = parts.logs().newestMark(directory.wal());
+        Optional<SnapshotMark> mark = dependencies.logs().newestMark(directory.wal());
         if (mark.isEmpty() || mark.get().index() == 0) {
             return Optional.empty();
         }
-        Optional<StoredSnapshot> newest = parts.snapshots().newestStored(directory.snap(), List.of(mark.get()));
+        Optional<StoredSnapshot> newest = dependencies.snapshots().newestStored(directory.snap(), List.of(mark.get()));
         return newest.isPresent()
                 ? newest
-                : parts.snapshots().newestStored(directory.snap(), parts.logs().marks(directory.wal()));
+                : dependencies.snapshots().newestStored(directory.snap(), dependencies.logs().marks(directory.wal()));
     }
 
     /** The store holds what came with the newest snapshot; what came with others was never accepted. */
@@ -255,15 +255,15 @@ public final class Bootstrap {
 
     private StateStore openStore() throws BackendException {
         try {
-            return parts.backend().open(directory.snap());
+            return dependencies.backend().open(directory.snap());
         } catch (EngineMissingException | StoreInUseException e) {
             throw e;
         } catch (BackendException e) {
             LOG.atError()
                     .setCause(e)
                     .log("the backend cannot be opened; the member rebuilds it from its checkpoint and its log");
-            parts.backend().discard(directory.snap());
-            return parts.backend().open(directory.snap());
+            dependencies.backend().discard(directory.snap());
+            return dependencies.backend().open(directory.snap());
         }
     }
 
@@ -272,7 +272,7 @@ public final class Bootstrap {
 
     /** Each round that ends with a damaged checkpoint leaves one checkpoint less to choose from. */
     private Rebuilt rebuildFromBest(Optional<StoredSnapshot> newest) throws IOException, BootException {
-        List<SnapshotMark> marks = parts.logs().marks(directory.wal());
+        List<SnapshotMark> marks = dependencies.logs().marks(directory.wal());
         while (true) {
             Optional<StoredSnapshot> source = chooseSource(newest, marks);
             try {
@@ -296,7 +296,7 @@ public final class Bootstrap {
             return newest;
         }
         for (long index : checkpoints.indexes()) {
-            Optional<StoredSnapshot> same = parts.snapshots()
+            Optional<StoredSnapshot> same = dependencies.snapshots()
                     .newestStored(
                             directory.snap(),
                             marks.stream().filter(mark -> mark.index() == index).toList());
@@ -315,12 +315,12 @@ public final class Bootstrap {
     }
 
     private StateStore rebuild(Optional<StoredSnapshot> source) throws IOException, BootException {
-        parts.backend().discard(directory.snap());
-        StateStore store = parts.backend().open(directory.snap());
+        dependencies.backend().discard(directory.snap());
+        StateStore store = dependencies.backend().open(directory.snap());
         try {
             CopiedFiles files = received.files(indexOf(source));
             if (files != null) {
-                return new ReceivedStore(files).inPlaceOf(store, parts.backend(), directory.snap());
+                return new ReceivedStore(files).inPlaceOf(store, dependencies.backend(), directory.snap());
             } else if (source.isPresent() && received.has(indexOf(source))) {
                 importReceived(store, indexOf(source));
             } else if (etcdDatabase.exists()) {
@@ -352,28 +352,28 @@ public final class Bootstrap {
     private Booted replay(Optional<StoredSnapshot> start, StateStore store) throws IOException, BootException {
         SnapshotMetadata point = start.map(StoredSnapshot::metadata).orElse(SnapshotMetadata.EMPTY);
         V2Store tree = start.isPresent()
-                ? parts.v2stores().recover(start.get().data())
-                : parts.v2stores().create();
-        WriteAheadLog log = parts.logs().open(directory.wal(), new SnapshotMark(point.index(), point.term(), null));
+                ? dependencies.v2stores().recover(start.get().data())
+                : dependencies.v2stores().create();
+        WriteAheadLog log = dependencies.logs().open(directory.wal(), new SnapshotMark(point.index(), point.term(), null));
         LogContent content = log.takeContent();
         Metadata metadata = Metadata.parseFrom(content.metadata());
         boolean begun = start.isPresent() || !content.hardState().isEmpty();
         List<BootstrapPeer> founders = begun ? List.of() : unfinished(metadata);
         List<Entry> entries = founders.isEmpty() ? content.entries() : List.of();
         HardState hardState =
-                new AppliedCommit(directory, parts.disk()).raised(content.hardState(), point.index(), entries, store);
+                new AppliedCommit(directory, dependencies.disk()).raised(content.hardState(), point.index(), entries, store);
         if (hardState.commit() > content.hardState().commit()) {
             // Raft will not say it again, and a snapshot's mark counts only behind a state that commits it.
             log.save(hardState, List.of());
         }
         if (options.cluster().forceNewCluster()) {
             ForcedCluster forced =
-                    ForcedCluster.of(metadata.getNodeID(), point.confState(), hardState, entries, parts.rafts(), log);
+                    ForcedCluster.of(metadata.getNodeID(), point.confState(), hardState, entries, dependencies.rafts(), log);
             // Nobody is left who could send what is missing.
             owed.clear();
             entries = forced.entries();
             hardState = forced.hardState();
-        } else if (ForcedCluster.members(point.confState(), entries, parts.rafts())
+        } else if (ForcedCluster.members(point.confState(), entries, dependencies.rafts())
                         .size()
                 > 1) {
             transports("the cluster has several members");

@@ -96,12 +96,12 @@ final class ClusterLookup {
     private Version version(RemoteCluster cluster, Collection<String> own, Range allowed) throws BootException {
         Version lowest = null;
         for (ClusterMember member : cluster.members()) {
-            Optional<Version> told =
+            Optional<Version> response =
                     SameUrls.same(own, member.peerUrls()) ? Optional.empty() : clusterVersion(member.peerUrls());
-            if (told.isEmpty()) {
+            if (response.isEmpty()) {
                 continue;
             }
-            Version version = told.get();
+            Version version = response.get();
             if (version.below(allowed.lowest) || allowed.highest.below(version)) {
                 LOG.atWarn()
                         .addKeyValue("remote-member-id", Long.toHexString(member.id()))
@@ -143,11 +143,11 @@ final class ClusterLookup {
                 continue;
             }
             for (String url : member.peerUrls()) {
-                String told = get(url, "/downgrade/enabled", JOIN_TIMEOUT, true)
+                String response = get(url, "/downgrade/enabled", JOIN_TIMEOUT, true)
                         .map(response -> new String(response.body(), StandardCharsets.UTF_8).strip())
                         .orElse("");
-                if (told.equals("true") || told.equals("false")) {
-                    return told.equals("true");
+                if (response.equals("true") || response.equals("false")) {
+                    return response.equals("true");
                 }
             }
         }

@@ -35,11 +35,11 @@ final class EtcdDatabase {
     private final Path file;
     private final boolean authInstalled;
 
-    EtcdDatabase(DataDirectory directory, MemberDependencies parts) {
-        this.disk = parts.disk();
-        this.images = parts.images();
+    EtcdDatabase(DataDirectory directory, MemberDependencies dependencies) {
+        this.disk = dependencies.disk();
+        this.images = dependencies.images();
         this.snap = directory.snap();
-        this.authInstalled = parts.auth() != null;
+        this.authInstalled = dependencies.auth() != null;
         this.file = directory.etcdDatabase();
     }
 

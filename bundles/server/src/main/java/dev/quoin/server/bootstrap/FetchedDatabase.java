@@ -42,11 +42,11 @@ public final class FetchedDatabase {
     private final Path file;
     private final AppliedCommit commit;
 
-    public FetchedDatabase(DataDirectory directory, MemberDependencies parts) {
+    public FetchedDatabase(DataDirectory directory, MemberDependencies dependencies) {
         this.directory = directory;
-        this.disk = parts.disk();
-        this.images = parts.images();
-        this.backend = parts.backend();
+        this.disk = dependencies.disk();
+        this.images = dependencies.images();
+        this.backend = dependencies.backend();
         this.file = directory.snap().resolve(NAME);
         this.commit = new AppliedCommit(directory, disk);
     }

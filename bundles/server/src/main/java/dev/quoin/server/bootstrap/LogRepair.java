@@ -49,28 +49,28 @@ final class LogRepair {
                     + " and adding it again with an empty --data-dir, or, with a single member, restoring a snapshot into a new"
                     + " --data-dir would help";
 
-    private final MemberDependencies parts;
+    private final MemberDependencies dependencies;
     private final DataDirectory directory;
     private final Checkpoints checkpoints;
     private final LostEntriesMarker owed;
 
-    LogRepair(MemberDependencies parts, DataDirectory directory, Checkpoints checkpoints) {
-        this.parts = parts;
+    LogRepair(MemberDependencies dependencies, DataDirectory directory, Checkpoints checkpoints) {
+        this.dependencies = dependencies;
         this.directory = directory;
         this.checkpoints = checkpoints;
-        this.owed = new LostEntriesMarker(directory, parts.disk());
+        this.owed = new LostEntriesMarker(directory, dependencies.disk());
     }
 
     /** Repairs the log, or throws what tells why not. The store must not be open. */
     void repair(DamagedLogException damage) throws IOException, BootException {
         LOG.atError().setCause(damage).log("the log is damaged; the member tries to repair it");
-        List<SnapshotMark> marks = parts.logs().marks(directory.wal());
-        Optional<StoredSnapshot> start = parts.snapshots().newestStored(directory.snap(), marks);
+        List<SnapshotMark> marks = dependencies.logs().marks(directory.wal());
+        Optional<StoredSnapshot> start = dependencies.snapshots().newestStored(directory.snap(), marks);
         SnapshotMetadata point = start.map(StoredSnapshot::metadata).orElse(SnapshotMetadata.EMPTY);
         SnapshotMark from = new SnapshotMark(point.index(), point.term(), null);
         SalvagedLog found;
         try {
-            found = parts.logs().salvage(directory.wal(), from);
+            found = dependencies.logs().salvage(directory.wal(), from);
         } catch (WalException e) {
             throw new BootException(damage.getMessage() + "; " + e.getMessage() + HELP, e);
         }
@@ -81,7 +81,7 @@ final class LogRepair {
                         + ", does not fit the log from " + point.index() + " to "
                         + found.end().index() + HELP);
             }
-            RepairedMembership members = RepairedMembership.of(store, point, found.entries(), index, parts.rafts());
+            RepairedMembership members = RepairedMembership.of(store, point, found.entries(), index, dependencies.rafts());
             boolean owes = index < found.wholeFrom() - 1;
             if (owes && !hasOthers(found, members.confState())) {
                 throw new BootException(damage.getMessage() + "; entries up to " + (found.wholeFrom() - 1) + " of "
@@ -90,14 +90,14 @@ final class LogRepair {
             }
             SnapshotMark mark = new SnapshotMark(index, term(store, point, found, index), null);
             V2Store tree = start.isPresent()
-                    ? parts.v2stores().recover(start.get().data())
-                    : parts.v2stores().create();
+                    ? dependencies.v2stores().recover(start.get().data())
+                    : dependencies.v2stores().create();
             members.overlay(tree, point.index(), V2Position.read(store));
             keep(store, new SnapshotMetadata(members.confState(), index, mark.term()), tree.snapshot());
             if (owes) {
                 beginOwing(from, mark, found);
             } else {
-                parts.logs().beginAnew(directory.wal(), from, mark);
+                dependencies.logs().beginAnew(directory.wal(), from, mark);
                 LOG.atWarn()
                         .addKeyValue("index", index)
                         .addKeyValue("lost-below", found.wholeFrom())
@@ -111,7 +111,7 @@ final class LogRepair {
     /** The note comes first: without it a log that ends too early must never be opened. */
     private void beginOwing(SnapshotMark from, SnapshotMark snapshot, SalvagedLog found) throws IOException {
         owed.add(found.end());
-        parts.logs().beginBehind(directory.wal(), from, snapshot);
+        dependencies.logs().beginBehind(directory.wal(), from, snapshot);
         LOG.atError()
                 .addKeyValue("index", snapshot.index())
                 .addKeyValue("lost-below", found.wholeFrom())
@@ -129,7 +129,7 @@ final class LogRepair {
 
     private StateStore openStore(DamagedLogException damage) throws BootException {
         try {
-            return parts.backend().open(directory.snap());
+            return dependencies.backend().open(directory.snap());
         } catch (BackendException e) {
             e.addSuppressed(damage);
             throw new BootException("both the log and the backend are damaged: " + damage.getMessage() + HELP, e);
@@ -142,7 +142,7 @@ final class LogRepair {
         try (BackendSnapshot pinned = store.pin()) {
             checkpoints.write(snapshot.index(), pinned);
         }
-        parts.snapshots().save(directory.snap(), snapshot, tree);
+        dependencies.snapshots().save(directory.snap(), snapshot, tree);
     }
 
     /**

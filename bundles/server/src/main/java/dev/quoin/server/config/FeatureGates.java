@@ -22,25 +22,25 @@ public record FeatureGates(Map<String, Boolean> gates) {
             "StopGRPCServiceOnDefrag");
 
     /** A gate with etcd's stage, {@code ALPHA} or {@code BETA}. */
-    public record AuthorizationFilter(String name, String stage, boolean on) {}
+    public record Gate(String name, String stage, boolean on) {}
 
     /** The gates of a level; none below 3.6. */
-    public List<AuthorizationFilter> known(CompatibilityLevel level) {
-        List<AuthorizationFilter> known = new ArrayList<>();
+    public List<Gate> known(CompatibilityLevel level) {
+        List<Gate> known = new ArrayList<>();
         if (level.atLeast(CompatibilityLevel.V3_6)) {
-            ALPHA.forEach(name -> known.add(new AuthorizationFilter(name, "ALPHA", on(name, false))));
-            known.add(new AuthorizationFilter("AllBeta", "BETA", gates.getOrDefault("AllBeta", false)));
+            ALPHA.forEach(name -> known.add(new Gate(name, "ALPHA", on(name, false))));
+            known.add(new Gate("AllBeta", "BETA", gates.getOrDefault("AllBeta", false)));
             known.add(beta("TxnModeWriteWithSharedBuffer"));
         }
         if (level.atLeast(CompatibilityLevel.V3_7)) {
-            known.add(new AuthorizationFilter("PriorityRequest", "ALPHA", on("PriorityRequest", false)));
+            known.add(new Gate("PriorityRequest", "ALPHA", on("PriorityRequest", false)));
             known.add(beta("FastLeaseKeepAlive"));
         }
         return known;
     }
 
-    private AuthorizationFilter beta(String name) {
-        return new AuthorizationFilter(name, "BETA", gates.getOrDefault(name, gates.getOrDefault("AllBeta", true)));
+    private Gate beta(String name) {
+        return new Gate(name, "BETA", gates.getOrDefault(name, gates.getOrDefault("AllBeta", true)));
     }
 
     static FeatureGates parse(String text) {

@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts that a member is made of, each from a bundle of its own.
+ * The services that a member needs, each from another bundle.
  *
  * @param peers the way to other members; null where it is not installed, which a cluster of one can do without
  * @param executors what runs by itself

@@ -39,7 +39,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
     private static final int LOGIN_ATTEMPTS_MAX = 20;
 
     private final Authorizer authorizer;
-    private final AuthorizationFilter gate;
+    private final AuthorizationFilter filter;
     private final Guard guard;
     private final Proposals proposals;
     private final ReadIndexes reads;
@@ -57,7 +57,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
 
     public AuthCalls(
             Authorizer authorizer,
-            AuthorizationFilter gate,
+            AuthorizationFilter filter,
             Guard guard,
             Proposals proposals,
             ReadIndexes reads,
@@ -65,7 +65,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
             CompatibilityLevel level,
             MemberExecutors executors) {
         this.authorizer = authorizer;
-        this.gate = gate;
+        this.filter = filter;
         this.guard = guard;
         this.proposals = proposals;
         this.reads = reads;
@@ -84,7 +84,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
     @Override
     public void requireRoot(Caller caller, String action, Reply<String> reply) {
         Call call = new Call(caller, action, null, Kind.LOCAL_ACTION, Requirement.ROOT);
-        gate.admit(
+        filter.admit(
                 call, reply, checked -> checked.done(authorizer.identity(caller).user()));
     }
 
@@ -139,7 +139,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
         }
         Requirement query = queries.requirement(request);
         if (query != null) {
-            gate.admit(
+            filter.admit(
                     new Call(caller, method, request, Kind.READ, query),
                     reply,
                     checked -> afterReadIndex(checked, () -> {
@@ -149,7 +149,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
             return;
         }
         Call call = new Call(caller, method, request, Kind.WRITE, Requirement.ROOT);
-        gate.admit(call, reply, checked -> {
+        filter.admit(call, reply, checked -> {
             Step change = () -> {
                 Message prepared = entries.prepare(request);
                 propose(
@@ -249,17 +249,17 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
         @Override
         @Nullable
         MemberException succeeded(@Nullable AuthenticateResponse response) {
-            gate.audit(user, "Authenticate", null, "");
+            filter.audit(user, "Authenticate", null, "");
             return null;
         }
 
         @Override
         MemberException failure(MemberException failure) {
             if (failure.text().equals(EtcdError.AUTH_FAILED.text())) {
-                gate.countRefusal();
+                filter.countRefusal();
                 LOG.atWarn().addKeyValue("user", user).log("invalid authentication was requested");
             }
-            gate.audit(user, "Authenticate", null, failure.text());
+            filter.audit(user, "Authenticate", null, failure.text());
             return failure;
         }
     }

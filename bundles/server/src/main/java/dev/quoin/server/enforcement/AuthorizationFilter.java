@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Lets a request through if the {@link Authorizer} permits it. Any thread; never blocks.
  *
  * <p>A permitted request goes on at once, on the caller's thread. A refusal may only mean that this member lags or has not seen
- * the token yet, so the gate first verifies a signed token, catches up with the leader, and asks again. A read is checked once
+ * the token yet, so the filter first verifies a signed token, catches up with the leader, and asks again. A read is checked once
  * more before its response leaves if permissions have changed meanwhile; a write is checked again when it is applied.
  */
 public final class AuthorizationFilter implements AutoCloseable {

@@ -18,32 +18,32 @@ import dev.quoin.server.enforcement.Call.Kind;
 import dev.quoin.server.policy.Requirement;
 
 /** The Cluster requests: any user may list the members, and root may change them. */
-public record AuthorizedCluster(AuthorizationFilter gate, ClusterRequests next) implements ClusterRequests {
+public record AuthorizedCluster(AuthorizationFilter filter, ClusterRequests next) implements ClusterRequests {
     @Override
     public void list(Caller caller, MemberListRequest request, Reply<MemberListResponse> reply) {
         Kind kind = request.getLinearizable() ? Kind.READ : Kind.LOCAL_READ;
         Call call = new Call(caller, "MemberList", request, kind, Requirement.USER);
-        gate.admit(call, reply, checked -> next.list(caller, request, checked));
+        filter.admit(call, reply, checked -> next.list(caller, request, checked));
     }
 
     @Override
     public void add(Caller caller, MemberAddRequest request, Reply<MemberAddResponse> reply) {
-        gate.admit(change(caller, "MemberAdd", request), reply, checked -> next.add(caller, request, checked));
+        filter.admit(change(caller, "MemberAdd", request), reply, checked -> next.add(caller, request, checked));
     }
 
     @Override
     public void remove(Caller caller, MemberRemoveRequest request, Reply<MemberRemoveResponse> reply) {
-        gate.admit(change(caller, "MemberRemove", request), reply, checked -> next.remove(caller, request, checked));
+        filter.admit(change(caller, "MemberRemove", request), reply, checked -> next.remove(caller, request, checked));
     }
 
     @Override
     public void update(Caller caller, MemberUpdateRequest request, Reply<MemberUpdateResponse> reply) {
-        gate.admit(change(caller, "MemberUpdate", request), reply, checked -> next.update(caller, request, checked));
+        filter.admit(change(caller, "MemberUpdate", request), reply, checked -> next.update(caller, request, checked));
     }
 
     @Override
     public void promote(Caller caller, MemberPromoteRequest request, Reply<MemberPromoteResponse> reply) {
-        gate.admit(change(caller, "MemberPromote", request), reply, checked -> next.promote(caller, request, checked));
+        filter.admit(change(caller, "MemberPromote", request), reply, checked -> next.promote(caller, request, checked));
     }
 
     private static Call change(Caller caller, String method, Message request) {

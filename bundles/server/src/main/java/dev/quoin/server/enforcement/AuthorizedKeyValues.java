@@ -20,40 +20,40 @@ import dev.quoin.server.enforcement.Call.Kind;
 import dev.quoin.server.policy.Requirement;
 
 /** The KV requests, each behind its permissions. */
-public record AuthorizedKeyValues(AuthorizationFilter gate, KeyValueRequests next) implements KeyValueRequests {
+public record AuthorizedKeyValues(AuthorizationFilter filter, KeyValueRequests next) implements KeyValueRequests {
     @Override
     public void range(Caller caller, RangeRequest request, Reply<RangeResponse> reply) {
-        gate.admit(read(caller, "Range", request), reply, checked -> next.range(caller, request, checked));
+        filter.admit(read(caller, "Range", request), reply, checked -> next.range(caller, request, checked));
     }
 
     @Override
     public void rangeStream(Caller caller, RangeRequest request, Reply<Pieces<RangeStreamResponse>> reply) {
-        gate.admit(read(caller, "RangeStream", request), reply, checked -> next.rangeStream(caller, request, checked));
+        filter.admit(read(caller, "RangeStream", request), reply, checked -> next.rangeStream(caller, request, checked));
     }
 
     @Override
     public void put(Caller caller, PutRequest request, Reply<PutResponse> reply) {
         // A lease may have many keys; every cluster version checks them when the entry is applied.
         Call call = new Call(caller, "Put", request, Kind.WRITE, access -> access.put(request));
-        gate.admit(call, reply, checked -> next.put(caller, request, checked));
+        filter.admit(call, reply, checked -> next.put(caller, request, checked));
     }
 
     @Override
     public void deleteRange(Caller caller, DeleteRangeRequest request, Reply<DeleteRangeResponse> reply) {
         Call call = new Call(caller, "DeleteRange", request, Kind.WRITE, access -> access.deleteRange(request));
-        gate.admit(call, reply, checked -> next.deleteRange(caller, request, checked));
+        filter.admit(call, reply, checked -> next.deleteRange(caller, request, checked));
     }
 
     @Override
     public void txn(Caller caller, TxnRequest request, Reply<TxnResponse> reply) {
         Call call = new Call(caller, "Txn", request, kind(request), access -> access.txn(request));
-        gate.admit(call, reply, checked -> next.txn(caller, request, checked));
+        filter.admit(call, reply, checked -> next.txn(caller, request, checked));
     }
 
     @Override
     public void compact(Caller caller, CompactionRequest request, Reply<CompactionResponse> reply) {
         Call call = new Call(caller, "Compact", request, Kind.WRITE, Requirement.ROOT);
-        gate.admit(call, reply, checked -> next.compact(caller, request, checked));
+        filter.admit(call, reply, checked -> next.compact(caller, request, checked));
     }
 
     private static Call read(Caller caller, String method, RangeRequest request) {

@@ -26,18 +26,18 @@ import org.jspecify.annotations.Nullable;
  * The Lease requests, each behind its permissions. The peer protocol carries no credentials for the calls that a follower
  * forwards to the leader, so they are checked here, on the member that the client asked.
  */
-public record AuthorizedLeases(AuthorizationFilter gate, LeaseRequests next) implements LeaseRequests {
+public record AuthorizedLeases(AuthorizationFilter filter, LeaseRequests next) implements LeaseRequests {
     @Override
     public void grant(Caller caller, LeaseGrantRequest request, Reply<LeaseGrantResponse> reply) {
         Call call = new Call(caller, "LeaseGrant", request, Kind.WRITE, Requirement.USER);
-        gate.admit(call, reply, checked -> next.grant(caller, request, checked));
+        filter.admit(call, reply, checked -> next.grant(caller, request, checked));
     }
 
     @Override
     public void revoke(Caller caller, LeaseRevokeRequest request, Reply<LeaseRevokeResponse> reply) {
         // The lease's keys are checked when the entry is applied.
         Call call = new Call(caller, "LeaseRevoke", request, Kind.WRITE, Requirement.USER);
-        gate.admit(call, reply, checked -> next.revoke(caller, request, checked));
+        filter.admit(call, reply, checked -> next.revoke(caller, request, checked));
     }
 
     @Override
@@ -46,29 +46,29 @@ public record AuthorizedLeases(AuthorizationFilter gate, LeaseRequests next) imp
             access.authenticated();
             access.writeLease(request.getID());
         });
-        gate.admit(call, reply, checked -> next.keepAlive(caller, request, checked));
+        filter.admit(call, reply, checked -> next.keepAlive(caller, request, checked));
     }
 
     @Override
     public void timeToLive(Caller caller, LeaseTimeToLiveRequest request, Reply<LeaseTimeToLiveResponse> reply) {
         Call call = new Call(caller, "LeaseTimeToLive", request, Kind.READ, Requirement.USER);
-        gate.admit(call, new ReadableKeys(gate, call, reply), checked -> next.timeToLive(caller, request, checked));
+        filter.admit(call, new ReadableKeys(filter, call, reply), checked -> next.timeToLive(caller, request, checked));
     }
 
     @Override
     public void leases(Caller caller, LeaseLeasesRequest request, Reply<LeaseLeasesResponse> reply) {
         Call call = new Call(caller, "LeaseLeases", request, Kind.LOCAL_READ, Access::readLeases);
-        gate.admit(call, reply, checked -> next.leases(caller, request, checked));
+        filter.admit(call, reply, checked -> next.leases(caller, request, checked));
     }
 
     /** Checks the keys in the leader's answer, which may be more than this member knows of. */
     private static final class ReadableKeys extends FilteredReply<LeaseTimeToLiveResponse> {
-        private final AuthorizationFilter gate;
+        private final AuthorizationFilter filter;
         private final Call call;
 
-        ReadableKeys(AuthorizationFilter gate, Call call, Reply<LeaseTimeToLiveResponse> reply) {
+        ReadableKeys(AuthorizationFilter filter, Call call, Reply<LeaseTimeToLiveResponse> reply) {
             super(reply);
-            this.gate = gate;
+            this.filter = filter;
             this.call = call;
         }
 
@@ -76,8 +76,8 @@ public record AuthorizedLeases(AuthorizationFilter gate, LeaseRequests next) imp
         @Nullable
         MemberException succeeded(@Nullable LeaseTimeToLiveResponse response) {
             List<ByteString> keys = Objects.requireNonNull(response).getKeysList();
-            MemberException refusal = gate.refusal(call.caller(), access -> access.readEach(keys));
-            return refusal == null ? null : gate.refused(call, refusal);
+            MemberException refusal = filter.refusal(call.caller(), access -> access.readEach(keys));
+            return refusal == null ? null : filter.refused(call, refusal);
         }
     }
 }

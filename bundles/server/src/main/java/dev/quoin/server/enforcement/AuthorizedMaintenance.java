@@ -26,56 +26,56 @@ import dev.quoin.server.policy.Requirement;
 import java.util.Map;
 
 /** The Maintenance requests: any user may see the status and the alarms, and root may do the rest. */
-public record AuthorizedMaintenance(AuthorizationFilter gate, MaintenanceRequests next, CompatibilityLevel level)
+public record AuthorizedMaintenance(AuthorizationFilter filter, MaintenanceRequests next, CompatibilityLevel level)
         implements MaintenanceRequests {
     @Override
     public void alarm(Caller caller, AlarmRequest request, Reply<AlarmResponse> reply) {
         Call call = request.getAction() == AlarmRequest.AlarmAction.GET
                 ? new Call(caller, "Alarm", request, Kind.READ, Requirement.USER)
                 : new Call(caller, "Alarm", request, Kind.WRITE, Requirement.ROOT);
-        gate.admit(call, reply, checked -> next.alarm(caller, request, checked));
+        filter.admit(call, reply, checked -> next.alarm(caller, request, checked));
     }
 
     @Override
     public void status(Caller caller, StatusRequest request, Reply<StatusResponse> reply) {
         Call call = new Call(caller, "Status", request, Kind.LOCAL_READ, Requirement.USER);
-        gate.admit(call, reply, checked -> next.status(caller, request, checked));
+        filter.admit(call, reply, checked -> next.status(caller, request, checked));
     }
 
     @Override
     public void defragment(Caller caller, DefragmentRequest request, Reply<DefragmentResponse> reply) {
         Call call = new Call(caller, "Defragment", request, Kind.LOCAL_ACTION, Requirement.ROOT);
-        gate.admit(call, errorsOfLevel(reply), checked -> next.defragment(caller, request, checked));
+        filter.admit(call, errorsOfLevel(reply), checked -> next.defragment(caller, request, checked));
     }
 
     @Override
     public void hash(Caller caller, HashRequest request, Reply<HashResponse> reply) {
         Call call = new Call(caller, "Hash", request, Kind.LOCAL_READ, Requirement.ROOT);
-        gate.admit(call, errorsOfLevel(reply), checked -> next.hash(caller, request, checked));
+        filter.admit(call, errorsOfLevel(reply), checked -> next.hash(caller, request, checked));
     }
 
     @Override
     public void hashKv(Caller caller, HashKVRequest request, Reply<HashKVResponse> reply) {
         Call call = new Call(caller, "HashKV", request, Kind.LOCAL_READ, Requirement.ROOT);
-        gate.admit(call, errorsOfLevel(reply), checked -> next.hashKv(caller, request, checked));
+        filter.admit(call, errorsOfLevel(reply), checked -> next.hashKv(caller, request, checked));
     }
 
     @Override
     public void snapshot(Caller caller, Reply<PinnedImage> reply) {
         Call call = new Call(caller, "Snapshot", null, Kind.LOCAL_ACTION, Requirement.ROOT);
-        gate.admit(call, errorsOfLevel(reply), checked -> next.snapshot(caller, checked));
+        filter.admit(call, errorsOfLevel(reply), checked -> next.snapshot(caller, checked));
     }
 
     @Override
     public void moveLeader(Caller caller, MoveLeaderRequest request, Reply<MoveLeaderResponse> reply) {
         Call call = new Call(caller, "MoveLeader", request, Kind.LOCAL_ACTION, Requirement.ROOT);
-        gate.admit(call, reply, checked -> next.moveLeader(caller, request, checked));
+        filter.admit(call, reply, checked -> next.moveLeader(caller, request, checked));
     }
 
     @Override
     public void downgrade(Caller caller, DowngradeRequest request, Reply<DowngradeResponse> reply) {
         Call call = new Call(caller, "Downgrade", request, Kind.WRITE, Requirement.ROOT);
-        gate.admit(call, reply, checked -> next.downgrade(caller, request, checked));
+        filter.admit(call, reply, checked -> next.downgrade(caller, request, checked));
     }
 
     @Override

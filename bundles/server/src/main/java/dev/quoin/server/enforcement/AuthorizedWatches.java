@@ -12,7 +12,7 @@ import dev.quoin.server.enforcement.Call.Kind;
 import dev.quoin.server.policy.Requirement;
 
 /** The Watch requests. As in etcd, a watcher is checked when it is created. */
-public record AuthorizedWatches(AuthorizationFilter gate, WatchRequests next) implements WatchRequests {
+public record AuthorizedWatches(AuthorizationFilter filter, WatchRequests next) implements WatchRequests {
     private static final ByteString LEAST_KEY = ByteString.copyFrom(new byte[1]);
 
     @Override
@@ -22,13 +22,13 @@ public record AuthorizedWatches(AuthorizationFilter gate, WatchRequests next) im
 
     @Override
     public boolean mayWatch(Caller caller, WatchCreateRequest request) {
-        return gate.refusal(caller, requirement(request)) == null && next.mayWatch(caller, request);
+        return filter.refusal(caller, requirement(request)) == null && next.mayWatch(caller, request);
     }
 
     @Override
     public void authorize(Caller caller, WatchCreateRequest request, Reply<WatchCreateRequest> reply) {
         Call call = new Call(caller, "Watch", request, Kind.READ, requirement(request));
-        gate.admit(call, reply, checked -> next.authorize(caller, request, checked));
+        filter.admit(call, reply, checked -> next.authorize(caller, request, checked));
     }
 
     private static Requirement requirement(WatchCreateRequest request) {

@@ -55,7 +55,7 @@ public final class Integrity {
     public Integrity(
             MemberOptions options,
             CompatibilityLevel level,
-            MemberDependencies parts,
+            MemberDependencies dependencies,
             State state,
             Headers headers,
             Paths paths,
@@ -79,25 +79,25 @@ public final class Integrity {
                 workers,
                 differs -> raiseCorrupt(namesMembers ? differs : 0));
         compactions = new CompactionHashCheck(state.keyValues(), hashes, loop, namesMembers, this::raiseCorrupt);
-        fencing = new Fencing(new FenceMarker(options.directory(), parts.disk()), workers, parts.meters(), fence);
+        fencing = new Fencing(new FenceMarker(options.directory(), dependencies.disk()), workers, dependencies.meters(), fence);
         PeerHashes slow =
                 new PeerHashes(self, membership, new MemberInquiry(paths.peers(), headers.clusterId(), READING));
-        DivergenceCheck divergence = new DivergenceCheck(state.keyValues(), slow, workers, parts.clock(), fencing);
+        DivergenceCheck divergence = new DivergenceCheck(state.keyValues(), slow, workers, dependencies.clock(), fencing);
         Duration turn = Duration.ofMillis(ReplicaComparison.INTERVAL_MILLIS);
         ReplicaHashes others =
                 new ReplicaHashes(self, membership, new MemberInquiry(paths.peers(), headers.clusterId(), turn));
         comparison = new ReplicaComparison(
                 state.hashes(),
                 others,
-                new HistoryComparison(state.keyValues(), slow, workers, parts.clock()),
+                new HistoryComparison(state.keyValues(), slow, workers, dependencies.clock()),
                 divergence,
-                parts.meters());
+                dependencies.meters());
         scrub = new Scrub(
                 new Scrub.Stored(state.store(), state.keyValues()),
                 loop,
                 workers,
-                parts.clock(),
-                parts.meters(),
+                dependencies.clock(),
+                dependencies.meters(),
                 fencing,
                 () -> membership.voters().stream().anyMatch(voter -> voter.id() != self),
                 options.integrity().scrub());

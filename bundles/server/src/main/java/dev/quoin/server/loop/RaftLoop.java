@@ -187,7 +187,7 @@ public final class RaftLoop {
         executor.submit(() -> raft.reportUnreachable(member));
     }
 
-    /** A member's process is gone; raftListener often. */
+    /** A member's process is gone. Called repeatedly. */
     public void departed(long member) {
         if (member == status.leader()) {
             executor.submit(() -> departedLeader.departed(raft, member));

@@ -107,8 +107,8 @@ public final class Membership {
     }
 
     /** Who is in the cluster that this member joins. Before anything is served. */
-    public void joins(List<ClusterMember> told) {
-        learnersAtJoining = told.stream()
+    public void joins(List<ClusterMember> listed) {
+        learnersAtJoining = listed.stream()
                 .filter(ClusterMember::learner)
                 .map(ClusterMember::id)
                 .collect(Collectors.toUnmodifiableSet());

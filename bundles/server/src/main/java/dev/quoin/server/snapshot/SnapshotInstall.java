@@ -34,7 +34,7 @@ public final class SnapshotInstall implements AutoCloseable {
     private static final long READERS_MILLIS = 10_000;
 
     private final DataDirectory directory;
-    private final MemberDependencies parts;
+    private final MemberDependencies dependencies;
     private final MvccOptions options;
     private final ReceivedDatabases databases;
     private final SnapshotTrees trees;
@@ -50,7 +50,7 @@ public final class SnapshotInstall implements AutoCloseable {
 
     public SnapshotInstall(
             DataDirectory directory,
-            MemberDependencies parts,
+            MemberDependencies dependencies,
             MvccOptions options,
             ReceivedDatabases databases,
             SnapshotTrees trees,
@@ -59,13 +59,13 @@ public final class SnapshotInstall implements AutoCloseable {
             AuthStore auth) {
         this.auth = auth;
         this.directory = directory;
-        this.parts = parts;
+        this.dependencies = dependencies;
         this.options = options;
         this.databases = databases;
         this.trees = trees;
         this.checkpoints = checkpoints;
         this.current = current;
-        this.timer = parts.executors().timer("quoin-former-state");
+        this.timer = dependencies.executors().timer("quoin-former-state");
     }
 
     /** Replaces tree, store and key-values; what was there answers reads until then. The apply thread. */
@@ -79,11 +79,11 @@ public final class SnapshotInstall implements AutoCloseable {
         LOG.atInfo()
                 .addKeyValue("incoming-leader-snapshot-index", snapshot.index())
                 .log("applying snapshot");
-        State next = open(snapshot.index(), parts.v2stores().recover(trees.of(snapshot)));
+        State next = open(snapshot.index(), dependencies.v2stores().recover(trees.of(snapshot)));
         try {
             // First, so that the new keys are never read with the old permissions.
             auth.reload(next.store());
-            parts.backend().activate(next.store());
+            dependencies.backend().activate(next.store());
         } catch (IOException | RuntimeException e) {
             next.keyValues().close();
             next.store().close();
@@ -101,8 +101,8 @@ public final class SnapshotInstall implements AutoCloseable {
     private State open(long index, V2Store tree) throws IOException {
         CopiedFiles files = databases.files(index);
         StateStore next = files == null
-                ? parts.backend().openNext(directory.snap())
-                : parts.backend().openNext(directory.snap(), files);
+                ? dependencies.backend().openNext(directory.snap())
+                : dependencies.backend().openNext(directory.snap(), files);
         try {
             return new State(next, tree, files == null ? imported(index, next) : adopted(index, next));
         } catch (IOException | RuntimeException e) {
@@ -113,14 +113,14 @@ public final class SnapshotInstall implements AutoCloseable {
 
     private MvccStore imported(long index, StateStore next) throws IOException {
         try (BackendSnapshot image = databases.open(index)) {
-            return ImageImport.copy(image, next, records -> parts.keyValues().open(next, options, records));
+            return ImageImport.copy(image, next, records -> dependencies.keyValues().open(next, options, records));
         }
     }
 
     private MvccStore adopted(long index, StateStore next) throws IOException {
         ReceivedDatabases.checkReached(ConsistentIndex.read(next), index);
         try (DiskFile keyIndex = databases.keyIndex(index)) {
-            return parts.keyValues().open(next, options, new FileStart(keyIndex));
+            return dependencies.keyValues().open(next, options, new FileStart(keyIndex));
         }
     }
 

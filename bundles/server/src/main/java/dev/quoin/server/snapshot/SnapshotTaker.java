@@ -53,7 +53,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     private static final long CHECKPOINT_AFTER_MILLIS = 10_000;
 
     private final SnapshotSettings settings;
-    private final MemberDependencies parts;
+    private final MemberDependencies dependencies;
     private final Supplier<StateStore> store;
     private final Supplier<V2Store> tree;
     private final Supplier<MvccStore> keyValues;
@@ -90,7 +90,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
      */
     public SnapshotTaker(
             SnapshotSettings settings,
-            MemberDependencies parts,
+            MemberDependencies dependencies,
             Supplier<StateStore> store,
             Supplier<V2Store> tree,
             Supplier<MvccStore> keyValues,
@@ -103,7 +103,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
             Consumer<Throwable> failed)
             throws IOException {
         this.settings = settings;
-        this.parts = parts;
+        this.dependencies = dependencies;
         this.store = store;
         this.tree = tree;
         this.keyValues = keyValues;
@@ -120,10 +120,10 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         this.latest = start.index() == 0 ? null : new Snapshot(start, NO_TREE);
         this.failed = failed;
         this.checkpointRule = new CheckpointRule(
-                store, log::bytesWritten, CheckpointRule.bytesOfOlderSegments(parts.disk(), settings.directory()));
+                store, log::bytesWritten, CheckpointRule.bytesOfOlderSegments(dependencies.disk(), settings.directory()));
 
-        this.worker = parts.executors().pool("quoin-snapshot", 1, WAITING_MAX);
-        this.timer = parts.executors().timer("quoin-checkpoint");
+        this.worker = dependencies.executors().pool("quoin-snapshot", 1, WAITING_MAX);
+        this.timer = dependencies.executors().timer("quoin-checkpoint");
     }
 
     /** The newest snapshot's metadata; null before the first. What is sent in its place has the tree. */
@@ -252,7 +252,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
 
     private void purge() {
         try {
-            parts.snapshots().purge(settings.directory().snap(), settings.maxSnapshots(), checkpoints.newest());
+            dependencies.snapshots().purge(settings.directory().snap(), settings.maxSnapshots(), checkpoints.newest());
         } catch (IOException e) {
             LOG.atWarn().setCause(e).log("failed to purge snapshot files");
         }
@@ -365,7 +365,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
             RaftLoop loop)
             throws IOException {
         store.get().commit(Durability.SYNCED);
-        parts.snapshots().save(settings.directory().snap(), snapshot, json.getAndSet(StoredBytes.of(NO_TREE)));
+        dependencies.snapshots().save(settings.directory().snap(), snapshot, json.getAndSet(StoredBytes.of(NO_TREE)));
         ConfState confState = settings.markWithConfState() ? snapshot.confState() : null;
         log.saveMark(new SnapshotMark(snapshot.index(), snapshot.term(), confState));
         Snapshot newest = latest;

@@ -85,7 +85,7 @@ class HeapLimitTest {
     private HeapLimit limit(KeyValueState state) throws IOException {
         AuthState accounts = AbsentAuthStore.open(state.store).state();
         return new HeapLimit(
-                new HeapLimit.Parts(
+                new HeapLimit.Dependencies(
                         () -> state.keyValues, () -> engineBytes, () -> tree, () -> accounts, new Alarms(() -> true)),
                 HEAP_BYTES);
     }

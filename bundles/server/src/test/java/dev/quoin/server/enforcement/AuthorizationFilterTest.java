@@ -33,12 +33,12 @@ class AuthorizationFilterTest {
     private final MapStore store = new MapStore();
     private final FutureReply<String> client = new FutureReply<>();
     private AuthStore auth;
-    private AuthorizationFilter gate;
+    private AuthorizationFilter filter;
 
     @BeforeEach
     void open() throws Exception {
         auth = new BucketAuthStores(new ManualClock()).open(store, AuthOptions.DEFAULTS);
-        gate = new AuthorizationFilter(
+        filter = new AuthorizationFilter(
                 new Authorizer(auth, () -> null, true, level -> true),
                 null,
                 () -> 0,
@@ -52,7 +52,7 @@ class AuthorizationFilterTest {
 
     @AfterEach
     void close() {
-        gate.close();
+        filter.close();
         auth.close();
     }
 
@@ -99,7 +99,7 @@ class AuthorizationFilterTest {
     private Reply<String> beginRead(Caller caller) {
         List<Reply<String>> admitted = new ArrayList<>();
         Requirement read = access -> access.read(ByteString.copyFromUtf8("k"), ByteString.EMPTY);
-        gate.admit(new Call(caller, "Range", null, Kind.LOCAL_READ, read), client, admitted::add);
+        filter.admit(new Call(caller, "Range", null, Kind.LOCAL_READ, read), client, admitted::add);
         assertThat(admitted).hasSize(1);
         return admitted.get(0);
     }

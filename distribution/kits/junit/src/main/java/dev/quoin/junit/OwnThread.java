@@ -44,8 +44,8 @@ final class OwnThread {
                     interrupted = true;
                 } catch (ExecutionException e) {
                     Throwable cause = e.getCause() == null ? e : e.getCause();
-                    throw cause instanceof ClusterException told
-                            ? told
+                    throw cause instanceof ClusterException known
+                            ? known
                             : new ClusterException(String.valueOf(cause.getMessage()), cause);
                 }
             }

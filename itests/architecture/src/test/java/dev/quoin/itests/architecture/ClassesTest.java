@@ -31,7 +31,7 @@ final class ClassesTest {
             "dev.quoin.gocompat.json",
             "dev.quoin.gocompat.net",
             "dev.quoin.gocompat.pem",
-            "dev.quoin.gocompat.tunnel",
+            "dev.quoin.gocompat.netty",
             "dev.quoin.gocompat.x509");
 
     private static final Map<String, JavaClasses> READ = new HashMap<>();

@@ -37,7 +37,7 @@ class RaisedVersionTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
 
-    private final Pages pages = new Pages();
+    private final HealthPages pages = new HealthPages();
 
     @Test
     void theVersionRisesWithTheLastMemberAndThenEtcd34IsKeptOut() throws IOException {

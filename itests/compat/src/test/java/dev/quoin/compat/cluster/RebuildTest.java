@@ -32,7 +32,7 @@ class RebuildTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
 
-    private final Pages pages = new Pages();
+    private final HealthPages pages = new HealthPages();
 
     @Test
     void oneCommandMakesAFencedMemberWholeAgain() throws IOException {

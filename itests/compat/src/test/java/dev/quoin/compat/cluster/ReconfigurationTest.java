@@ -100,7 +100,7 @@ class ReconfigurationTest {
     }
 
     private static void awaitUnreachable(String id, Server asked) throws IOException {
-        Pages pages = new Pages();
+        HealthPages pages = new HealthPages();
         Await.until(
                 "the death of " + id,
                 () -> pages.metrics(asked)

@@ -30,7 +30,7 @@ class RefilledLogTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
 
-    private final Pages pages = new Pages();
+    private final HealthPages pages = new HealthPages();
 
     @Test
     void getsThemAgainFromALeaderAndDoesNotLeadUntilThen() throws IOException {

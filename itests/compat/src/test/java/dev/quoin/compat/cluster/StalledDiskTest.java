@@ -28,7 +28,7 @@ class StalledDiskTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
 
-    private final Pages pages = new Pages();
+    private final HealthPages pages = new HealthPages();
 
     @Test
     void theLeaderStepsDownAndSaysWhyWhileTheOthersGoOn() throws IOException {

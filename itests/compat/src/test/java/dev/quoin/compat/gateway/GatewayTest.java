@@ -1,7 +1,7 @@
 package dev.quoin.compat.gateway;
 
-import static dev.quoin.compat.gateway.Web.base64;
-import static dev.quoin.compat.gateway.Web.json;
+import static dev.quoin.compat.gateway.GatewayClient.base64;
+import static dev.quoin.compat.gateway.GatewayClient.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -37,13 +37,13 @@ import org.junit.jupiter.api.io.TempDir;
 class GatewayTest {
 
     private Server server;
-    private Web web;
+    private GatewayClient web;
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
 
         server = Server.start(Server.Kind.QUOIN, directory.resolve("data"));
-        web = new Web(server.endpoint());
+        web = new GatewayClient(server.endpoint());
     }
 
     @AfterAll
@@ -79,20 +79,20 @@ class GatewayTest {
 
     @Test
     void servesStreamsAndSingleCallsOverWebSocket() throws Exception {
-        try (Web.Socket watch = web.open("/v3/watch", "");
-                Web.Socket put = web.open("/v3/kv/put", "")) {
+        try (GatewayClient.Socket watch = web.open("/v3/watch", "");
+                GatewayClient.Socket put = web.open("/v3/kv/put", "")) {
             watch.send(json("{'create_request':{'key':%s,'watch_id':5}}", "socket"));
             assertThat(watch.next()).endsWith(json("'watch_id':'5','created':true}}"));
             String large = "v".repeat(600_000);
             put.send(json("{'key':%s,'value':%s}", "socket", large));
             assertThat(put.next()).startsWith("{\"header\":");
-            assertThat(put.next()).isEqualTo(Web.Socket.CLOSED);
+            assertThat(put.next()).isEqualTo(GatewayClient.Socket.CLOSED);
             assertThat(watch.next()).endsWith(json("'value':%s}}]}}", large));
             watch.send(json("{'cancel_request':{'watch_id':5}}"));
             assertThat(watch.next()).endsWith(json("'canceled':true}}"));
             watch.send("nonsense");
             assertThat(watch.next()).startsWith("{\"error\":").contains("invalid character 'o' in literal null");
-            assertThat(watch.next()).isEqualTo(Web.Socket.CLOSED);
+            assertThat(watch.next()).isEqualTo(GatewayClient.Socket.CLOSED);
         }
     }
 
@@ -161,7 +161,7 @@ class GatewayTest {
             }
             assertThat(waiterKey.next()).contains("DELETE");
 
-            try (Web.Socket waiter = web.open("/v3/lock/lock", "")) {
+            try (GatewayClient.Socket waiter = web.open("/v3/lock/lock", "")) {
                 waiter.send(request);
                 assertThat(waiterKey.next()).doesNotContain("DELETE");
                 web.ok("/v3/lease/revoke", json("{'ID':18}"));
@@ -173,8 +173,8 @@ class GatewayTest {
 
     @Test
     void etcdctlAndTheElectionServiceShareOneQueue() throws Exception {
-        try (Web.Socket leaders = web.open("/v3/election/observe", "");
-                Web.Socket candidate = web.open("/v3/election/campaign", "")) {
+        try (GatewayClient.Socket leaders = web.open("/v3/election/observe", "");
+                GatewayClient.Socket candidate = web.open("/v3/election/campaign", "")) {
             leaders.send(json("{'name':%s}", "e"));
             Process etcdctl = Etcdctl.process("--endpoints=" + server.endpoint(), "elect", "e", "etcdctl")
                     .start();

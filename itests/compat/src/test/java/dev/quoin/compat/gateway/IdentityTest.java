@@ -1,6 +1,6 @@
 package dev.quoin.compat.gateway;
 
-import static dev.quoin.compat.gateway.Web.json;
+import static dev.quoin.compat.gateway.GatewayClient.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
@@ -31,7 +31,7 @@ class IdentityTest {
     private static final String FOREIGN = json("{'key':%s}", "other/a");
 
     private Server server;
-    private Web web;
+    private GatewayClient web;
     private String secureEndpoint;
     private String peer;
     private Authority authority;
@@ -61,7 +61,7 @@ class IdentityTest {
                 "--client-cert-auth",
                 "--enable-pprof",
                 "--bcrypt-cost=4");
-        web = new Web(plain);
+        web = new GatewayClient(plain);
         web.awaitGateway();
         peer = JsonParser.parseString(web.ok("/v3/cluster/member/list", ""))
                 .getAsJsonObject()
@@ -103,7 +103,7 @@ class IdentityTest {
 
     @Test
     void aWebSocketTakesItsTokenFromTheSubprotocol() throws Exception {
-        try (Web.Socket socket = web.open("/v3/watch", alice)) {
+        try (GatewayClient.Socket socket = web.open("/v3/watch", alice)) {
             socket.send("{\"create_request\":" + OWN + "}");
             assertThat(socket.next()).endsWith("\"created\":true}}");
             socket.send("{\"create_request\":" + FOREIGN + "}");
@@ -132,7 +132,7 @@ class IdentityTest {
                 "--key-file=" + own.key(),
                 "--trusted-ca-file=" + authority.certificate())) {
             proxy.awaitLine("endpoints found");
-            Web proxied = new Web(proxy.endpoint());
+            GatewayClient proxied = new GatewayClient(proxy.endpoint());
             assertThat(proxied.post("/v3/kv/put", OWN).body()).contains("user name is empty");
             assertThat(proxied.get("/debug/pprof/threads?debug=1").statusCode()).isEqualTo(401);
             proxied.ok("/v3/kv/put", OWN, "Authorization", alice);
@@ -154,7 +154,7 @@ class IdentityTest {
             Files.copy(own.key(), unnamed.key(), StandardCopyOption.REPLACE_EXISTING);
 
             // This makes a new connection to the member.
-            assertThat(new Web(proxy.endpoint()).get("/metrics").statusCode()).isEqualTo(200);
+            assertThat(new GatewayClient(proxy.endpoint()).get("/metrics").statusCode()).isEqualTo(200);
             proxy.awaitLine("not using a certificate that has a common name");
         }
     }
@@ -162,7 +162,7 @@ class IdentityTest {
     @Test
     void noHeaderCanClaimACertificateName() throws Exception {
         for (String header : List.of("Quoin-Common-Name-Bin", "Grpc-Metadata-Quoin-Common-Name-Bin")) {
-            assertThat(web.post("/v3/kv/put", FOREIGN, header, Web.base64("root"))
+            assertThat(web.post("/v3/kv/put", FOREIGN, header, GatewayClient.base64("root"))
                             .body())
                     .contains("user name is empty");
         }

@@ -1,6 +1,6 @@
 package dev.quoin.compat.gateway;
 
-import static dev.quoin.compat.gateway.Web.json;
+import static dev.quoin.compat.gateway.GatewayClient.json;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MonitoringTest {
 
     private static final Release LEVEL = Release.named("3.6");
-    private static final Duration PATIENCE = Duration.ofSeconds(Web.PATIENCE_SECONDS);
+    private static final Duration PATIENCE = Duration.ofSeconds(GatewayClient.PATIENCE_SECONDS);
 
     /** What the collector has received, byte for character. */
     private final List<String> exports = new CopyOnWriteArrayList<>();
@@ -49,7 +49,7 @@ class MonitoringTest {
     private io.grpc.Server collector;
     private Path logs;
     private Server server;
-    private Web web;
+    private GatewayClient web;
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
@@ -71,7 +71,7 @@ class MonitoringTest {
                 "--enable-log-rotation",
                 "--log-rotation-config-json={\"maxsize\":1,\"compress\":true}",
                 "--log-outputs=stderr," + logs.resolve("etcd.log"));
-        web = new Web(server.endpoint());
+        web = new GatewayClient(server.endpoint());
     }
 
     @AfterAll
@@ -126,7 +126,7 @@ class MonitoringTest {
         Path data = directory.resolve("data");
         String threshold = "--bootstrap-defrag-threshold-megabytes=2";
         try (Server first = Server.start(Server.Kind.QUOIN, LEVEL, data, threshold, "--storage-backend=mvstore")) {
-            Web client = new Web(first.endpoint());
+            GatewayClient client = new GatewayClient(first.endpoint());
             for (int i = 0; i < 8; i++) {
                 client.ok("/v3/kv/put", json("{'key':%s,'value':%s}", "a", "x".repeat(1_000_000)));
             }
@@ -139,7 +139,7 @@ class MonitoringTest {
             await().atMost(PATIENCE)
                     .untilAsserted(() -> assertThat(second.log()).contains("finished defragmenting at start"));
             assertThat(second.etcdctl("get", "a").text()).isEqualTo("a\nkept\n");
-            Web client = new Web(second.endpoint());
+            GatewayClient client = new GatewayClient(second.endpoint());
             assertThat(client.post("/v3/kv/range", "{}").statusCode()).isEqualTo(404);
             assertThat(client.get("/debug/pprof/").statusCode()).isEqualTo(404);
         }

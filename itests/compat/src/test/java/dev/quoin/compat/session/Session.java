@@ -33,7 +33,7 @@ final class Session implements AutoCloseable {
     private final Calls calls;
     private final Credentials credentials = new Credentials("");
     private final Map<String, String> tokens = new HashMap<>(Map.of("nobody", ""));
-    private final Pages pages;
+    private final HttpSteps pages;
     private final Map<String, Stream> streams = new HashMap<>();
 
     Session(Server server) {
@@ -47,7 +47,7 @@ final class Session implements AutoCloseable {
                 .usePlaintext()
                 .build();
         this.calls = new Calls(ClientInterceptors.intercept(channel, credentials));
-        this.pages = new Pages(server.endpoint());
+        this.pages = new HttpSteps(server.endpoint());
     }
 
     /** A stream that the script has a name for. */

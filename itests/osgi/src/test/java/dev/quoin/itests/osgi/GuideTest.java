@@ -18,8 +18,8 @@ final class GuideTest {
     Path folder;
 
     @Test
-    void leadsFromAnEmptyFolderToAMemberWithOnesOwnParts() throws Exception {
-        Path page = Path.of(System.getProperty("quoin.docs"), "write-your-own-part.md");
+    void leadsFromAnEmptyFolderToAMemberWithOnesOwnBundles() throws Exception {
+        Path page = Path.of(System.getProperty("quoin.docs"), "write-your-own-bundle.md");
         List<Guide.Step> steps = Guide.read(page).follow(folder);
         assertThat(steps).hasSizeGreaterThan(3);
 

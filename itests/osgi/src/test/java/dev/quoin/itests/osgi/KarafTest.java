@@ -83,7 +83,7 @@ final class KarafTest {
     @Test
     @Order(3)
     @Tag("long")
-    void swapsPartsWhileItServes() throws Exception {
+    void swapsBundlesWhileItServes() throws Exception {
         long term = client.term();
         assertThat(karaf.shell("quoin:backend switch mvstore")).contains("mvstore");
         assertThat(karaf.shell("quoin:backends")).containsPattern("mvstore +yes");

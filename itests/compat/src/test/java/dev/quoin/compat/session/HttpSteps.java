@@ -16,13 +16,13 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** HTTP/1.1 requests and what is to be compared of their answers. */
-final class Pages {
+final class HttpSteps {
 
     private static final Set<String> LEFT_OUT = Set.of("date", "content-length", "transfer-encoding", "connection");
 
     private final String endpoint;
 
-    Pages(String endpoint) {
+    HttpSteps(String endpoint) {
         this.endpoint = endpoint;
     }
 

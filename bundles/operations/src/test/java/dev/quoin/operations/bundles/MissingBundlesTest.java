@@ -1,15 +1,15 @@
-package dev.quoin.operations.parts;
+package dev.quoin.operations.bundles;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class MissingPartsTest {
+final class MissingBundlesTest {
     private List<String> found = List.of();
     private String failure = "";
-    private final MissingParts missing =
-            new MissingParts(() -> found, () -> failure, new FailedComponents(List::of, Runnable::run));
+    private final MissingBundles missing =
+            new MissingBundles(() -> found, () -> failure, new FailedComponents(List::of, Runnable::run));
 
     @Test
     void namesWhatIsMissingAndWhatBringsItBack() {

@@ -1,5 +1,5 @@
 /** Netty connections: through an HTTP proxy, and cut as a set. */
 @NullMarked
-package dev.quoin.gocompat.tunnel;
+package dev.quoin.gocompat.netty;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package dev.quoin.operations.parts;
+package dev.quoin.operations.bundles;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.osgi.framework.Bundle;
 
 /**
- * What the member and its clients lack: found from the bundle that holds the member along what each part waits for, and among
+ * What the member and its clients lack: found from the bundle that holds the member along what each component waits for, and among
  * those that clients reach it through.
  */
 public final class UnsatisfiedReferences {

@@ -1,4 +1,4 @@
-package dev.quoin.operations.parts;
+package dev.quoin.operations.bundles;
 
 import dev.quoin.api.operations.Absence;
 import java.util.ArrayList;
@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What the member lacks, found again whenever a bundle comes or goes, and read by whoever refuses a caller. */
-public final class MissingParts implements Absence {
-    private static final Logger LOG = LoggerFactory.getLogger(MissingParts.class);
+public final class MissingBundles implements Absence {
+    private static final Logger LOG = LoggerFactory.getLogger(MissingBundles.class);
 
     private final FailedComponents components;
     private final Supplier<List<String>> finder;
@@ -24,7 +24,7 @@ public final class MissingParts implements Absence {
      * @param finder tells what is missing, and may block
      * @param failure tells why the member failed though nothing is missing, or the empty string
      */
-    public MissingParts(Supplier<List<String>> finder, Supplier<String> failure, FailedComponents components) {
+    public MissingBundles(Supplier<List<String>> finder, Supplier<String> failure, FailedComponents components) {
         this.components = components;
         this.finder = finder;
         this.failure = failure;

@@ -25,15 +25,18 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** There while every part of a member is that it needs: who loses one of them loses the member. */
-@Component(service = AssembledParts.class)
-public final class AssembledParts {
+/**
+ * Active while all services that a member needs are registered. The bundle {@code operations}, also of an earlier release, stops
+ * the member by disabling the component of this name.
+ */
+@Component(name = "dev.quoin.server.AssembledParts", service = DependenciesComponent.class)
+public final class DependenciesComponent {
 
     private final RelayedMeters meters = new RelayedMeters();
-    private final MemberDependencies parts;
+    private final MemberDependencies dependencies;
 
     @Activate
-    public AssembledParts(
+    public DependenciesComponent(
             @Reference Rafts rafts,
             @Reference WriteAheadLogs logs,
             @Reference SnapshotFiles snapshots,
@@ -50,7 +53,7 @@ public final class AssembledParts {
             @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
                     @Nullable
                     AuthStores auth) {
-        parts = new MemberDependencies(
+        dependencies = new MemberDependencies(
                 rafts,
                 logs,
                 snapshots,
@@ -82,6 +85,6 @@ public final class AssembledParts {
     }
 
     MemberDependencies all() {
-        return parts;
+        return dependencies;
     }
 }

@@ -1,6 +1,6 @@
-package dev.quoin.operations.parts;
+package dev.quoin.operations.bundles;
 
-import dev.quoin.operations.parts.ComponentState.Phase;
+import dev.quoin.operations.bundles.ComponentState.Phase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -18,13 +18,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** An HTTP/1.1 and WebSocket client of one server. */
-final class Web {
+final class GatewayClient {
 
     static final long PATIENCE_SECONDS = 60;
 
     private final String endpoint;
 
-    Web(String endpoint) {
+    GatewayClient(String endpoint) {
         this.endpoint = endpoint;
     }
 

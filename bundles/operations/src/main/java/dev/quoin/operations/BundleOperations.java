@@ -7,10 +7,10 @@ import dev.quoin.api.operations.MemberState;
 import dev.quoin.api.operations.Operation;
 import dev.quoin.api.operations.OperationException;
 import dev.quoin.api.operations.Operations;
-import dev.quoin.operations.parts.BundleStates;
-import dev.quoin.operations.parts.FailedComponents;
-import dev.quoin.operations.parts.InstalledBundles;
-import dev.quoin.operations.parts.MissingParts;
+import dev.quoin.operations.bundles.BundleStates;
+import dev.quoin.operations.bundles.FailedComponents;
+import dev.quoin.operations.bundles.InstalledBundles;
+import dev.quoin.operations.bundles.MissingBundles;
 import dev.quoin.operations.work.BundleInstall;
 import dev.quoin.operations.work.BundleUninstall;
 import dev.quoin.operations.work.BundleUpdate;
@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 
-/** What is asked of the parts, and done to them on the one thread. */
-final class PartsOperations implements Operations {
+/** Answers queries about bundles, and runs operations on them on one thread. */
+final class BundleOperations implements Operations {
     /** What it works with. */
     record Tools(
             BundleContext context,
             InstalledBundles bundles,
             BundleStates states,
-            MissingParts missing,
+            MissingBundles missing,
             FailedComponents failures,
             Readiness readiness,
             MemberTracker tracker,
@@ -48,7 +48,7 @@ final class PartsOperations implements Operations {
     private final Tools tools;
     private volatile OperationsConfig config;
 
-    PartsOperations(Tools tools, OperationsConfig config) {
+    BundleOperations(Tools tools, OperationsConfig config) {
         this.tools = tools;
         this.config = config;
     }

@@ -1,4 +1,4 @@
-package dev.quoin.gocompat.tunnel;
+package dev.quoin.gocompat.netty;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

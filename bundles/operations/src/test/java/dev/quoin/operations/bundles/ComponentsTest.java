@@ -1,4 +1,4 @@
-package dev.quoin.operations.parts;
+package dev.quoin.operations.bundles;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.quoin.operations.parts;
+package dev.quoin.operations.bundles;
 
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package dev.quoin.operations.parts;
+package dev.quoin.operations.bundles;
 
 import dev.quoin.api.operations.OperationException;
 import java.util.Arrays;

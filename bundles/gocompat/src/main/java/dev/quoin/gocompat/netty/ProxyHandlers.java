@@ -1,4 +1,4 @@
-package dev.quoin.gocompat.tunnel;
+package dev.quoin.gocompat.netty;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 

@@ -5,7 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Asks a member's client port for pages; the empty string where nobody answers. */
-final class Pages {
+final class HealthPages {
 
     private static final Pattern CLUSTER_VERSION = Pattern.compile("\"etcdcluster\":\"([^\"]*)\"");
 
