@@ -563,6 +563,10 @@
 Bundle-SymbolicName: $<project.groupId>.$<project.artifactId>;singleton:=true
 Bundle-Name: Quoin $<project.artifactId>
 Import-Package: !org.jspecify.annotations,*
+# Our packages grow in the micro version, so the lower bound of an import includes it.
+floor = $<if;$<matches;$<@bundlesymbolicname>;dev.quoin.(api|rpc|client)>;===;==>
+-consumer-policy: $<range;[$<floor>,+)>
+-provider-policy: $<range;[$<floor>,=+)>
 -noextraheaders: true
 -noimportjava: true
 -reproducible: true

@@ -137,7 +137,8 @@ final class Endpoint implements AutoCloseable {
     }
 
     private Kind kind(String listener, @Nullable AccessRules access, int connectionsMax, TransferLimits limits) {
-        HttpSite site = new HttpSite(listener, context.paths(), access, limits, new HttpDate(System::currentTimeMillis));
+        HttpSite site =
+                new HttpSite(listener, context.paths(), access, limits, new HttpDate(System::currentTimeMillis));
 
         return new Kind(new HttpPipeline(site), new ConnectionLimit(listener, connectionsMax, connections), limits);
     }
@@ -145,7 +146,12 @@ final class Endpoint implements AutoCloseable {
     private void serve(MemberUrl url, Kind kind, boolean withHttp, @Nullable TlsAdmission admission)
             throws EndpointException {
         GrpcListener listener = new GrpcListener(
-                loops.loops(), context.services(), settings.limits(), context.metering(), kind.connections, kind.limits);
+                loops.loops(),
+                context.services(),
+                settings.limits(),
+                context.metering(),
+                kind.connections,
+                kind.limits);
         SocketAddress address = prepare(url);
         Server server =
                 listener.server(address, channels(address), options(url), admission, withHttp ? kind.http : null);

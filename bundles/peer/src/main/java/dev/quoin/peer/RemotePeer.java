@@ -57,7 +57,8 @@ final class RemotePeer {
         this.picker = new UrlPicker(urls);
         this.entries = writer(StreamType.MSG_APP_V2);
         this.others = writer(StreamType.MESSAGE);
-        this.pipeline = new Pipeline(local, picker, context.dialer(), status, meters, new PipelineReports(id, receiver));
+        this.pipeline =
+                new Pipeline(local, picker, context.dialer(), status, meters, new PipelineReports(id, receiver));
         this.snapshots = new SnapshotSender(local, context.sending(), picker, status, meters, receiver);
         EventLoop loop = context.loops().loops().next();
         Absence absence = new Absence(() -> receiver.departed(id));

@@ -62,11 +62,17 @@ record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall) {
                 booted.hardState().commit(),
                 peers.sender::keepsLog,
                 failed);
-        Raft raft = raft(settings.raft(booted.memberId(), dependencies.random()), dependencies.rafts(), booted, snapshots);
+        Raft raft =
+                raft(settings.raft(booted.memberId(), dependencies.random()), dependencies.rafts(), booted, snapshots);
         Transport transport = new HeartbeatMonitor(
                 peers.peers, dependencies.clock(), settings.options().raft().heartbeatMillis(), dependencies.meters());
         RaftLoop loop = new RaftLoop(
-                raft, booted.memberId(), log, new ApplyLoop(dependencies.executors()), transport, dependencies.executors());
+                raft,
+                booted.memberId(),
+                log,
+                new ApplyLoop(dependencies.executors()),
+                transport,
+                dependencies.executors());
         state.current().checkpointBy(watcher -> snapshots.checkpoint(loop, watcher));
         return new Consensus(loop, snapshots, stall);
     }

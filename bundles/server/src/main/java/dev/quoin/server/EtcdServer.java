@@ -79,7 +79,10 @@ final class EtcdServer implements AutoCloseable {
      * @param closing whether the result is no longer wanted
      */
     static EtcdServer open(
-            MemberOptions options, MemberDependencies dependencies, MemberEvents.Observer observer, BooleanSupplier closing)
+            MemberOptions options,
+            MemberDependencies dependencies,
+            MemberEvents.Observer observer,
+            BooleanSupplier closing)
             throws IOException, BootException {
         Checkpoints checkpoints = new Checkpoints(options.directory(), dependencies.disk(), dependencies.images());
         Bootstrap bootstrap = new Bootstrap(options, dependencies, checkpoints, closing);
@@ -138,8 +141,8 @@ final class EtcdServer implements AutoCloseable {
         peers.connect(consensus);
         headers = new Headers(booted.clusterId(), booted.memberId(), loop()::term);
         quota = state.quota(options.storage().quotaBytes(), dependencies.meters());
-        SlowRequests slow =
-                new SlowRequests(dependencies.clock(), dependencies.meters(), options.limits().warningApplyMillis());
+        SlowRequests slow = new SlowRequests(
+                dependencies.clock(), dependencies.meters(), options.limits().warningApplyMillis());
         TxnApplier txns = new TxnApplier(
                 state::keyValues, headers, () -> state.membership().appliesFrom(CompatibilityLevel.V3_7));
         PeerAccess access = peers.access();
@@ -315,6 +318,12 @@ final class EtcdServer implements AutoCloseable {
                     integrity.storeReplaced();
                 });
         return new EntryApplier(
-                applied, dependencies.rafts(), loop()::applyConfChange, requestApplier, requests.proposals, events, slow);
+                applied,
+                dependencies.rafts(),
+                loop()::applyConfChange,
+                requestApplier,
+                requests.proposals,
+                events,
+                slow);
     }
 }

@@ -36,7 +36,10 @@ public final class MemberComponent {
         warningUnaryMillis = config.warning$_$unary$_$request$_$duration();
         this.context = context;
         supervisor = new MemberSupervisor(
-                MemberOptions.of(config), dependencies.all(), new FrameworkNotifier(context), StartConditions.of(context));
+                MemberOptions.of(config),
+                dependencies.all(),
+                new FrameworkNotifier(context),
+                StartConditions.of(context));
         service = new MemberService(context, bundle -> new BundleMember(supervisor, () -> warningUnaryMillis, bundle));
         supervisor.start(service.ready());
     }

@@ -67,7 +67,10 @@ final class MemberSupervisor {
     private volatile @Nullable ServiceFactory<Ready> ready;
 
     MemberSupervisor(
-            MemberOptions options, MemberDependencies dependencies, FrameworkNotifier notifier, StartConditions conditions) {
+            MemberOptions options,
+            MemberDependencies dependencies,
+            FrameworkNotifier notifier,
+            StartConditions conditions) {
         this.status = new MemberStatus(options);
         this.options = options;
         this.dependencies = dependencies;

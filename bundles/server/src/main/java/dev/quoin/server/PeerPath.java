@@ -70,7 +70,8 @@ final class PeerPath implements AutoCloseable {
                 Duration.ofMillis(options.raft().electionMillis()));
         StoreFormats formats = new StoreFormats(state.membership(), inquiry);
         trees = new SnapshotTrees(options.directory(), dependencies.disk());
-        sender = new SnapshotSender(peers.transport(), dependencies.images(), state::store, formats, trees, dependencies.executors());
+        sender = new SnapshotSender(
+                peers.transport(), dependencies.images(), state::store, formats, trees, dependencies.executors());
         databases = new ReceivedDatabases(options.directory(), dependencies.disk(), dependencies.images());
         install = new SnapshotInstall(
                 options.directory(),

@@ -128,7 +128,8 @@ final class RequestPath {
                 options.limits().maxRequestBytes(), () -> state.store().valueBytesMax());
         proposals = new Proposals(loop, state.applied(), ids, clock, timeoutMillis, sizes, entries, timeouts, meters);
         reads = new ReadIndexes(loop, state.applied(), ids, clock, timeoutMillis, meters);
-        filter = new AuthorizationFilter(state.authorizer(), reads, state.applied()::get, dependencies.executors(), meters);
+        filter = new AuthorizationFilter(
+                state.authorizer(), reads, state.applied()::get, dependencies.executors(), meters);
         auth = authCalls(dependencies, level, state, headers);
         noSpace = new NoSpaceAlarm(headers.memberId(), state.alarms(), proposals);
         leader = new LeaderCalls(loop, membership, peers.requests(), ticker, clock, timeoutMillis, electionMillis);
@@ -155,18 +156,24 @@ final class RequestPath {
         quoinPages = new QuoinHandlers(state.hashes(), state::store, headers.clusterId());
         traffic = peers.traffic();
         v2 = new V2Service(state::tree, membership, proposals, reads, workers, loop, headers.clusterId(), traffic);
-        maintenances = new AuthorizedMaintenance(filter, maintenances(dependencies, level, state, headers, quota), level);
+        maintenances =
+                new AuthorizedMaintenance(filter, maintenances(dependencies, level, state, headers, quota), level);
         offered = new MemberRequests(keyValues, leases, watches, clusters, maintenances, auth, v2, ticker::now);
     }
 
     private AuthCalls authCalls(
             MemberDependencies dependencies, CompatibilityLevel level, ReplicatedState state, Headers headers) {
         Supplier<ResponseHeader> header = () -> headers.at(state.keyValues().revision());
-        return new AuthCalls(state.authorizer(), filter, guard, proposals, reads, header, level, dependencies.executors());
+        return new AuthCalls(
+                state.authorizer(), filter, guard, proposals, reads, header, level, dependencies.executors());
     }
 
     private MaintenanceService maintenances(
-            MemberDependencies dependencies, CompatibilityLevel level, ReplicatedState state, Headers headers, Quota quota) {
+            MemberDependencies dependencies,
+            CompatibilityLevel level,
+            ReplicatedState state,
+            Headers headers,
+            Quota quota) {
         MaintenanceService.State maintained = new MaintenanceService.State(
                 state::store,
                 state::keyValues,

@@ -71,7 +71,8 @@ final class FirstElectionTest {
         Map<String, Object> settings = WiredMember.settings(name, CLUSTER);
         settings.put("initial$_$election$_$tick$_$advance", advance);
         CrashableDisk disk = new CrashableDisk();
-        MemberDependencies usual = WiredMember.dependencies(disk, network, MemoryBackends.on(disk), new CountedMeters());
+        MemberDependencies usual =
+                WiredMember.dependencies(disk, network, MemoryBackends.on(disk), new CountedMeters());
         MemberDependencies dependencies = new MemberDependencies(
                 counted(Rafts.class, usual.rafts()),
                 usual.logs(),

@@ -2,7 +2,7 @@ package dev.quoin.settings;
 
 import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.gocompat.flags.GoDuration;
-import dev.quoin.settings.flags.EtcdUrls;
+import dev.quoin.gocompat.net.EtcdUrls;
 import dev.quoin.settings.flags.Kind;
 import java.util.Arrays;
 import java.util.List;

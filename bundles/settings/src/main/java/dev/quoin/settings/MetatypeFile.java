@@ -3,8 +3,13 @@ package dev.quoin.settings;
 import dev.quoin.settings.flags.Flag;
 import dev.quoin.settings.flags.Level;
 import java.io.IOException;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import javax.xml.stream.XMLOutputFactory;
+import javax.xml.stream.XMLStreamException;
+import javax.xml.stream.XMLStreamWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,42 +17,56 @@ import org.jspecify.annotations.Nullable;
  * one bundle's description of a PID, so this one has all keys. They are strings, which take the spellings of the flags.
  */
 public final class MetatypeFile {
+    private static final String NAMESPACE = "http://www.osgi.org/xmlns/metatype/v1.2.0";
+
     private MetatypeFile() {}
 
     /** The argument is the directory to write to. */
-    public static void main(String[] arguments) throws IOException {
+    public static void main(String[] arguments) throws IOException, XMLStreamException {
         Path directory = Files.createDirectories(Path.of(arguments[0]));
         Schema schema = new Schema();
-        Files.writeString(directory.resolve(Schema.MEMBER + ".xml"), xml(schema, Schema.MEMBER, "Quoin member"));
-        Files.writeString(directory.resolve(Schema.ENDPOINT + ".xml"), xml(schema, Schema.ENDPOINT, "Quoin endpoint"));
+        write(directory, schema, Schema.MEMBER, "Quoin member");
+        write(directory, schema, Schema.ENDPOINT, "Quoin endpoint");
     }
 
-    private static String xml(Schema schema, String pid, String title) {
-        StringBuilder attributes = new StringBuilder();
-        schema.keys(pid).forEach((name, key) -> {
-            // Older names of a key are left out.
-            if (name.equals(key.property())) {
-                attributes.append(attribute(name, schema.table().find(name)));
+    private static void write(Path directory, Schema schema, String pid, String title)
+            throws IOException, XMLStreamException {
+        try (Writer file = Files.newBufferedWriter(directory.resolve(pid + ".xml"))) {
+            XMLStreamWriter xml = XMLOutputFactory.newDefaultFactory().createXMLStreamWriter(file);
+            xml.writeStartElement("metatype", "MetaData", NAMESPACE);
+            xml.writeNamespace("metatype", NAMESPACE);
+            xml.writeStartElement("OCD");
+            xml.writeAttribute("id", pid);
+            xml.writeAttribute("name", title);
+            xml.writeAttribute("description", "The keys are the names of etcd's flags");
+            for (Map.Entry<String, Key> key : schema.keys(pid).entrySet()) {
+                // Older names of a key are left out.
+                if (key.getKey().equals(key.getValue().property())) {
+                    attribute(xml, key.getKey(), schema.table().find(key.getKey()));
+                }
             }
-        });
-        return """
-                <metatype:MetaData xmlns:metatype="http://www.osgi.org/xmlns/metatype/v1.2.0">
-                  <OCD id="%1$s" name="%2$s" description="The keys are the names of etcd's flags">
-                %3$s  </OCD>
-                  <Designate pid="%1$s"><Object ocdref="%1$s"/></Designate>
-                </metatype:MetaData>
-                """.formatted(pid, title, attributes);
+            xml.writeEndElement();
+            xml.writeStartElement("Designate");
+            xml.writeAttribute("pid", pid);
+            xml.writeEmptyElement("Object");
+            xml.writeAttribute("ocdref", pid);
+            xml.writeEndDocument();
+            xml.flush();
+        }
     }
 
-    private static String attribute(String name, @Nullable Flag flag) {
-        String help = flag == null ? "Set by bin/etcd for a proxy." : flag.help();
-        String value = flag == null || flag.defaultDependsOnLevel() ? "" : flag.defaultAt(Level.DEFAULT);
-        return "    <AD id=\"" + name + "\" name=\"" + name + "\" type=\"String\" required=\"false\" description=\""
-                + escaped(help) + (value.isEmpty() ? "" : "\" default=\"" + escaped(value.replace(",", "\\,")))
-                + "\"/>\n";
-    }
-
-    private static String escaped(String text) {
-        return text.replace("&", "&amp;").replace("<", "&lt;").replace("\"", "&quot;");
+    private static void attribute(XMLStreamWriter xml, String name, @Nullable Flag flag) throws XMLStreamException {
+        xml.writeEmptyElement("AD");
+        xml.writeAttribute("id", name);
+        xml.writeAttribute("name", name);
+        xml.writeAttribute("type", "String");
+        xml.writeAttribute("required", "false");
+        xml.writeAttribute("description", flag == null ? "Set by bin/etcd for a proxy." : flag.help());
+        // Consoles save the defaults that they show, so one that follows from other keys is left out.
+        boolean fixed = flag != null && !flag.defaultDependsOnLevel() && !name.equals("initial-cluster");
+        String value = flag != null && fixed ? flag.defaultAt(Level.DEFAULT) : "";
+        if (!value.isEmpty()) {
+            xml.writeAttribute("default", value.replace(",", "\\,"));
+        }
     }
 }

@@ -2,8 +2,8 @@ package dev.quoin.launcher.flags;
 
 import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.gocompat.flags.Quoted;
+import dev.quoin.gocompat.net.EtcdUrls;
 import dev.quoin.launcher.flags.Refusal.Form;
-import dev.quoin.settings.flags.EtcdUrls;
 import dev.quoin.settings.flags.Settings;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

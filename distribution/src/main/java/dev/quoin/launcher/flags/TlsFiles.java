@@ -1,9 +1,9 @@
 package dev.quoin.launcher.flags;
 
 import dev.quoin.gocompat.flags.Quoted;
+import dev.quoin.gocompat.net.EtcdUrls;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.lib.log.LogLevel;
-import dev.quoin.settings.flags.EtcdUrls;
 import dev.quoin.settings.flags.Settings;
 import java.util.List;
 import java.util.Set;

@@ -32,6 +32,10 @@ public final class Tools {
                 }
                 others.remove(name);
             }
+            // etcdctl runs etcdutl for the commands that work on files.
+            if (!others.contains("etcdctl")) {
+                others.remove("etcdutl");
+            }
         }
         LIBRARIES.forEach((name, libraries) -> {
             if (others.contains(name)) {

@@ -70,12 +70,13 @@ class CustomDistributionTest {
             file(name.substring("mine/".length()), "");
         }
         file("bin/etcdctl", "");
+        file("bin/etcdutl", "");
         assertThat(run("--output=" + archive())).isZero();
         assertThat(read(archive())).containsKeys(operator);
 
         assertThat(run("--tools=etcdctl,quoin", "--output=" + archive())).isZero();
         assertThat(read(archive()))
-                .containsKeys("mine/bin/etcd", "mine/bin/etcdctl")
+                .containsKeys("mine/bin/etcd", "mine/bin/etcdctl", "mine/bin/etcdutl")
                 .doesNotContainKeys(operator);
 
         assertThat(run("--tools=none", "--output=" + archive())).isZero();

@@ -116,7 +116,10 @@ final class BackupScenarioTest {
         String path = status("etcdbackup/example-hourly", "path");
         assertThat(Http.get(metrics)).contains("etcd_operator_backups_last_success{namespace=\"backups\"");
         kubectl("delete", "etcdbackup", "example-hourly");
-        eventually("its metrics to go").until(() -> !Http.get(metrics).contains("example-hourly"));
+        eventually("its metrics to go")
+                .until(
+                        () -> Http.get(metrics),
+                        page -> page.contains("etcd_operator_") && !page.contains("example-hourly"));
         return path;
     }
 

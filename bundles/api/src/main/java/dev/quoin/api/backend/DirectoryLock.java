@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** For storage engines: keeps a second process, and a second opener in this one, out of a directory. */
@@ -16,6 +17,7 @@ public final class DirectoryLock implements AutoCloseable {
     private static final String CLAIM = "dev.quoin.locked:";
 
     private final String claim;
+    private final AtomicBoolean closed = new AtomicBoolean();
     private @Nullable RandomAccessFile file;
 
     private DirectoryLock(String claim) {
@@ -45,6 +47,10 @@ public final class DirectoryLock implements AutoCloseable {
 
     @Override
     public void close() {
+        // The claim may be the next holder's by now.
+        if (closed.getAndSet(true)) {
+            return;
+        }
         try {
             if (file != null) {
                 file.close();

@@ -80,7 +80,11 @@ public final class Migration implements StoreMove {
     /**
      * @param configured the configured engine that the new marker is to name; null leaves it as it is
      */
-    public Migration(Dependencies dependencies, BackendFactory target, @Nullable String configured, Consumer<MoveProgress> listener) {
+    public Migration(
+            Dependencies dependencies,
+            BackendFactory target,
+            @Nullable String configured,
+            Consumer<MoveProgress> listener) {
         this.dependencies = dependencies;
         this.from = dependencies.writer().factory().name();
         this.target = target;

@@ -74,14 +74,16 @@ public final class HeapCosts {
                 : HeapLimit.COPIES
                         * Math.max(
                                 0,
-                                V2Operations.growth(dependencies.tree().get(), request).heapBytes());
+                                V2Operations.growth(dependencies.tree().get(), request)
+                                        .heapBytes());
     }
 
     /** The NOSPACE alarm that a refusal raises must not be refused itself. */
     private long of(AlarmRequest request) {
         boolean free = request.getAction() != AlarmRequest.AlarmAction.ACTIVATE
                 || dependencies.alarms().get(AlarmType.NONE).size() < FREE_ALARMS
-                || (request.getAlarm() == AlarmType.NOSPACE && !dependencies.alarms().raised(AlarmType.NOSPACE));
+                || (request.getAlarm() == AlarmType.NOSPACE
+                        && !dependencies.alarms().raised(AlarmType.NOSPACE));
         return free ? 0 : HeapLimit.ALARM_BYTES;
     }
 

@@ -107,7 +107,9 @@ public final class HeapLimit {
 
     /** What the v2 tree, the accounts and the alarms count: the state that grows even while NOSPACE is raised. */
     public long otherBytes() {
-        return COPIES * (dependencies.tree().get().heapBytes() + dependencies.accounts().get().heapBytes())
+        return COPIES
+                        * (dependencies.tree().get().heapBytes()
+                                + dependencies.accounts().get().heapBytes())
                 + (long) ALARM_BYTES * dependencies.alarms().get(AlarmType.NONE).size();
     }
 
@@ -162,7 +164,8 @@ public final class HeapLimit {
             LOG.atWarn()
                     .addKeyValue("used-bytes", used)
                     .addKeyValue("v2-bytes", COPIES * dependencies.tree().get().heapBytes())
-                    .addKeyValue("auth-bytes", COPIES * dependencies.accounts().get().heapBytes())
+                    .addKeyValue(
+                            "auth-bytes", COPIES * dependencies.accounts().get().heapBytes())
                     .addKeyValue("limit-bytes", limitBytes)
                     .addKeyValue("heap-bytes", heapBytes)
                     .log(
@@ -183,8 +186,10 @@ public final class HeapLimit {
     public void checkDeletions(List<DeleteRangeRequest> deletions) throws MemberException {
         long needed = 0;
         for (DeleteRangeRequest deletion : deletions) {
-            needed +=
-                    dependencies.keyValues().get().deletionHeapBytes(deletion.getKey(), KeyRanges.end(deletion.getRangeEnd()));
+            needed += dependencies
+                    .keyValues()
+                    .get()
+                    .deletionHeapBytes(deletion.getKey(), KeyRanges.end(deletion.getRangeEnd()));
         }
         // Small deletions always pass: they are the way out.
         long free = Math.max(limitBytes + limitBytes / 8 - heldBytes(), heapBytes / 32);

@@ -233,7 +233,9 @@ public final class Bootstrap {
         Optional<StoredSnapshot> newest = dependencies.snapshots().newestStored(directory.snap(), List.of(mark.get()));
         return newest.isPresent()
                 ? newest
-                : dependencies.snapshots().newestStored(directory.snap(), dependencies.logs().marks(directory.wal()));
+                : dependencies
+                        .snapshots()
+                        .newestStored(directory.snap(), dependencies.logs().marks(directory.wal()));
     }
 
     /** The store holds what came with the newest snapshot; what came with others was never accepted. */
@@ -296,7 +298,8 @@ public final class Bootstrap {
             return newest;
         }
         for (long index : checkpoints.indexes()) {
-            Optional<StoredSnapshot> same = dependencies.snapshots()
+            Optional<StoredSnapshot> same = dependencies
+                    .snapshots()
                     .newestStored(
                             directory.snap(),
                             marks.stream().filter(mark -> mark.index() == index).toList());
@@ -354,21 +357,22 @@ public final class Bootstrap {
         V2Store tree = start.isPresent()
                 ? dependencies.v2stores().recover(start.get().data())
                 : dependencies.v2stores().create();
-        WriteAheadLog log = dependencies.logs().open(directory.wal(), new SnapshotMark(point.index(), point.term(), null));
+        WriteAheadLog log =
+                dependencies.logs().open(directory.wal(), new SnapshotMark(point.index(), point.term(), null));
         LogContent content = log.takeContent();
         Metadata metadata = Metadata.parseFrom(content.metadata());
         boolean begun = start.isPresent() || !content.hardState().isEmpty();
         List<BootstrapPeer> founders = begun ? List.of() : unfinished(metadata);
         List<Entry> entries = founders.isEmpty() ? content.entries() : List.of();
-        HardState hardState =
-                new AppliedCommit(directory, dependencies.disk()).raised(content.hardState(), point.index(), entries, store);
+        HardState hardState = new AppliedCommit(directory, dependencies.disk())
+                .raised(content.hardState(), point.index(), entries, store);
         if (hardState.commit() > content.hardState().commit()) {
             // Raft will not say it again, and a snapshot's mark counts only behind a state that commits it.
             log.save(hardState, List.of());
         }
         if (options.cluster().forceNewCluster()) {
-            ForcedCluster forced =
-                    ForcedCluster.of(metadata.getNodeID(), point.confState(), hardState, entries, dependencies.rafts(), log);
+            ForcedCluster forced = ForcedCluster.of(
+                    metadata.getNodeID(), point.confState(), hardState, entries, dependencies.rafts(), log);
             // Nobody is left who could send what is missing.
             owed.clear();
             entries = forced.entries();

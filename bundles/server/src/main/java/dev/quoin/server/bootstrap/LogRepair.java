@@ -81,7 +81,8 @@ final class LogRepair {
                         + ", does not fit the log from " + point.index() + " to "
                         + found.end().index() + HELP);
             }
-            RepairedMembership members = RepairedMembership.of(store, point, found.entries(), index, dependencies.rafts());
+            RepairedMembership members =
+                    RepairedMembership.of(store, point, found.entries(), index, dependencies.rafts());
             boolean owes = index < found.wholeFrom() - 1;
             if (owes && !hasOthers(found, members.confState())) {
                 throw new BootException(damage.getMessage() + "; entries up to " + (found.wholeFrom() - 1) + " of "

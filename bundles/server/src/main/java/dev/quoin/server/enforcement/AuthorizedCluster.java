@@ -43,7 +43,8 @@ public record AuthorizedCluster(AuthorizationFilter filter, ClusterRequests next
 
     @Override
     public void promote(Caller caller, MemberPromoteRequest request, Reply<MemberPromoteResponse> reply) {
-        filter.admit(change(caller, "MemberPromote", request), reply, checked -> next.promote(caller, request, checked));
+        filter.admit(
+                change(caller, "MemberPromote", request), reply, checked -> next.promote(caller, request, checked));
     }
 
     private static Call change(Caller caller, String method, Message request) {

@@ -28,7 +28,8 @@ public record AuthorizedKeyValues(AuthorizationFilter filter, KeyValueRequests n
 
     @Override
     public void rangeStream(Caller caller, RangeRequest request, Reply<Pieces<RangeStreamResponse>> reply) {
-        filter.admit(read(caller, "RangeStream", request), reply, checked -> next.rangeStream(caller, request, checked));
+        filter.admit(
+                read(caller, "RangeStream", request), reply, checked -> next.rangeStream(caller, request, checked));
     }
 
     @Override

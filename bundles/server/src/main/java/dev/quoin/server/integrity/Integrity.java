@@ -79,10 +79,12 @@ public final class Integrity {
                 workers,
                 differs -> raiseCorrupt(namesMembers ? differs : 0));
         compactions = new CompactionHashCheck(state.keyValues(), hashes, loop, namesMembers, this::raiseCorrupt);
-        fencing = new Fencing(new FenceMarker(options.directory(), dependencies.disk()), workers, dependencies.meters(), fence);
+        fencing = new Fencing(
+                new FenceMarker(options.directory(), dependencies.disk()), workers, dependencies.meters(), fence);
         PeerHashes slow =
                 new PeerHashes(self, membership, new MemberInquiry(paths.peers(), headers.clusterId(), READING));
-        DivergenceCheck divergence = new DivergenceCheck(state.keyValues(), slow, workers, dependencies.clock(), fencing);
+        DivergenceCheck divergence =
+                new DivergenceCheck(state.keyValues(), slow, workers, dependencies.clock(), fencing);
         Duration turn = Duration.ofMillis(ReplicaComparison.INTERVAL_MILLIS);
         ReplicaHashes others =
                 new ReplicaHashes(self, membership, new MemberInquiry(paths.peers(), headers.clusterId(), turn));

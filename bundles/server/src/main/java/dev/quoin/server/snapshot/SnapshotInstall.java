@@ -113,7 +113,8 @@ public final class SnapshotInstall implements AutoCloseable {
 
     private MvccStore imported(long index, StateStore next) throws IOException {
         try (BackendSnapshot image = databases.open(index)) {
-            return ImageImport.copy(image, next, records -> dependencies.keyValues().open(next, options, records));
+            return ImageImport.copy(
+                    image, next, records -> dependencies.keyValues().open(next, options, records));
         }
     }
 

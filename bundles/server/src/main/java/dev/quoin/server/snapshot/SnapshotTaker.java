@@ -120,7 +120,9 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         this.latest = start.index() == 0 ? null : new Snapshot(start, NO_TREE);
         this.failed = failed;
         this.checkpointRule = new CheckpointRule(
-                store, log::bytesWritten, CheckpointRule.bytesOfOlderSegments(dependencies.disk(), settings.directory()));
+                store,
+                log::bytesWritten,
+                CheckpointRule.bytesOfOlderSegments(dependencies.disk(), settings.directory()));
 
         this.worker = dependencies.executors().pool("quoin-snapshot", 1, WAITING_MAX);
         this.timer = dependencies.executors().timer("quoin-checkpoint");

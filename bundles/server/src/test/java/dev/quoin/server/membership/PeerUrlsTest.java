@@ -10,14 +10,29 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PeerUrlsTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"http://127.0.0.1:2380", "https://[::1]:2380", "unix://localhost:m1", " http://a:1 "})
+    @ValueSource(
+            strings = {
+                "http://127.0.0.1:2380",
+                "https://[::1]:2380",
+                "unix://localhost:m1",
+                "unix:///run/m1.sock",
+                " http://a:1 "
+            })
     void takesWhatEtcdTakes(String url) {
         assertThat(PeerUrls.valid(List.of(url))).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"nonsense", "http://127.0.0.1", "ftp://a:1", "http://a:1/", "http://a:1/path", "http://a:b:1", ""
+            strings = {
+                "nonsense",
+                "http://127.0.0.1",
+                "ftp://a:1",
+                "http://a:1/",
+                "http://a:1/path",
+                "http://a:b:1",
+                "http://a b:1",
+                ""
             })
     void refusesWhatEtcdRefuses(String url) {
         assertThat(PeerUrls.valid(List.of("http://a:1", url))).isFalse();

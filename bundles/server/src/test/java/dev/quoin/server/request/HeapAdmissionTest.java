@@ -51,7 +51,8 @@ class HeapAdmissionTest {
     HeapAdmissionTest() throws IOException {
         AuthState accounts = AbsentAuthStore.open(state.store).state();
         HeapLimit limit = new HeapLimit(
-                new HeapLimit.Dependencies(() -> state.keyValues, () -> 0, () -> tree, () -> accounts, alarms), HEAP_BYTES);
+                new HeapLimit.Dependencies(() -> state.keyValues, () -> 0, () -> tree, () -> accounts, alarms),
+                HEAP_BYTES);
         proposals.admitBy(new HeapAdmission(limit, new NoSpaceAlarm(ScriptedLoop.ID, alarms, proposals)));
     }
 

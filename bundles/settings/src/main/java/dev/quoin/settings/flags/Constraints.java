@@ -2,6 +2,7 @@ package dev.quoin.settings.flags;
 
 import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.gocompat.flags.Quoted;
+import dev.quoin.gocompat.net.EtcdUrls;
 import java.util.List;
 import java.util.regex.Pattern;
 

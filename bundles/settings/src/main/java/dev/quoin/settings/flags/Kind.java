@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.gocompat.flags.GoDuration;
 import dev.quoin.gocompat.flags.GoNumbers;
+import dev.quoin.gocompat.net.EtcdUrls;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;

@@ -1,6 +1,7 @@
 package dev.quoin.settings.flags;
 
 import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.net.EtcdUrls;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -3,6 +3,7 @@ package dev.quoin.settings.flags;
 import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.gocompat.flags.GoDuration;
 import dev.quoin.gocompat.flags.Quoted;
+import dev.quoin.gocompat.net.EtcdUrls;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;

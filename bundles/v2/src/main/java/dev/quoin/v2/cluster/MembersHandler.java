@@ -1,13 +1,14 @@
 package dev.quoin.v2.cluster;
 
 import com.google.gson.JsonParseException;
-import dev.quoin.api.endpoint.MemberUrl;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.ClusterRequests;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.api.server.V2Requests;
+import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.net.EtcdUrls;
 import dev.quoin.rpc.etcdserverpb.Member;
 import dev.quoin.rpc.etcdserverpb.MemberAddRequest;
 import dev.quoin.rpc.etcdserverpb.MemberRemoveRequest;
@@ -17,7 +18,6 @@ import dev.quoin.v2.http.Exchange;
 import dev.quoin.v2.http.HttpError;
 import dev.quoin.v2.http.JsonInput;
 import dev.quoin.v2.http.JsonOutput;
-import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -203,17 +203,10 @@ public final class MembersHandler {
     }
 
     private static void check(String url) throws HttpError {
-        MemberUrl parsed;
         try {
-            parsed = MemberUrl.parse(url);
-        } catch (URISyntaxException e) {
-            throw new HttpError(400, e.getReason() + ": " + url);
-        }
-        if (!parsed.isFile() && parsed.port() < 0) {
-            throw new HttpError(400, "URL address does not have the form \"host:port\": " + url);
-        }
-        if (!parsed.isFile() && parsed.toString().length() < url.length()) {
-            throw new HttpError(400, "URL must not contain a path: " + url);
+            EtcdUrls.one(url);
+        } catch (FlagValueException e) {
+            throw new HttpError(400, String.valueOf(e.getMessage()));
         }
     }
 

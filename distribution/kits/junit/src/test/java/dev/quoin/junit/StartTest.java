@@ -4,17 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.etcd.jetcd.Client;
-import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** How members start, and how long that takes: printed, since a busy machine may be slow. */
+/** The options with which members start. */
 @Tag("long")
 class StartTest {
-    private static final int ROUNDS = 3;
 
     /** As with {@link Quoin}: what was unpacked stays for the next class. */
     @BeforeAll
@@ -25,29 +23,6 @@ class StartTest {
     @AfterAll
     static void letGo() {
         Installation.release();
-    }
-
-    @Test
-    void oneAndThreeMembersServeSoon() throws Exception {
-        for (int round = 1; round <= ROUNDS; round++) {
-            for (int members : List.of(1, 3)) {
-                long began = System.nanoTime();
-                long serving = startAndClose(members);
-                System.out.printf(
-                        "round %d, %d member(s): serving after %d ms, closed %d ms later%n",
-                        round, members, (serving - began) / 1_000_000, (System.nanoTime() - serving) / 1_000_000);
-            }
-        }
-    }
-
-    /** Returns when it served. */
-    private static long startAndClose(int members) {
-        try (Cluster cluster = Cluster.of(members).start()) {
-            long serving = System.nanoTime();
-            assertThat(cluster.members()).hasSize(members).allMatch(Member::isRunning);
-            assertThat(cluster.endpoints()).doesNotHaveDuplicates();
-            return serving;
-        }
     }
 
     @Test

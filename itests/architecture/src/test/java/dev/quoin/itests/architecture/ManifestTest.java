@@ -3,10 +3,14 @@ package dev.quoin.itests.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aQute.bnd.header.Attrs;
+import aQute.bnd.version.Version;
+import aQute.bnd.version.VersionRange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -104,6 +108,21 @@ final class ManifestTest {
                     .isNotNull()
                     .isNotEqualTo("0.0.0");
         }
+    }
+
+    /** A package grows in its micro version: with an older one, a bundle would resolve and then miss a class. */
+    @ParameterizedTest
+    @MethodSource("bundles")
+    void importsExcludeOlderVersionsOfOurPackages(BuiltBundle bundle) throws IOException {
+        Map<String, Attrs> exported = new HashMap<>();
+        bundles().forEach(other -> exported.putAll(other.header("Export-Package")));
+        bundle.header("Import-Package").forEach((name, attributes) -> {
+            if (name.startsWith("dev.quoin.")) {
+                assertThat(new VersionRange(attributes.getVersion()).getLow())
+                        .as(name)
+                        .isEqualTo(new Version(exported.get(name).getVersion()));
+            }
+        });
     }
 
     @ParameterizedTest

@@ -154,7 +154,8 @@ class IdentityTest {
             Files.copy(own.key(), unnamed.key(), StandardCopyOption.REPLACE_EXISTING);
 
             // This makes a new connection to the member.
-            assertThat(new GatewayClient(proxy.endpoint()).get("/metrics").statusCode()).isEqualTo(200);
+            assertThat(new GatewayClient(proxy.endpoint()).get("/metrics").statusCode())
+                    .isEqualTo(200);
             proxy.awaitLine("not using a certificate that has a common name");
         }
     }

@@ -40,6 +40,15 @@ final class MetatypeTest {
         assertThat(described).isGreaterThan(70);
     }
 
+    /** Consoles save the defaults that they show, and this one would not fit a member with another name. */
+    @Test
+    void initialClusterHasNoDefault() throws Exception {
+        assertThat(elements(new Features().jar("settings"), "OSGI-INF/metatype/", "AD"))
+                .filteredOn(attribute -> attribute.getAttribute("id").equals("initial-cluster"))
+                .singleElement()
+                .matches(attribute -> !attribute.hasAttribute("default"));
+    }
+
     /** Consoles show only one description of a PID. */
     @Test
     void oneDescriptionOfEachPidHasAllKeysThatComponentsRead() throws Exception {

@@ -4,6 +4,7 @@ import dev.quoin.rpc.etcdserverpb.Member;
 import dev.quoin.rpc.etcdserverpb.MemberListRequest;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,12 +32,14 @@ public final class Cluster implements Closeable {
     private final Map<Server, PeerProxy> proxies = new HashMap<>();
     private final List<Server> members = new CopyOnWriteArrayList<>();
     private final Commands commands = new Commands();
+    private final Path logs;
     private int names;
 
-    private Cluster(Path directory, boolean proxied, Consumer<Server> setUp) {
+    private Cluster(Path directory, boolean proxied, Consumer<Server> setUp) throws IOException {
         this.directory = directory;
         this.proxied = proxied;
         this.setUp = setUp;
+        logs = Files.createTempDirectory(Files.createDirectories(LOGS), directory.getFileName() + "-");
     }
 
     /** Bootstraps a cluster at the level of the system's etcd, with {@link #links} between its members, and waits until it serves. */
@@ -117,7 +120,7 @@ public final class Cluster implements Closeable {
                 .launch();
     }
 
-    /** Adds a member that has lost its disk again, as another one at the same URLs, and starts it. */
+    /** Replaces a member that has lost its disk by a new one at the same URLs, and starts it. */
     public void addAgain(Server lost, Server through, boolean asLearner) throws IOException {
         announce(lost, through, asLearner);
         startAnnounced(lost);
@@ -326,8 +329,7 @@ public final class Cluster implements Closeable {
     public Server newMember(Server.Kind kind) throws IOException {
         String name = "m" + ++names;
         Server member = Server.of(kind, directory.resolve(name)).named(name);
-        member.logTo(LOGS.resolve(directory.getFileName() + "-" + Integer.toHexString(hashCode()))
-                .resolve(name + ".log"));
+        member.logTo(logs.resolve(name + ".log"));
         if (proxied) {
             int advertised = Ports.free();
             int listening = Ports.free();

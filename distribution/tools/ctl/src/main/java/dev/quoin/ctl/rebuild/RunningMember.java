@@ -24,9 +24,11 @@ final class RunningMember implements AutoCloseable {
     RunningMember(String url, Clients.Security security) throws IOException, CommandException {
         this.url = url;
         try {
-            String address = Address.parse(url, "").withDefaultPort(CLIENT_PORT).toString();
+            Address address = Address.parse(url, "").withDefaultPort(CLIENT_PORT);
+            Clients.Security needed =
+                    address.secure() ? security : new Clients.Security(null, null, null, false, security.user());
             // A member that is down is passed over at once.
-            client = Clients.connect(address, security, builder -> builder.failoverTimeout(Duration.ZERO));
+            client = Clients.connect(address.toString(), needed, builder -> builder.failoverTimeout(Duration.ZERO));
         } catch (URISyntaxException | IllegalArgumentException e) {
             throw new CommandException(e.getMessage() + "; expected http://HOST:PORT or https://HOST:PORT", e);
         }

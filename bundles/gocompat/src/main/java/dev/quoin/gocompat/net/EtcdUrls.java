@@ -1,4 +1,4 @@
-package dev.quoin.settings.flags;
+package dev.quoin.gocompat.net;
 
 import dev.quoin.gocompat.flags.FlagValueException;
 import java.util.ArrayList;
@@ -9,12 +9,12 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Lists of URLs as etcd reads them: scheme and address only, each once, sorted. */
+/** URLs that members listen on and advertise, by etcd's rule: scheme and address only. Lists have each once, sorted. */
 public final class EtcdUrls {
     private static final Set<String> SCHEMES = Set.of("http", "https", "unix", "unixs");
     private static final Pattern URL = Pattern.compile("([a-z]+)://([^/]*)(.*)", Pattern.DOTALL);
     /** A host and a port; an IPv6 address stands in brackets. The port may be a name, and may be empty. */
-    private static final Pattern ADDRESS = Pattern.compile("(\\[[^\\[\\]]*\\]|[^:\\[\\]]*):([^:\\[\\]]*)");
+    private static final Pattern ADDRESS = Pattern.compile("(\\[[^\\[\\]\\s]*\\]|[^:\\[\\]\\s]*):([^:\\[\\]\\s]*)");
 
     private EtcdUrls() {}
 
@@ -42,7 +42,7 @@ public final class EtcdUrls {
     public static List<String> parsed(String text) throws FlagValueException {
         Set<String> urls = new TreeSet<>();
         for (String element : text.split(",", -1)) {
-            urls.add(checked(normalized(element)));
+            urls.add(one(element));
         }
         return new ArrayList<>(urls);
     }
@@ -54,7 +54,9 @@ public final class EtcdUrls {
         return url.substring(0, scheme).toLowerCase(Locale.ROOT) + url.substring(scheme);
     }
 
-    private static String checked(String url) throws FlagValueException {
+    /** One URL, {@link #normalized}. */
+    public static String one(String text) throws FlagValueException {
+        String url = normalized(text);
         Matcher parts = URL.matcher(url);
         if (!parts.matches() || !SCHEMES.contains(parts.group(1))) {
             throw new FlagValueException("URL scheme must be http, https, unix, or unixs: " + url);
