@@ -123,7 +123,7 @@ final class InitialCheckTest {
         });
         return new MemberSupervisor(
                 Flags.options(settings),
-                WiredMember.parts(disk, network, backend, Meters.NONE),
+                WiredMember.dependencies(disk, network, backend, Meters.NONE),
                 new FrameworkNotifier(context),
                 new StartConditions(role -> true));
     }

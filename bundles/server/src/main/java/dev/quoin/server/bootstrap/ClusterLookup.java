@@ -96,12 +96,12 @@ final class ClusterLookup {
     private Version version(RemoteCluster cluster, Collection<String> own, Range allowed) throws BootException {
         Version lowest = null;
         for (ClusterMember member : cluster.members()) {
-            Optional<Version> response =
+            Optional<Version> reported =
                     SameUrls.same(own, member.peerUrls()) ? Optional.empty() : clusterVersion(member.peerUrls());
-            if (response.isEmpty()) {
+            if (reported.isEmpty()) {
                 continue;
             }
-            Version version = response.get();
+            Version version = reported.get();
             if (version.below(allowed.lowest) || allowed.highest.below(version)) {
                 LOG.atWarn()
                         .addKeyValue("remote-member-id", Long.toHexString(member.id()))
@@ -143,11 +143,11 @@ final class ClusterLookup {
                 continue;
             }
             for (String url : member.peerUrls()) {
-                String response = get(url, "/downgrade/enabled", JOIN_TIMEOUT, true)
+                String reported = get(url, "/downgrade/enabled", JOIN_TIMEOUT, true)
                         .map(response -> new String(response.body(), StandardCharsets.UTF_8).strip())
                         .orElse("");
-                if (response.equals("true") || response.equals("false")) {
-                    return response.equals("true");
+                if (reported.equals("true") || reported.equals("false")) {
+                    return reported.equals("true");
                 }
             }
         }
