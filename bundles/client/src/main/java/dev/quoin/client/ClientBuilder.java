@@ -23,6 +23,7 @@ public final class ClientBuilder {
     String user;
 
     String password = "";
+    Runnable onAuthDisabled = () -> {};
 
     @Nullable
     String token;
@@ -92,6 +93,13 @@ public final class ClientBuilder {
     public ClientBuilder credentials(String name, String secret) {
         user = name;
         password = secret;
+        return this;
+    }
+
+    /** Runs when the server answers the credentials with "authentication is not enabled". Calls then go on without a token. */
+    @CanIgnoreReturnValue
+    public ClientBuilder onAuthDisabled(Runnable listener) {
+        onAuthDisabled = listener;
         return this;
     }
 
@@ -180,6 +188,7 @@ public final class ClientBuilder {
 
     ClientBuilder copy() {
         ClientBuilder copy = new ClientBuilder()
+                .onAuthDisabled(onAuthDisabled)
                 .failoverTimeout(failoverTimeout)
                 .requestTimeout(requestTimeout)
                 .keepAlive(keepAliveTime, keepAliveTimeout, keepAliveWithoutCalls)

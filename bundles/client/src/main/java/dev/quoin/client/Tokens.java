@@ -66,7 +66,11 @@ final class Tokens {
             if (failure == null) {
                 result.complete(response.getToken());
             } else if (String.valueOf(failure.getMessage()).contains("authentication is not enabled")) {
-                result.complete("");
+                try {
+                    settings.onAuthDisabled.run();
+                } finally {
+                    result.complete("");
+                }
             } else {
                 result.completeExceptionally(failure);
             }

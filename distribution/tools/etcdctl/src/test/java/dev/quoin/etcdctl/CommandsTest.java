@@ -70,6 +70,13 @@ class CommandsTest {
     }
 
     @Test
+    void warnsOfAUserWhereAuthenticationIsOff() {
+        Run get = run("get absent --user root:secret");
+        assertThat(get.result()).isEmpty();
+        assertThat(get.err()).contains("--user is ignored", "authentication is not enabled");
+    }
+
+    @Test
     void anObserverSeesEachLeader() {
         Run observer = run("elect vote -l");
         Run first = run("elect vote one");

@@ -157,7 +157,12 @@ final class Session implements AutoCloseable {
             }
             if (!arguments.text(prefix + "user").isEmpty()) {
                 resolvePassword(prefix);
-                builder.credentials(arguments.text(prefix + "user"), arguments.text(prefix + "password"));
+                builder.credentials(arguments.text(prefix + "user"), arguments.text(prefix + "password"))
+                        // In etcdctl's words, which scripts look for.
+                        .onAuthDisabled(
+                                () -> terminal.warn(
+                                        "Warning: --" + prefix
+                                                + "user is ignored: retrying of unary invoker failed: etcdserver: authentication is not enabled"));
             } else if (prefix.isEmpty() && arguments.has("auth-jwt-token")) {
                 builder.token(arguments.text("auth-jwt-token"));
             }
