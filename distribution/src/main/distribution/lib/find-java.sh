@@ -34,7 +34,9 @@ run() {
     class_path=$class_path:$home/system/${jar#./}
   done
   IFS=$separators
+  launcher=
+  . "$home/lib/sigint.sh"
   # shellcheck disable=SC2086 # options are words
-  exec "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Dfile.encoding=UTF-8 \
+  exec $launcher "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Dfile.encoding=UTF-8 \
     ${QUOIN_JAVA_OPTS:-} -cp "$class_path" "-Dquoin.home=$home" "$@"
 }

@@ -32,8 +32,8 @@ public final class Tools {
                 }
                 others.remove(name);
             }
-            // etcdctl runs etcdutl for the commands that work on files.
-            if (!others.contains("etcdctl")) {
+            // Both run etcdutl: for commands on files, and for restores.
+            if (!others.contains("etcdctl") || !others.contains("etcd-operator")) {
                 others.remove("etcdutl");
             }
         }

@@ -79,6 +79,9 @@ class CustomDistributionTest {
                 .containsKeys("mine/bin/etcd", "mine/bin/etcdctl", "mine/bin/etcdutl")
                 .doesNotContainKeys(operator);
 
+        assertThat(run("--tools=etcd-operator", "--output=" + archive())).isZero();
+        assertThat(read(archive())).containsKey("mine/bin/etcdutl");
+
         assertThat(run("--tools=none", "--output=" + archive())).isZero();
         assertThat(read(archive())).containsKey("mine/lib/launcher.jar").doesNotContainKey("mine/bin/etcdctl");
 

@@ -12,9 +12,16 @@ import java.util.regex.Pattern;
 /** URLs that members listen on and advertise, by etcd's rule: scheme and address only. Lists have each once, sorted. */
 public final class EtcdUrls {
     private static final Set<String> SCHEMES = Set.of("http", "https", "unix", "unixs");
-    private static final Pattern URL = Pattern.compile("([a-z]+)://([^/]*)(.*)", Pattern.DOTALL);
-    /** A host and a port; an IPv6 address stands in brackets. The port may be a name, and may be empty. */
-    private static final Pattern ADDRESS = Pattern.compile("(\\[[^\\[\\]\\s]*\\]|[^:\\[\\]\\s]*):([^:\\[\\]\\s]*)");
+    private static final Pattern URL = Pattern.compile("([a-z]+)://([^/?#]*)([^?#]*)[^%]*", Pattern.DOTALL);
+
+    /** What Go's {@code url.Parse} takes in a host or a user, but for escapes. */
+    private static final String NAME = "[\\w.~!$&'()*+,;=\\P{ASCII}-]*";
+
+    /** Perhaps a user, then a host and a port, which may be empty. An IPv6 address stands in brackets. */
+    private static final Pattern ADDRESS =
+            Pattern.compile("(?:" + NAME + "(?::" + NAME + ")?@)?(\\[[\\w:.]+(?:%25[\\w.-]+)?]|" + NAME + "):\\d*");
+
+    private static final Pattern SOCKET_PATH = Pattern.compile(NAME + "(/[^%\\p{Cntrl}]*)?");
 
     private EtcdUrls() {}
 
@@ -71,6 +78,24 @@ public final class EtcdUrls {
             throw new FlagValueException("URL must not contain a path: " + url);
         }
         return url;
+    }
+
+    /**
+     * Whether a URL may go into the log as a peer's. An etcd member ends with a panic on one that it cannot parse.
+     *
+     * @param socketPaths whether a socket may be named by any path; older releases of etcd want {@code host:port}
+     */
+    public static boolean isPeerUrl(String text, boolean socketPaths) {
+        Matcher parts = URL.matcher(normalized(text));
+        if (!parts.matches()
+                || !SCHEMES.contains(parts.group(1))
+                || parts.group().chars().anyMatch(Character::isISOControl)) {
+            return false;
+        }
+        return (ADDRESS.matcher(parts.group(2)).matches() && parts.group(3).isEmpty())
+                || (socketPaths
+                        && parts.group(1).startsWith("unix")
+                        && SOCKET_PATH.matcher(parts.group(2) + parts.group(3)).matches());
     }
 
     /** The host of a checked URL, without brackets. */

@@ -1,6 +1,5 @@
 package dev.quoin.server.membership;
 
-import dev.quoin.gocompat.flags.FlagValueException;
 import dev.quoin.gocompat.net.EtcdUrls;
 import java.util.Collection;
 
@@ -9,17 +8,14 @@ public final class PeerUrls {
 
     private PeerUrls() {}
 
-    /** Whether there is one at least, and etcd takes each. */
-    public static boolean valid(Collection<String> urls) {
-        return !urls.isEmpty() && urls.stream().allMatch(PeerUrls::valid);
-    }
-
-    private static boolean valid(String text) {
-        try {
-            EtcdUrls.one(text);
-            return true;
-        } catch (FlagValueException e) {
-            return false;
-        }
+    /**
+     * Whether there is one at least, and every etcd of a cluster version takes each.
+     *
+     * @param clusterVersion such as {@code 3.5.0}; empty while it is not decided
+     */
+    public static boolean valid(Collection<String> urls, String clusterVersion) {
+        // Early releases of 3.5 know no socket paths.
+        boolean socketPaths = clusterVersion.matches("3\\.[6-9].*");
+        return !urls.isEmpty() && urls.stream().allMatch(url -> EtcdUrls.isPeerUrl(url, socketPaths));
     }
 }

@@ -7,6 +7,7 @@ import dev.quoin.api.server.ClusterRequests;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
+import dev.quoin.gocompat.net.EtcdUrls;
 import dev.quoin.rpc.etcdserverpb.Member;
 import dev.quoin.rpc.etcdserverpb.MemberAddRequest;
 import dev.quoin.rpc.etcdserverpb.MemberAddResponse;
@@ -90,12 +91,14 @@ public final class ClusterService implements ClusterRequests {
         if (refused(caller, reply)) {
             return;
         }
-        if (!PeerUrls.valid(request.getPeerURLsList())) {
+        if (!PeerUrls.valid(request.getPeerURLsList(), membership.clusterVersion())) {
             reply.failed(new MemberException(EtcdError.MEMBER_URLS_INVALID));
             return;
         }
-        List<String> urls =
-                request.getPeerURLsList().stream().map(String::strip).sorted().toList();
+        List<String> urls = request.getPeerURLsList().stream()
+                .map(EtcdUrls::normalized)
+                .sorted()
+                .toList();
         boolean learner = request.getIsLearner();
         long id = MemberIds.added(urls, unixSeconds.getAsLong());
         if (refused(rules.additionRefusal(learner), reply)) {
@@ -143,12 +146,14 @@ public final class ClusterService implements ClusterRequests {
             reply.failed(new MemberException(EtcdError.MEMBER_NOT_FOUND));
             return;
         }
-        if (!PeerUrls.valid(request.getPeerURLsList())) {
+        if (!PeerUrls.valid(request.getPeerURLsList(), membership.clusterVersion())) {
             reply.failed(new MemberException(EtcdError.MEMBER_URLS_INVALID));
             return;
         }
+        List<String> urls =
+                request.getPeerURLsList().stream().map(EtcdUrls::normalized).toList();
         // Whoever applies this takes from it whether the member is a learner; etcd leaves it out and so forgets it.
-        ClusterMember changed = new ClusterMember(id, request.getPeerURLsList(), known.learner(), "", List.of());
+        ClusterMember changed = new ClusterMember(id, urls, known.learner(), "", List.of());
         propose(
                 ConfChangeType.UPDATE_NODE,
                 id,

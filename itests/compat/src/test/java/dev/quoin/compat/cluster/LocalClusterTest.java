@@ -1,5 +1,6 @@
 package dev.quoin.compat.cluster;
 
+import dev.quoin.itests.support.Program;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
@@ -30,7 +31,8 @@ class LocalClusterTest {
     void startsThreeMembersShowsThemAndEndsThem() throws IOException, InterruptedException {
         int port = freeRun();
         Path output = directory.resolve("output");
-        ProcessBuilder command = new ProcessBuilder(List.of(
+        // As a script's background job, which starts with SIGINT ignored.
+ProcessBuilder command = new ProcessBuilder(List.of("sh", "-c", "trap '' INT; exec \"$0\" \"$@\"",
                         Distribution.program("etcd-local-cluster").toString(),
                         "--data-dir=" + directory.resolve("data"),
                         "--client-port=" + port,
@@ -53,6 +55,8 @@ class LocalClusterTest {
             Commands commands = new Commands();
             commands.print(endpoints, "put", "key", "value");
             assertThat(commands.print(endpoints, "get", "key")).isEqualTo("key\nvalue\n");
+Program.output("kill", "-INT", cluster.pid());
+Await.until("its end", () -> !cluster.isAlive());
         } finally {
             cluster.destroy();
             cluster.waitFor();

@@ -7,6 +7,7 @@ import dev.quoin.api.raft.EntryType;
 import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.ctl.CommandException;
+import dev.quoin.gocompat.net.EtcdUrls;
 import dev.quoin.rpc.etcdserverpb.Metadata;
 import dev.quoin.rpc.raftpb.ConfChange;
 import dev.quoin.rpc.raftpb.ConfChangeType;
@@ -15,7 +16,6 @@ import dev.quoin.server.bootstrap.InitialCluster;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.membership.MembershipJson;
-import dev.quoin.server.membership.PeerUrls;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +52,7 @@ public final class NewCluster {
     }
 
     private static void check(String flag, List<String> urls) throws CommandException {
-        if (!PeerUrls.valid(urls)) {
+        if (urls.isEmpty() || !urls.stream().allMatch(url -> EtcdUrls.isPeerUrl(url, true))) {
             throw new CommandException(flag + ": " + urls + " must have the form scheme://host:port");
         }
     }
