@@ -564,7 +564,7 @@ Bundle-SymbolicName: $<project.groupId>.$<project.artifactId>;singleton:=true
 Bundle-Name: Quoin $<project.artifactId>
 Import-Package: !org.jspecify.annotations,*
 # Our packages grow in the micro version, so the lower bound of an import includes it.
-floor = $<if;$<matches;$<@bundlesymbolicname>;dev.quoin.(api|rpc|client)>;===;==>
+floor = $<if;$<matches;$<@package>;dev.quoin.*>;===;==>
 -consumer-policy: $<range;[$<floor>,+)>
 -provider-policy: $<range;[$<floor>,=+)>
 -noextraheaders: true

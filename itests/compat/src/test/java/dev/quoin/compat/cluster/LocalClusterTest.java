@@ -1,12 +1,12 @@
 package dev.quoin.compat.cluster;
 
-import dev.quoin.itests.support.Program;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Commands;
 import dev.quoin.itests.support.Distribution;
 import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +32,10 @@ class LocalClusterTest {
         int port = freeRun();
         Path output = directory.resolve("output");
         // As a script's background job, which starts with SIGINT ignored.
-ProcessBuilder command = new ProcessBuilder(List.of("sh", "-c", "trap '' INT; exec \"$0\" \"$@\"",
+        ProcessBuilder command = new ProcessBuilder(List.of(
+                        "sh",
+                        "-c",
+                        "trap '' INT; exec \"$0\" \"$@\"",
                         Distribution.program("etcd-local-cluster").toString(),
                         "--data-dir=" + directory.resolve("data"),
                         "--client-port=" + port,
@@ -55,8 +58,8 @@ ProcessBuilder command = new ProcessBuilder(List.of("sh", "-c", "trap '' INT; ex
             Commands commands = new Commands();
             commands.print(endpoints, "put", "key", "value");
             assertThat(commands.print(endpoints, "get", "key")).isEqualTo("key\nvalue\n");
-Program.output("kill", "-INT", cluster.pid());
-Await.until("its end", () -> !cluster.isAlive());
+            Program.output("kill", "-INT", cluster.pid());
+            Await.until("its end", () -> !cluster.isAlive());
         } finally {
             cluster.destroy();
             cluster.waitFor();
