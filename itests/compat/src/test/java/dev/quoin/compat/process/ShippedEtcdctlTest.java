@@ -25,6 +25,12 @@ class ShippedEtcdctlTest {
             kill -INT $!
             wait $!
             echo "released [$(etcdctl get job --prefix)]"
+            etcdctl watch k --prefix --rev 1 >held &
+            exec 3<held
+            read -r event <&3
+            echo "catches SIGTERM: $((0x$(sed -n 's/^SigCgt:.//p' /proc/$!/status | cut -c13-) >> 14 & 1))"
+            kill $!
+            wait $! 2>/dev/null || echo "exit $?"
             etcdctl snapshot save saved.db
             etcdctl snapshot restore saved.db --data-dir restored 2>&1 | tail -n 1
             ETCDCTL_API=2 etcdctl set /tree/leaf green
@@ -52,6 +58,8 @@ class ShippedEtcdctlTest {
                              61 ff
                             exit 4
                             released []
+                            catches SIGTERM: 0
+                            exit 143
                             Snapshot saved at saved.db
                             Restored saved.db to restored
                             green

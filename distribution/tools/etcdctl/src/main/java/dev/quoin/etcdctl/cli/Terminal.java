@@ -218,6 +218,27 @@ public final class Terminal {
         return interrupted;
     }
 
+    /**
+     * From this call on, SIGINT and SIGTERM kill the process at once, as they kill etcd's tool. The JVM's own shutdown would keep its
+     * streams open for another 300 ms. Call it after the prompts for passwords, whose shutdown hook restores the terminal.
+     */
+    public void dieOnSignals() {
+        if (!process) {
+            return;
+        }
+        try {
+            // By reflection, because the compiler warns of these names.
+            Class<?> signal = Class.forName("sun.misc.Signal");
+            Class<?> handler = Class.forName("sun.misc.SignalHandler");
+            for (String name : List.of("INT", "TERM")) {
+                signal.getMethod("handle", signal, handler).invoke(null, signal.getConstructor(String.class).newInstance(name), handler.getField("SIG_DFL").get(null));
+            }
+        } catch (ReflectiveOperationException e) {
+            // With -Xrs the JVM has not taken the signals.
+            return;
+        }
+    }
+
     /** Runs a task that blocks, until it ends or a signal comes. */
     public void untilInterrupted(Runnable task) {
         try {

@@ -147,7 +147,7 @@ final class LeaseCommands {
         long id = id(session);
         boolean once = session.arguments.on("once");
         CompletableFuture<Boolean> printed = new CompletableFuture<>();
-        try (Lease lease = session.client().keepAlive(id, renewal -> {
+        try (Lease lease = session.streamingClient().keepAlive(id, renewal -> {
             try {
                 if (renewal.getTTL() > 0 && !printed.isDone()) {
                     print(session, renewal);

@@ -109,7 +109,7 @@ final class WatchCommand {
         }
         KeyRange range = KeyRange.of(arguments, keys.size() > 2 ? keys.subList(0, 1) : keys);
         CompletableFuture<Boolean> canceled = new CompletableFuture<>();
-        Watch watch = session.client()
+        Watch watch = session.streamingClient()
                 .watch(
                         WatchCreateRequest.newBuilder()
                                 .setKey(range.key())
