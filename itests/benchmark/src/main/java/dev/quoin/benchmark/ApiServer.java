@@ -1,5 +1,12 @@
 package dev.quoin.benchmark;
 
+import java.util.stream.Collectors;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.ArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.Callable;
 import dev.quoin.itests.support.Await;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
@@ -14,7 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 
-/** A kube-apiserver on loopback whose store is one member with TLS. */
+/** A kube-apiserver on loopback whose store is a cluster with TLS. */
 final class ApiServer implements AutoCloseable {
     private static final Duration WRITE_MAX = Duration.ofSeconds(90);
     private static final String CONFIG_MAP = "{\"metadata\":{\"generateName\":\"benchmark-\"},\"data\":{\"k\":\"v\"}}";
@@ -22,7 +29,10 @@ final class ApiServer implements AutoCloseable {
     /** In which its watch caches fill again, and its connections' backoff is reset. */
     private static final long REST_MILLIS = 3_000;
 
-    private final ServerProcess process;
+    private static final int WRITERS = 32;
+private static final String DATA = "x".repeat(1_000);
+
+private final ServerProcess process;
     private final ServerProcess store;
     private final HttpClient http;
 
@@ -32,13 +42,14 @@ final class ApiServer implements AutoCloseable {
         this.http = http;
     }
 
-    static ApiServer start(String program, ServerProcess store) throws IOException, InterruptedException {
-        int port = store.port() + 10;
+    static ApiServer start(String program, List<ServerProcess> members) throws IOException, InterruptedException {
+ServerProcess store = members.get(0);
+        int port = store.port() + 50;
         Certificates files = Certificates.get();
         Path tokens = Files.writeString(Files.createTempFile("benchmark-tokens-", ""), "test,test,1,system:masters\n");
         tokens.toFile().deleteOnExit();
         List<String> flags = List.of(
-                "--etcd-servers=https://127.0.0.1:" + store.port(),
+                members.stream().map(member -> "https://127.0.0.1:" + member.port()).collect(Collectors.joining(",", "--etcd-servers=", "")),
                 "--etcd-cafile=" + files.authority(),
                 "--etcd-certfile=" + files.certificate(),
                 "--etcd-keyfile=" + files.key(),
@@ -83,14 +94,51 @@ final class ApiServer implements AutoCloseable {
         return (System.nanoTime() - begun) / 1e9;
     }
 
-    private void write() throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(
-                        URI.create("https://127.0.0.1:" + process.port() + "/api/v1/namespaces/default/configmaps"))
-                .header("Authorization", "Bearer test")
-                .header("Content-Type", "application/json")
-                .timeout(WRITE_MAX)
-                .POST(HttpRequest.BodyPublishers.ofString(CONFIG_MAP))
-                .build();
+    /** Creates ({@code POST}) or replaces ({@code PUT}) ConfigMaps of 1 kB, from several clients at once. */
+double secondsToWrite(String method, int objects) throws IOException, InterruptedException {
+List<Callable<String>> writes = new ArrayList<>();
+for (int i = 0; i < objects; i++) {
+String name = "object-" + i;
+String body = "{\"metadata\":{\"name\":\"" + name + "\"},\"data\":{\"" + method + "\":\"" + DATA + "\"}}";
+writes.add(() -> send(request(method, method.equals("PUT") ? "/" + name : "", body)));
+}
+ExecutorService writers = Executors.newFixedThreadPool(WRITERS);
+try {
+long begun = System.nanoTime();
+for (Future<String> written : writers.invokeAll(writes)) { written.get(); }
+return (System.nanoTime() - begun) / 1e9;
+} catch (ExecutionException e) {
+throw new IOException(e.getCause());
+} finally {
+writers.shutdown();
+}
+}
+
+/** Lists them all. */
+double secondsToList(int objects) throws IOException, InterruptedException {
+long begun = System.nanoTime();
+String list = send(request("GET", "", ""));
+double seconds = (System.nanoTime() - begun) / 1e9;
+if (list.length() < (long) objects * DATA.length()) {
+throw new IOException("a list of only " + list.length() + " characters");
+}
+return seconds;
+}
+
+private String send(HttpRequest request) throws IOException, InterruptedException {
+HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+if (response.statusCode() / 100 != 2) { throw new IOException("kube-apiserver refused " + request + ": " + response.body()); }
+return response.body();
+}
+
+private HttpRequest request(String method, String path, String body) {
+return HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + process.port() + "/api/v1/namespaces/default/configmaps" + path))
+.header("Authorization", "Bearer test").header("Content-Type", "application/json").timeout(WRITE_MAX)
+.method(method, HttpRequest.BodyPublishers.ofString(body)).build();
+}
+
+private void write() throws IOException, InterruptedException {
+HttpRequest request = request("POST", "", CONFIG_MAP);
         long begun = System.nanoTime();
         while (true) {
             HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());

@@ -30,11 +30,11 @@ record Certificates(Path authority, Path certificate, Path key) {
         return made;
     }
 
-    /** TLS for clients, and mutual TLS between peers. */
+    /** Mutual TLS for clients and between peers. */
     List<String> flags() {
         return List.of(
                 "--cert-file=" + certificate,
-                "--key-file=" + key,
+                "--key-file=" + key,"--trusted-ca-file=" + authority, "--client-cert-auth",
                 "--peer-cert-file=" + certificate,
                 "--peer-key-file=" + key,
                 "--peer-trusted-ca-file=" + authority,

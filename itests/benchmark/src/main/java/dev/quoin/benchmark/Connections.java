@@ -44,7 +44,8 @@ final class Connections implements AutoCloseable {
                     .intercept(interceptors)
                     .maxInboundMessageSize(Integer.MAX_VALUE);
             if (server.tls()) {
-                builder.sslContext(GrpcSslContexts.forClient()
+                Certificates files = Certificates.get();
+builder.sslContext(GrpcSslContexts.forClient().keyManager(files.certificate().toFile(), files.key().toFile())
                         .trustManager(InsecureTrustManagerFactory.INSTANCE)
                         .build());
                 builder.overrideAuthority("127.0.0.1");

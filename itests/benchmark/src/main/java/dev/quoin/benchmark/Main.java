@@ -21,10 +21,12 @@ public final class Main {
                         new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
         Pair pair = Pair.of(options, options.etcd);
         for (String group : options.groups) {
-            Report.heading(group + ": servers on processors " + options.serverCpus + ", " + options.rounds
+            String cpus = group.equals("--production") ? Options.BOTH_CPUS : options.serverCpus;
+Report.heading(group + ": servers on processors " + cpus + ", " + options.rounds
                     + " rounds, scale " + options.scale + ", beside etcd " + pair.version());
             switch (group) {
-                case "--member" -> new MemberRows(pair).run();
+                case "--production" -> new ProductionRows(pair).run();
+case "--member" -> new MemberRows(pair).run();
                 case "--large" -> new LargeRows(pair).largeValues();
                 case "--million" -> new LargeRows(pair).manyKeys();
                 case "--starts" -> new StartRows(pair).run();

@@ -32,7 +32,7 @@ final class Options {
         for (String arg : args) {
             String value = arg.substring(arg.indexOf('=') + 1);
             switch (arg.contains("=") ? arg.substring(0, arg.indexOf('=')) : arg) {
-                case "--member", "--cluster", "--proxies", "--starts", "--large", "--million" ->
+                case "--production", "--member", "--cluster", "--proxies", "--starts", "--large", "--million" ->
                     options.groups.add(arg);
                 case "--load-tool" -> {
                     options.groups.add("--load-tool");
@@ -60,7 +60,7 @@ final class Options {
             }
         }
         if (options.groups.isEmpty()) {
-            options.groups.add("--member");
+            options.groups.add("--production");
         }
         return options;
     }
@@ -88,7 +88,9 @@ final class Options {
             Compares Quoin with etcd in interleaved rounds, and prints Markdown tables of both figures and their ratios.
 
             Groups of rows; several may be given:
-              --member          requests to one member (the default); the v2 rows compare with /usr/bin/etcd
+              --production      three new members with mutual TLS (the default; give --shared too); with kube-apiserver
+                                where KUBE_APISERVER names one
+              --member          requests to one member; the v2 rows compare with /usr/bin/etcd
               --large           values of 10 kB and 1 MB, and a list of 100 MB
               --million         a million keys: requests, memory, disk, defragmentation and a restart
               --starts          starts, restarts and etcdctl; through kube-apiserver where KUBE_APISERVER names one

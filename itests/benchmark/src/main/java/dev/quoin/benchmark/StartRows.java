@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The rows of cold processes, which get both processors. */
 final class StartRows {
     private static final String BOTH = Options.BOTH_CPUS;
-    private static final int COLD_CLIENTS = 10;
+    
 
     private final Pair pair;
     private final Options options;
@@ -33,13 +33,7 @@ final class StartRows {
                         "one member: RSS in MiB when ready",
                         "one member: seconds from SIGKILL to the first put"),
                 StartRows::oneMember);
-        pair.inTurn(
-                rounds,
-                List.of(
-                        "three TLS members: seconds to ready",
-                        "three TLS members: CPU seconds to ready, of each",
-                        "three TLS members: puts in the first second, 3/10"),
-                StartRows::threeMembers);
+        
         throughKubernetes(System.getenv("KUBE_APISERVER"));
         etcdctl();
     }
@@ -52,20 +46,7 @@ final class StartRows {
         }
     }
 
-    private static double[] threeMembers(Subject subject) throws IOException, InterruptedException {
-        try (ClusterProcesses cluster = ClusterProcesses.start(subject, BOTH, true)) {
-            double seconds = cluster.members().get(0).secondsSinceLaunch();
-            double cpu = cluster.cpuSeconds() / ClusterProcesses.MEMBERS;
-            long puts = 0;
-            try (Connections to = new Connections(cluster.members(), ClusterProcesses.MEMBERS)) {
-                Load load = new Load(to.channels(), COLD_CLIENTS, new Requests(Requests.KEYS).puts());
-                for (double spent = load.run(COLD_CLIENTS); spent < 1; spent += load.run(COLD_CLIENTS)) {
-                    puts += COLD_CLIENTS;
-                }
-            }
-            return new double[] {seconds, cpu, puts};
-        }
-    }
+    
 
     /** Kills a member, starts it again at once, and writes to it as soon as it is ready. */
     static double secondsToFirstPut(ServerProcess server) throws IOException {
@@ -97,8 +78,8 @@ final class StartRows {
         }
         try (ServerProcess a = ServerProcess.start(pair.etcd(), BOTH, true);
                 ServerProcess b = ServerProcess.start(pair.quoin(), BOTH, true);
-                ApiServer ofEtcd = ApiServer.start(program, a);
-                ApiServer ofQuoin = ApiServer.start(program, b)) {
+                ApiServer ofEtcd = ApiServer.start(program, List.of(a));
+                ApiServer ofQuoin = ApiServer.start(program, List.of(b))) {
             pair.inTurn(options.rounds, List.of(name), subject ->
                     new double[] {pair.choose(subject, ofEtcd, ofQuoin).secondsToFirstWrite()});
         }
