@@ -1,10 +1,12 @@
-# Read by the commands beside bin/etcd (home is the distribution): finds a JVM, and defines
+# Read by the commands in bin (home is the distribution): finds a JVM, and defines
 # run, which runs a class of the commands' jar with what the bundles hold as plain jars.
 #
-# Of the environment: QUOIN_JAVA or JAVA_HOME choose the JVM (17 or newer).
+# The JVM (17 or newer) is QUOIN_JAVA, else the distribution's own in runtime/, else that of JAVA_HOME or the PATH.
 
 if [ -n "${QUOIN_JAVA:-}" ]; then
   java=$QUOIN_JAVA
+elif [ -x "$home/runtime/bin/java" ]; then
+  java=$home/runtime/bin/java
 elif [ -n "${JAVA_HOME:-}" ]; then
   java=$JAVA_HOME/bin/java
 elif ! java=$(command -v java); then
