@@ -1,12 +1,5 @@
 package dev.quoin.benchmark;
 
-import java.util.stream.Collectors;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.ArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
-import java.util.concurrent.Callable;
 import dev.quoin.itests.support.Await;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
@@ -18,7 +11,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 
 /** A kube-apiserver on loopback whose store is a cluster with TLS. */
@@ -30,9 +30,9 @@ final class ApiServer implements AutoCloseable {
     private static final long REST_MILLIS = 3_000;
 
     private static final int WRITERS = 32;
-private static final String DATA = "x".repeat(1_000);
+    private static final String DATA = "x".repeat(1_000);
 
-private final ServerProcess process;
+    private final ServerProcess process;
     private final ServerProcess store;
     private final HttpClient http;
 
@@ -43,13 +43,15 @@ private final ServerProcess process;
     }
 
     static ApiServer start(String program, List<ServerProcess> members) throws IOException, InterruptedException {
-ServerProcess store = members.get(0);
+        ServerProcess store = members.get(0);
         int port = store.port() + 50;
         Certificates files = Certificates.get();
         Path tokens = Files.writeString(Files.createTempFile("benchmark-tokens-", ""), "test,test,1,system:masters\n");
         tokens.toFile().deleteOnExit();
         List<String> flags = List.of(
-                members.stream().map(member -> "https://127.0.0.1:" + member.port()).collect(Collectors.joining(",", "--etcd-servers=", "")),
+                members.stream()
+                        .map(member -> "https://127.0.0.1:" + member.port())
+                        .collect(Collectors.joining(",", "--etcd-servers=", "")),
                 "--etcd-cafile=" + files.authority(),
                 "--etcd-certfile=" + files.certificate(),
                 "--etcd-keyfile=" + files.key(),
@@ -95,50 +97,58 @@ ServerProcess store = members.get(0);
     }
 
     /** Creates ({@code POST}) or replaces ({@code PUT}) ConfigMaps of 1 kB, from several clients at once. */
-double secondsToWrite(String method, int objects) throws IOException, InterruptedException {
-List<Callable<String>> writes = new ArrayList<>();
-for (int i = 0; i < objects; i++) {
-String name = "object-" + i;
-String body = "{\"metadata\":{\"name\":\"" + name + "\"},\"data\":{\"" + method + "\":\"" + DATA + "\"}}";
-writes.add(() -> send(request(method, method.equals("PUT") ? "/" + name : "", body)));
-}
-ExecutorService writers = Executors.newFixedThreadPool(WRITERS);
-try {
-long begun = System.nanoTime();
-for (Future<String> written : writers.invokeAll(writes)) { written.get(); }
-return (System.nanoTime() - begun) / 1e9;
-} catch (ExecutionException e) {
-throw new IOException(e.getCause());
-} finally {
-writers.shutdown();
-}
-}
+    double secondsToWrite(String method, int objects) throws IOException, InterruptedException {
+        List<Callable<String>> writes = new ArrayList<>();
+        for (int i = 0; i < objects; i++) {
+            String name = "object-" + i;
+            String body = "{\"metadata\":{\"name\":\"" + name + "\"},\"data\":{\"" + method + "\":\"" + DATA + "\"}}";
+            writes.add(() -> send(request(method, method.equals("PUT") ? "/" + name : "", body)));
+        }
+        ExecutorService writers = Executors.newFixedThreadPool(WRITERS);
+        try {
+            long begun = System.nanoTime();
+            for (Future<String> written : writers.invokeAll(writes)) {
+                written.get();
+            }
+            return (System.nanoTime() - begun) / 1e9;
+        } catch (ExecutionException e) {
+            throw new IOException(e.getCause());
+        } finally {
+            writers.shutdown();
+        }
+    }
 
-/** Lists them all. */
-double secondsToList(int objects) throws IOException, InterruptedException {
-long begun = System.nanoTime();
-String list = send(request("GET", "", ""));
-double seconds = (System.nanoTime() - begun) / 1e9;
-if (list.length() < (long) objects * DATA.length()) {
-throw new IOException("a list of only " + list.length() + " characters");
-}
-return seconds;
-}
+    /** Lists them all. */
+    double secondsToList(int objects) throws IOException, InterruptedException {
+        long begun = System.nanoTime();
+        String list = send(request("GET", "", ""));
+        double seconds = (System.nanoTime() - begun) / 1e9;
+        if (list.length() < (long) objects * DATA.length()) {
+            throw new IOException("a list of only " + list.length() + " characters");
+        }
+        return seconds;
+    }
 
-private String send(HttpRequest request) throws IOException, InterruptedException {
-HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
-if (response.statusCode() / 100 != 2) { throw new IOException("kube-apiserver refused " + request + ": " + response.body()); }
-return response.body();
-}
+    private String send(HttpRequest request) throws IOException, InterruptedException {
+        HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+        if (response.statusCode() / 100 != 2) {
+            throw new IOException("kube-apiserver refused " + request + ": " + response.body());
+        }
+        return response.body();
+    }
 
-private HttpRequest request(String method, String path, String body) {
-return HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + process.port() + "/api/v1/namespaces/default/configmaps" + path))
-.header("Authorization", "Bearer test").header("Content-Type", "application/json").timeout(WRITE_MAX)
-.method(method, HttpRequest.BodyPublishers.ofString(body)).build();
-}
+    private HttpRequest request(String method, String path, String body) {
+        return HttpRequest.newBuilder(URI.create(
+                        "https://127.0.0.1:" + process.port() + "/api/v1/namespaces/default/configmaps" + path))
+                .header("Authorization", "Bearer test")
+                .header("Content-Type", "application/json")
+                .timeout(WRITE_MAX)
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
+                .build();
+    }
 
-private void write() throws IOException, InterruptedException {
-HttpRequest request = request("POST", "", CONFIG_MAP);
+    private void write() throws IOException, InterruptedException {
+        HttpRequest request = request("POST", "", CONFIG_MAP);
         long begun = System.nanoTime();
         while (true) {
             HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());

@@ -34,7 +34,9 @@ record Certificates(Path authority, Path certificate, Path key) {
     List<String> flags() {
         return List.of(
                 "--cert-file=" + certificate,
-                "--key-file=" + key,"--trusted-ca-file=" + authority, "--client-cert-auth",
+                "--key-file=" + key,
+                "--trusted-ca-file=" + authority,
+                "--client-cert-auth",
                 "--peer-cert-file=" + certificate,
                 "--peer-key-file=" + key,
                 "--peer-trusted-ca-file=" + authority,

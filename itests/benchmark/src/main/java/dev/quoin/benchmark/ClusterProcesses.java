@@ -162,17 +162,23 @@ final class ClusterProcesses implements AutoCloseable {
     }
 
     /** Processor time of all members so far. */
-    double cpuSeconds() throws IOException { return sum(ServerProcess::cpuSeconds); }
+    double cpuSeconds() throws IOException {
+        return sum(ServerProcess::cpuSeconds);
+    }
 
-/** A figure of one process. */
-@FunctionalInterface
-interface Gauge { double of(ServerProcess member) throws IOException; }
+    /** A figure of one process. */
+    @FunctionalInterface
+    interface Gauge {
+        double of(ServerProcess member) throws IOException;
+    }
 
-double sum(Gauge gauge) throws IOException {
-double sum = 0;
-for (ServerProcess member : members) { sum += gauge.of(member); }
-return sum;
-}
+    double sum(Gauge gauge) throws IOException {
+        double sum = 0;
+        for (ServerProcess member : members) {
+            sum += gauge.of(member);
+        }
+        return sum;
+    }
 
     @Override
     public void close() throws IOException {

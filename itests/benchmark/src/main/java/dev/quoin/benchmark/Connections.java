@@ -45,7 +45,8 @@ final class Connections implements AutoCloseable {
                     .maxInboundMessageSize(Integer.MAX_VALUE);
             if (server.tls()) {
                 Certificates files = Certificates.get();
-builder.sslContext(GrpcSslContexts.forClient().keyManager(files.certificate().toFile(), files.key().toFile())
+                builder.sslContext(GrpcSslContexts.forClient()
+                        .keyManager(files.certificate().toFile(), files.key().toFile())
                         .trustManager(InsecureTrustManagerFactory.INSTANCE)
                         .build());
                 builder.overrideAuthority("127.0.0.1");

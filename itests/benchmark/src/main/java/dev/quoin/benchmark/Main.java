@@ -22,11 +22,11 @@ public final class Main {
         Pair pair = Pair.of(options, options.etcd);
         for (String group : options.groups) {
             String cpus = group.equals("--production") ? Options.BOTH_CPUS : options.serverCpus;
-Report.heading(group + ": servers on processors " + cpus + ", " + options.rounds
-                    + " rounds, scale " + options.scale + ", beside etcd " + pair.version());
+            Report.heading(group + ": servers on processors " + cpus + ", " + options.rounds + " rounds, scale "
+                    + options.scale + ", beside etcd " + pair.version());
             switch (group) {
                 case "--production" -> new ProductionRows(pair).run();
-case "--member" -> new MemberRows(pair).run();
+                case "--member" -> new MemberRows(pair).run();
                 case "--large" -> new LargeRows(pair).largeValues();
                 case "--million" -> new LargeRows(pair).manyKeys();
                 case "--starts" -> new StartRows(pair).run();

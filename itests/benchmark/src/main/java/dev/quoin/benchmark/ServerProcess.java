@@ -1,10 +1,10 @@
 package dev.quoin.benchmark;
 
-import java.nio.file.DirectoryStream;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Program;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -182,36 +182,39 @@ final class ServerProcess implements AutoCloseable {
     /** A size from the process's status: {@code VmRSS}, or {@code VmHWM} for the largest resident set so far. */
     double mebibytes(String field) throws IOException {
         return counter(proc("status"), field) / 1024;
-}
+    }
 
-/** System calls that read or wrote so far: on sockets, files and event descriptors. */
-double readsAndWrites() throws IOException {
-return counter(proc("io"), "sysc");
-}
+    /** System calls that read or wrote so far: on sockets, files and event descriptors. */
+    double readsAndWrites() throws IOException {
+        return counter(proc("io"), "sysc");
+    }
 
-/** How often its threads have waited so far. */
-double threadSwitches() throws IOException {
-double sum = 0;
-try (DirectoryStream<Path> tasks = Files.newDirectoryStream(proc("task"))) {
-for (Path task : tasks) {
-try {
-sum += counter(task.resolve("status"), "voluntary_ctxt_switches");
-} catch (IOException e) {
-// The thread has ended.
-}
-}
-}
-return sum;
-}
+    /** How often its threads have waited so far. */
+    double threadSwitches() throws IOException {
+        double sum = 0;
+        try (DirectoryStream<Path> tasks = Files.newDirectoryStream(proc("task"))) {
+            for (Path task : tasks) {
+                try {
+                    sum += counter(task.resolve("status"), "voluntary_ctxt_switches");
+                } catch (IOException e) {
+                    // The thread has ended.
+                }
+            }
+        }
+        return sum;
+    }
 
-private Path proc(String name) {
-return Path.of("/proc", Long.toString(process.pid()), name);
-}
+    private Path proc(String name) {
+        return Path.of("/proc", Long.toString(process.pid()), name);
+    }
 
-/** The sum of the numbers in the lines with a prefix. */
-private static double counter(Path file, String prefix) throws IOException {
-return Files.readAllLines(file).stream().filter(line -> line.startsWith(prefix)).mapToDouble(line -> Double.parseDouble(line.replaceAll("[^0-9]", ""))).sum();
-}
+    /** The sum of the numbers in the lines with a prefix. */
+    private static double counter(Path file, String prefix) throws IOException {
+        return Files.readAllLines(file).stream()
+                .filter(line -> line.startsWith(prefix))
+                .mapToDouble(line -> Double.parseDouble(line.replaceAll("[^0-9]", "")))
+                .sum();
+    }
 
     /** Bytes that the directory takes on disk, blocks as allocated. */
     double diskMebibytes() throws IOException {

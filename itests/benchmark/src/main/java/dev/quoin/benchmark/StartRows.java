@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 /** The rows of cold processes, which get both processors. */
 final class StartRows {
     private static final String BOTH = Options.BOTH_CPUS;
-    
 
     private final Pair pair;
     private final Options options;
@@ -33,7 +32,7 @@ final class StartRows {
                         "one member: RSS in MiB when ready",
                         "one member: seconds from SIGKILL to the first put"),
                 StartRows::oneMember);
-        
+
         throughKubernetes(System.getenv("KUBE_APISERVER"));
         etcdctl();
     }
@@ -45,8 +44,6 @@ final class StartRows {
             };
         }
     }
-
-    
 
     /** Kills a member, starts it again at once, and writes to it as soon as it is ready. */
     static double secondsToFirstPut(ServerProcess server) throws IOException {

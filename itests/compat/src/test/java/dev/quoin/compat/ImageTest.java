@@ -1,6 +1,5 @@
 package dev.quoin.compat;
 
-import dev.quoin.itests.support.Server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +9,7 @@ import com.google.gson.JsonParser;
 import dev.quoin.itests.support.Output;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -155,21 +155,32 @@ final class ImageTest {
     }
 
     @Test
-@Tag("long")
-void buildsAnArchiveThatNeedsNoOtherJava() throws IOException {
-Path tarball = directory.resolve("archive.tar.gz");
-Program.output(BUILD, "--archive", "--output=" + tarball);
-Path home;
-try (Stream<Path> top = Files.list(untar(tarball, directory.resolve("archive")))) {
-home = top.findAny().orElseThrow();
-}
-String absent = directory.resolve("absent").toString();
-try (Server member = Server.of(Server.Kind.QUOIN, directory.resolve("archive-data")).program(home.resolve("bin/etcd")).variable("JAVA_HOME", absent).start()) {
-assertThat(Program.output("env", "JAVA_HOME=" + absent, home.resolve("bin/etcdctl"), "--endpoints=" + member.endpoint(), "put", "a", "b")).isEqualTo("OK\n");
-}
-}
+    @Tag("long")
+    void buildsAnArchiveThatNeedsNoOtherJava() throws IOException {
+        Path tarball = directory.resolve("archive.tar.gz");
+        Program.output(BUILD, "--archive", "--output=" + tarball);
+        Path home;
+        try (Stream<Path> top = Files.list(untar(tarball, directory.resolve("archive")))) {
+            home = top.findAny().orElseThrow();
+        }
+        String absent = directory.resolve("absent").toString();
+        try (Server member = Server.of(Server.Kind.QUOIN, directory.resolve("archive-data"))
+                .program(home.resolve("bin/etcd"))
+                .variable("JAVA_HOME", absent)
+                .start()) {
+            assertThat(Program.output(
+                            "env",
+                            "JAVA_HOME=" + absent,
+                            home.resolve("bin/etcdctl"),
+                            "--endpoints=" + member.endpoint(),
+                            "put",
+                            "a",
+                            "b"))
+                    .isEqualTo("OK\n");
+        }
+    }
 
-@Test
+    @Test
     void refusesADirectoryThatIsNoDistribution() throws IOException {
         Output result = Program.run(new ProcessBuilder(BUILD.toString(), "--distribution", directory.toString()), "");
         assertThat(result.status()).isEqualTo(1);

@@ -32,6 +32,11 @@ public interface Reply<T> {
         return bytes <= MemoryBudget.PROCESS.limit() / 4;
     }
 
+    /** Whether a response of about this size should go to {@link #doneInPieces} however much memory is free. Any thread. */
+    default boolean prefersPieces(long bytes) {
+        return false;
+    }
+
     /**
      * The answer, instead of {@link #done}, as the pieces of its protobuf encoding. The default refuses it as too large.
      *

@@ -26,6 +26,7 @@ final class LoggedBytes {
             ByteIterator source = part.getSource().iterator();
             if (source instanceof ByteIteratorWithAddress at && source instanceof BlockByteIterator pages) {
                 source.skip(part.getOffset());
+                ReadAhead.reading(at.getAddress());
                 return copy(at, pages, part.getLength());
             }
         }

@@ -69,7 +69,7 @@ final class XodusBackend implements Backend {
         boolean opened = false;
         try {
             environment = environment(
-                    new LogConfig().setLocation(directory.toString()).setReaderWriter(reader, writer),
+                    new ReadAhead().setLocation(directory.toString()).setReaderWriter(reader, writer),
                     XodusSettings.forFileSize(properties.logFileSizeKiB(), !properties.clean()));
             // After the lock was taken: from here on only a proper close leaves a clean store.
             properties.withClean(false).write(directory);

@@ -11,7 +11,7 @@ final class XodusSettings {
      */
     private static final long CACHE_BYTES = 4L << 20;
 
-    /** With half of that, reading everything takes a quarter longer. */
+    /** Small for reads at random; {@link ReadAhead} serves those in order. */
     private static final int CACHE_PAGE_BYTES = 4 << 10;
 
     /** How long one run of the cleaner may keep commits waiting: about this and the copying of one file. */
@@ -40,6 +40,8 @@ final class XodusSettings {
                 .setMemoryUsage(CACHE_BYTES)
                 // One cache for each store: the shared one is static and outlives it.
                 .setLogCacheShared(false)
+                // The non-blocking cache has one slot for all pages of the same 64 KiB.
+                .setLogCacheNonBlocking(false)
                 .setLogCachePageSize(CACHE_PAGE_BYTES)
                 .setLogCacheUseSoftReferences(false)
                 .setLogFileSize(logFileSizeKiB)

@@ -55,6 +55,11 @@ abstract class FilteredReply<T> implements Reply<T> {
     }
 
     @Override
+    public final boolean prefersPieces(long bytes) {
+        return reply.prefersPieces(bytes);
+    }
+
+    @Override
     public final void failed(MemberException failure) {
         reply.failed(failure(failure));
     }

@@ -11,7 +11,7 @@ import dev.quoin.api.raft.Raft;
 final class CommitNotice {
 
     /** Longer than a client takes for its next request, and too short for a watcher at a follower to notice. */
-    private static final long WAIT_MILLIS = 2;
+    private static final long WAIT_MILLIS = 5;
 
     private final SerialExecutor executor;
     private boolean waits;

@@ -95,6 +95,9 @@ public final class Listing extends LazyResponse {
                 kept.add(keyValue);
             }
         }
+        if (asStored && budget.keeping() && listed > 0) {
+            budget.expect(listedBytes / listed * (Math.min(query.limit(), range.count()) - listed));
+        }
         return false;
     }
 

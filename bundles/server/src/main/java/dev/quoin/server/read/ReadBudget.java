@@ -50,6 +50,11 @@ final class ReadBudget {
         return keeping;
     }
 
+    /** Stops keeping early if this many more bytes would send the response in pieces: what is kept until then is read twice. */
+    void expect(long bytes) {
+        keeping = keeping && !reply.prefersPieces(keptBytes + bytes);
+    }
+
     /** Whether all key-values so far were kept. */
     boolean keeping() {
         return keeping;

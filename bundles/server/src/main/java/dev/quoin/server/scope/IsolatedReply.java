@@ -66,6 +66,16 @@ class IsolatedReply<T> implements Reply<T> {
         }
     }
 
+    @Override
+    public final boolean prefersPieces(long bytes) {
+        try {
+            return reply.prefersPieces(bytes);
+        } catch (Throwable failure) {
+            scope.failed(failure);
+            return false;
+        }
+    }
+
     final void deliver(Pieces<?> pieces, Runnable delivery) {
         if (!scope.run(delivery)) {
             pieces.close();

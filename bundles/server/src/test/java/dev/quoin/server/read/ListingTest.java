@@ -7,6 +7,8 @@ import dev.quoin.api.mvcc.KeyRange;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.mvcc.RangeContent;
 import dev.quoin.api.mvcc.RangeResult;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.api.server.Reply;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest.SortOrder;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
@@ -19,6 +21,7 @@ import dev.quoin.server.fixture.ManualClock;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** Listings against an oracle that reads everything and then filters, sorts and cuts it, as etcd does. */
@@ -69,6 +72,48 @@ class ListingTest {
                 assertThat(merged.build()).as("limit %d", limit).isEqualTo(expected);
             }
         }
+    }
+
+    @Test
+    void keepsOnlyTheFirstSliceOfAResponseThatWillGoInPieces() throws Exception {
+        try (KeyValueState state = new KeyValueState(new ManualClock())) {
+            for (int i = 0; i < 200; i++) {
+                state.put("k" + i, "v".repeat(100_000));
+            }
+            assertThat(mostReserved(state, 0)).isLessThan(6 << 20);
+            assertThat(mostReserved(state, 100)).as("fits with its limit").isGreaterThan(10_000_000);
+        }
+    }
+
+    /** By a first pass for a reply that takes 16 MiB whole. */
+    private static long mostReserved(KeyValueState state, long limit) throws Exception {
+        AtomicLong most = new AtomicLong();
+        ReadBudget budget = new ReadBudget(new Reply<RangeResponse>() {
+            @Override
+            public void done(RangeResponse response) {}
+
+            @Override
+            public void failed(MemberException failure) {}
+
+            @Override
+            public boolean prefersPieces(long bytes) {
+                return bytes > 16 << 20;
+            }
+
+            @Override
+            public boolean reserve(long bytes) {
+                most.accumulateAndGet(bytes, Math::max);
+                return !prefersPieces(bytes);
+            }
+        });
+        try (Listing listing =
+                listing(state, RangeRequest.newBuilder().setLimit(limit).build())) {
+            while (!listing.measure(budget)) {
+                budget.beginSlice();
+            }
+            assertThat(listing.listed()).isEqualTo(limit == 0 ? 200 : limit);
+        }
+        return most.get();
     }
 
     private static KeyValueState filled(Random random) throws Exception {

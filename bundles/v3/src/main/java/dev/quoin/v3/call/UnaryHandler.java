@@ -57,8 +57,12 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
 
         @Override
         public boolean reserve(long bytes) {
-            boolean goesInPieces = bytes > wholeBytesMax() && MessageWriter.supported(call);
-            return !goesInPieces && responseMemory().trySet(bytes);
+            return !prefersPieces(bytes) && responseMemory().trySet(bytes);
+        }
+
+        @Override
+        public boolean prefersPieces(long bytes) {
+            return bytes > wholeBytesMax() && MessageWriter.supported(call);
         }
 
         @Override

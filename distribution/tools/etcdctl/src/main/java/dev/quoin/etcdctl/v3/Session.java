@@ -133,13 +133,13 @@ final class Session implements AutoCloseable {
     }
 
     /** The client of a command that runs until it is killed, and has nothing to clean up. */
-Client streamingClient() {
-Client connected = client();
-terminal.dieOnSignals();
-return connected;
-}
+    Client streamingClient() {
+        Client connected = client();
+        terminal.dieOnSignals();
+        return connected;
+    }
 
-/** @param prefix of the TLS and user options to go by: empty, or {@code dest-} */
+    /** @param prefix of the TLS and user options to go by: empty, or {@code dest-} */
     synchronized Client connect(List<String> urls, String prefix) {
         if (shadowed != null && level >= 4) {
             throw Exit.error(
