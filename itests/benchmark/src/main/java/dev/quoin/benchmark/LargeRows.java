@@ -4,6 +4,7 @@ import dev.quoin.rpc.etcdserverpb.DefragmentRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
@@ -45,8 +46,15 @@ final class LargeRows {
         }
     }
 
+    /** First with a tenth of the keys, to show how the figures grow. */
     void manyKeys() throws IOException, InterruptedException {
-        Requests many = new Requests(options.unscaled(MANY_KEYS, 500));
+        for (long keys : List.of(MANY_KEYS / 10, MANY_KEYS)) {
+            Report.heading(String.format(Locale.ROOT, "%,d keys", keys));
+            withKeys(new Requests(options.unscaled(keys, 500)));
+        }
+    }
+
+    private void withKeys(Requests many) throws IOException, InterruptedException {
         try (ServerProcess a = ServerProcess.start(pair.etcd(), options.serverCpus, false);
                 ServerProcess b = ServerProcess.start(pair.quoin(), options.serverCpus, false)) {
             Report.total(
