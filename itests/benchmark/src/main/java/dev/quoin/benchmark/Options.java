@@ -88,7 +88,7 @@ final class Options {
             Compares Quoin with etcd in interleaved rounds, and prints Markdown tables of both figures and their ratios.
 
             Groups of rows; several may be given:
-              --production      three new members with mutual TLS (the default; give --shared too); with kube-apiserver
+              --production      three new members with mutual TLS and the driver on both processors (the default); with kube-apiserver
                                 where KUBE_APISERVER names one
               --member          requests to one member; the v2 rows compare with /usr/bin/etcd
               --large           values of 10 kB and 1 MB, and a list of 100 MB

@@ -223,7 +223,8 @@ public final class Terminal {
      * streams open for another 300 ms. Call it after the prompts for passwords, whose shutdown hook restores the terminal.
      */
     public void dieOnSignals() {
-        if (!process) {
+        // The first process of a container gets only the signals that it handles.
+        if (!process || ProcessHandle.current().pid() == 1) {
             return;
         }
         try {
