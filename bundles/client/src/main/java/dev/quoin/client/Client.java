@@ -21,6 +21,7 @@ import io.grpc.Channel;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -196,10 +197,32 @@ public final class Client implements AutoCloseable {
      *     is not read until it returns.
      */
     public Watch watch(WatchCreateRequest request, Consumer<WatchResponse> listener) {
-        Watch watch = new Watch(failover, channel, request, listener);
+        return open(new Watch(failover, channel, request, listener, true));
+    }
+
+    /** A watch that fails where the other would resume. */
+    Watch watchOnce(WatchCreateRequest request, Consumer<WatchResponse> listener) {
+        return open(new Watch(failover, channel, request, listener, false));
+    }
+
+    private Watch open(Watch watch) {
         closeWithClient(watch::close, watch.done());
         watch.open();
         return watch;
+    }
+
+    /**
+     * Follows the keys with a prefix until it is closed, through outages, compactions and restores.
+     *
+     * @param listener receives all of them, in key order, at first and after changes. It runs on the mirror's own thread and
+     *     may block; changes made meanwhile arrive as one. If it throws, the keys are listed again.
+     * @param failures is told once each time the mirror falls out of step. It must not throw.
+     */
+    public Mirror mirror(ByteString prefix, Consumer<List<KeyValue>> listener, Consumer<Status> failures) {
+        Mirror mirror = new Mirror(this, prefix, Mirror.CHECK_INTERVAL, listener, failures);
+        closeWithClient(mirror::close, mirror.closed);
+        mirror.start();
+        return mirror;
     }
 
     /** Grants a lease and keeps it alive until it is closed or lost. */

@@ -1,6 +1,7 @@
 package dev.quoin.client;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 
@@ -9,11 +10,19 @@ public final class Keys {
     /** As a range end: no upper bound. As both key and range end: all keys. */
     public static final ByteString UNBOUNDED = ByteString.copyFrom(new byte[] {0});
 
+    private static final int QUOTED_BYTES_MAX = 256;
+
     private Keys() {}
 
     /** The UTF-8 bytes of a key or value. */
     public static ByteString of(String text) {
         return ByteString.copyFromUtf8(text);
+    }
+
+    /** A key for a log or a message: in quotes, with escapes for all but printable ASCII, and cut after 256 bytes. */
+    public static String quoted(ByteString key) {
+        int shown = Math.min(key.size(), QUOTED_BYTES_MAX);
+        return '"' + TextFormat.escapeBytes(key.substring(0, shown)) + (shown < key.size() ? "\"..." : "\"");
     }
 
     /** The range end that selects all keys with this prefix. */

@@ -54,6 +54,11 @@ public final class Lease implements AutoCloseable {
         return !done.isDone() && expiry - System.nanoTime() > 0;
     }
 
+    /** The time until the lease counts as lost unless it is renewed, by the local monotonic clock; zero once it has ended. */
+    public Duration remaining() {
+        return Duration.ofNanos(done.isDone() ? 0 : Math.max(0, expiry - System.nanoTime()));
+    }
+
     /**
      * Completes normally after {@link #close} or {@link #revoke}, and exceptionally when the lease is lost: {@code NOT_FOUND}
      * if the server no longer has it, {@code DEADLINE_EXCEEDED} if no renewal was acknowledged in time.

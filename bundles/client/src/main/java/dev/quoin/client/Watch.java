@@ -31,13 +31,20 @@ public final class Watch implements AutoCloseable {
     private final Channel channel;
     private final WatchCreateRequest request;
     private final Consumer<WatchResponse> listener;
+    private final boolean resumes;
     private final CompletableFuture<Long> created = new CompletableFuture<>();
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private volatile @Nullable ClientCall<WatchRequest, WatchResponse> call;
     private volatile long nextRevision;
     private final AtomicInteger renewals = new AtomicInteger();
 
-    Watch(FailoverChannel failover, Channel channel, WatchCreateRequest request, Consumer<WatchResponse> listener) {
+    Watch(
+            FailoverChannel failover,
+            Channel channel,
+            WatchCreateRequest request,
+            Consumer<WatchResponse> listener,
+            boolean resumes) {
+        this.resumes = resumes;
         this.channel = channel;
         this.failover = failover;
         this.request = request;
@@ -200,7 +207,7 @@ public final class Watch implements AutoCloseable {
             if (done.isDone()) {
                 return;
             }
-            if (RetryPolicy.mayReopen(status) || renewToken(status.getDescription())) {
+            if ((resumes && RetryPolicy.mayReopen(status)) || renewToken(status.getDescription())) {
                 var unused = failover.transport.schedule(Watch.this::open, REOPEN_NANOS);
             } else {
                 fail(status.asRuntimeException());

@@ -5,7 +5,6 @@ import io.grpc.Channel;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.osgi.annotation.bundle.Capability;
-import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceFactory;
@@ -40,17 +39,7 @@ public final class ClientComponent {
             cardinality = ReferenceCardinality.MULTIPLE,
             policy = ReferencePolicy.DYNAMIC)
     void bindChannel(Channel channel) {
-        ServiceFactory<Client> clients = new ServiceFactory<>() {
-            @Override
-            public Client getService(Bundle bundle, ServiceRegistration<Client> registered) {
-                return Client.over(channel);
-            }
-
-            @Override
-            public void ungetService(Bundle bundle, ServiceRegistration<Client> registered, Client client) {
-                client.close();
-            }
-        };
+        ServiceFactory<Client> clients = new ClientPerBundle(() -> Client.over(channel));
         registrations.put(
                 channel,
                 context.registerService(

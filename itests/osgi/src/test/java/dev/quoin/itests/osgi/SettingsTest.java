@@ -102,6 +102,10 @@ final class SettingsTest {
     private static Map<String, Map<String, Object>> describedDefaults() throws Exception {
         Map<String, Map<String, Object>> described = new TreeMap<>();
         for (Path jar : MetatypeTest.bundles()) {
+            // These also run without a member, and check their own settings.
+            if (jar.getFileName().toString().matches("(client|singleton|config|rsa\\.discovery)-.*")) {
+                continue;
+            }
             for (Element designate : MetatypeTest.elements(jar, "OSGI-INF/metatype/", "Designate")) {
                 Map<String, Object> keys =
                         described.computeIfAbsent(designate.getAttribute("pid"), pid -> new HashMap<>());
