@@ -49,11 +49,13 @@
     <module>bundles/console</module>
     <module>bundles/profiling</module>
     <module>bundles/tracing</module>
+    <module>bundles/archive</module>
     <module>bundles/client</module>
     <module>bundles/discovery</module>
     <module>bundles/proxy</module>
     <module>bundles/operations</module>
     <module>bundles/shell</module>
+    <module>distribution/tools/archiver</module>
     <module>distribution/tools/ctl</module>
     <module>distribution/tools/etcdctl</module>
     <module>bundles/metrics</module>

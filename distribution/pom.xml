@@ -117,6 +117,12 @@
       <artifactId>itests.support</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>archiver</artifactId>
+      <version>${project.version}</version>
+      <scope>runtime</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -217,7 +223,7 @@
             <configuration>
               <outputDirectory>${project.build.directory}/quoin/lib</outputDirectory>
               <includeScope>runtime</includeScope>
-              <includeArtifactIds>lib.log,settings,ctl,shell,etcdctl,operator,client,picocli,snakeyaml,jna,org.apache.felix.framework</includeArtifactIds>
+              <includeArtifactIds>lib.log,settings,ctl,archiver,shell,etcdctl,operator,client,picocli,snakeyaml,jna,org.apache.felix.framework</includeArtifactIds>
               <stripVersion>true</stripVersion>
             </configuration>
           </execution>

@@ -20,6 +20,7 @@
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>dev.quoin</groupId><artifactId>api</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.quoin</groupId><artifactId>archive</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>auth</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>backend</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>backend-contract</artifactId><version>${project.version}</version></dependency>

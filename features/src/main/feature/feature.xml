@@ -145,6 +145,12 @@
     <bundle start-level="30">mvn:dev.quoin/tracing/${project.version}</bundle>
   </feature>
 
+  <feature name="quoin-archive" version="${project.version}" install="manual"
+           description="Serves the log to a continuous backup">
+    <feature>quoin-api-v3</feature>
+    <bundle start-level="30">mvn:dev.quoin/archive/${project.version}</bundle>
+  </feature>
+
   <feature name="quoin-commands" version="${project.version}" install="manual"
            description="The quoin:* shell commands, and Felix Health Checks">
     <feature>quoin-server</feature>
@@ -165,6 +171,7 @@
     <feature>quoin-console</feature>
     <feature>quoin-profiling</feature>
     <feature>quoin-tracing</feature>
+    <feature>quoin-archive</feature>
     <feature>quoin-commands</feature>
     <feature>quoin-discovery</feature>
     <feature>quoin-proxy</feature>
@@ -187,5 +194,6 @@
   <feature name="console" version="${project.version}" install="manual" hidden="true"><feature>quoin-console</feature></feature>
   <feature name="profiling" version="${project.version}" install="manual" hidden="true"><feature>quoin-profiling</feature></feature>
   <feature name="tracing" version="${project.version}" install="manual" hidden="true"><feature>quoin-tracing</feature></feature>
+  <feature name="archive" version="${project.version}" install="manual" hidden="true"><feature>quoin-archive</feature></feature>
   <feature name="commands" version="${project.version}" install="manual" hidden="true"><feature>quoin-commands</feature></feature>
 </features>

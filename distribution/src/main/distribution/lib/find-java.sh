@@ -21,6 +21,7 @@ export QUOIN_LC_ALL="${LC_ALL:-}"
 # run CLASS [ARGUMENT...]: in place of this process.
 run() {
   class_path=$home/lib/ctl.jar:$home/lib/shell.jar:$home/lib/lib.log.jar:$home/lib/picocli.jar:$home/lib/client.jar
+  class_path=$class_path:$home/lib/archiver.jar
   for jar in "$home"/system/dev/quoin/*/*/*.jar "$home"/system/io/netty/*/*/*.jar \
     "$home"/system/com/google/*/*/*/*.jar "$home"/system/com/google/code/*/*/*/*.jar \
     "$home"/system/com/h2database/*/*/*.jar; do

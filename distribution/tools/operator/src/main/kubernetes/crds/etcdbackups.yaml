@@ -27,7 +27,7 @@ spec:
     - {name: Reason, type: string, jsonPath: .status.Reason, priority: 1}
     schema:
       openAPIV3Schema:
-        description: A single or periodic backup of an etcd cluster.
+        description: A single, periodic or continuous backup of an etcd cluster.
         type: object
         required: [spec]
         properties:
@@ -54,6 +54,10 @@ spec:
                   timeoutInSecond: {type: integer, description: The time limit of one backup. Default 3600.}
                   backupIntervalInSecond: {type: integer, description: The time between backups; 0 for a single one.}
                   maxBackups: {type: integer, description: How many periodic backups are kept; 0 for all.}
+                  continuous:
+                    description: Archive the log below the path, with a base snapshot every backupIntervalInSecond (default 86400).
+                    type: boolean
+                  retentionInSecond: {type: integer, description: How far back a continuous backup reaches. Default 604800.}
               storageType: {type: string, description: "S3, ABS, GCS or Volume."}
               s3:
                 description: A file in Amazon S3, or in a store that speaks its protocol.

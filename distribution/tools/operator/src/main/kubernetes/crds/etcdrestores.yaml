@@ -41,6 +41,8 @@ spec:
                 type: object
                 properties:
                   name: {type: string, description: An EtcdCluster in this namespace.}
+              revision: {type: integer, description: Restore this revision of a continuous backup.}
+              time: {type: string, description: "Restore this time (RFC 3339) of a continuous backup, or \"latest\"."}
               revisionBump: {type: integer, description: What is added to the revision. Default 1000000000.}
               backupStorageType: {type: string, description: "S3, ABS, GCS or Volume."}
               s3:
@@ -87,4 +89,5 @@ spec:
                   member: {type: string, description: The first member of the restored cluster.}
                   sha256: {type: string, description: Of the backup's file.}
                   backupRevision: {type: integer}
+                  backupIndex: {type: integer, description: The last entry of a continuous backup that is restored.}
                   newRevision: {type: integer, description: At which the restored cluster starts.}

@@ -34,6 +34,16 @@ public final class KeyValueStores implements MvccStores {
         this.memory = ValueMemory.of(config);
     }
 
+    private KeyValueStores(Clock clock, ValueMemory memory) {
+        this.clock = clock;
+        this.memory = memory;
+    }
+
+    /** For a command outside the framework, which reads few values. */
+    public static MvccStores offline(Clock clock) {
+        return new KeyValueStores(clock, new ValueMemory(8, 2));
+    }
+
     /** Counts from the next opening on. */
     @Modified
     void modified(KeyValueConfig config) {

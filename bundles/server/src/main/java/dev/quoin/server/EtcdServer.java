@@ -4,6 +4,7 @@ import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.EngineMissingException;
 import dev.quoin.api.backend.StoreInUseException;
+import dev.quoin.api.env.Clock;
 import dev.quoin.api.peer.PeerTransport;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.Member;
@@ -70,6 +71,7 @@ final class EtcdServer implements AutoCloseable {
     private final Quota quota;
     private final ClusterMeters clusterMeters;
     private final ActiveBackend backend;
+    private final Clock clock;
     final LogRefill refill;
     private volatile boolean closed;
 
@@ -133,6 +135,7 @@ final class EtcdServer implements AutoCloseable {
         this.observer = observer;
         level = release.level();
         backend = dependencies.backend();
+        clock = dependencies.clock();
         LevelSettings settings = new LevelSettings(options, level);
         state = ReplicatedState.open(booted, dependencies, settings.keyValues(), options.auth());
         state.identify(release, booted.remote());
@@ -181,7 +184,7 @@ final class EtcdServer implements AutoCloseable {
     void start() {
         state.membership().versions().logCapabilities();
         peers.open();
-        consensus.loop().start(applier, events);
+        consensus.loop().start(requests.applyTimes.recording(applier, clock), events);
         consensus.campaignIfAlone();
         if (options.raft().initialElectionTickAdvance()) {
             int ticks = options.raft().electionTicks();

@@ -15,6 +15,7 @@ import dev.quoin.api.server.LeaseRequests;
 import dev.quoin.api.server.MaintenanceRequests;
 import dev.quoin.api.server.WatchRequests;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
+import dev.quoin.server.apply.ApplyTimes;
 import dev.quoin.server.apply.Headers;
 import dev.quoin.server.apply.Quota;
 import dev.quoin.server.apply.SlowRequests;
@@ -47,6 +48,7 @@ import dev.quoin.server.request.LeaderCalls;
 import dev.quoin.server.request.LeaseCalls;
 import dev.quoin.server.request.Leases;
 import dev.quoin.server.request.LessorTerm;
+import dev.quoin.server.request.LogReads;
 import dev.quoin.server.request.MaintenanceService;
 import dev.quoin.server.request.NoSpaceAlarm;
 import dev.quoin.server.request.Promotions;
@@ -74,6 +76,7 @@ final class RequestPath {
     final Proposals proposals;
     final ReadIndexes reads;
     final LessorTerm primacy = new LessorTerm();
+    final ApplyTimes applyTimes = new ApplyTimes();
     final NoSpaceAlarm noSpace;
     final Transfers transfers;
     final V2Service v2;
@@ -189,7 +192,18 @@ final class RequestPath {
                         proposals,
                         reads,
                         guard,
-                        () -> headers.at(state.keyValues().revision())));
+                        () -> headers.at(state.keyValues().revision())),
+                new LogReads(
+                        new LogReads.State(
+                                state.applied(),
+                                state.hashes(),
+                                applyTimes,
+                                state.authorizer().store()),
+                        loop,
+                        reads,
+                        workers,
+                        () -> headers.at(state.keyValues().revision()),
+                        dependencies.clock()));
         return new MaintenanceService(
                 maintained, proposals, guard, headers, transfers, workers, dependencies.clock(), dependencies.meters());
     }

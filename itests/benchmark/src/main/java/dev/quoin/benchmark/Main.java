@@ -31,6 +31,7 @@ public final class Main {
                 case "--million" -> new LargeRows(pair).manyKeys();
                 case "--starts" -> new StartRows(pair).run();
                 case "--cluster" -> new ClusterRows(pair).run();
+                case "--archive" -> new ArchiveRows(pair).run();
                 case "--proxies" -> new ProxyRows(pair).run();
                 case "--load-tool" -> new LoadToolRows(pair, Objects.requireNonNull(options.loadTool)).run();
                 default -> throw new IllegalArgumentException(group);

@@ -32,8 +32,14 @@ final class Options {
         for (String arg : args) {
             String value = arg.substring(arg.indexOf('=') + 1);
             switch (arg.contains("=") ? arg.substring(0, arg.indexOf('=')) : arg) {
-                case "--production", "--member", "--cluster", "--proxies", "--starts", "--large", "--million" ->
-                    options.groups.add(arg);
+                case "--production",
+                        "--member",
+                        "--archive",
+                        "--cluster",
+                        "--proxies",
+                        "--starts",
+                        "--large",
+                        "--million" -> options.groups.add(arg);
                 case "--load-tool" -> {
                     options.groups.add("--load-tool");
                     options.loadTool = Path.of(value);
@@ -95,6 +101,7 @@ final class Options {
               --million         a million keys: requests, memory, disk, defragmentation and a restart
               --starts          starts, restarts and etcdctl; through kube-apiserver where KUBE_APISERVER names one
               --cluster         three members of each
+            --archive         three members with and without a continuous backup, and its export
               --proxies         the three proxies; the v2 proxy compares with /usr/bin/etcd
               --load-tool=FILE  puts and ranges, sent by etcd's tools/benchmark and by this driver
 

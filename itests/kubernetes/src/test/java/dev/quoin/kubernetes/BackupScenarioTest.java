@@ -15,6 +15,7 @@ import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -220,6 +221,48 @@ final class BackupScenarioTest {
             assertThat(names(cluster.pods())).isEqualTo(members);
             writer.assertNothingLost();
         }
+        cluster.delete();
+    }
+
+    @Test
+    void restoresATimeFromAContinuousBackupInS3() throws IOException {
+        ManagedCluster cluster = KUBERNETES.cluster(NAMESPACE, "moment");
+        cluster.create("size: 1\nrepository: registry.example/quoin\nversion: 3.5.33");
+        cluster.awaitSteady(1);
+        String folder =
+                "s3: {path: my-bucket/moment, awsSecret: aws, forcePathStyle: true, endpoint: '" + s3.url() + "'}";
+        create(
+                "EtcdBackup",
+                "moment",
+                "etcdEndpoints: ['http://moment-client." + NAMESPACE + ".svc:2379']",
+                "backupPolicy: {continuous: true}",
+                "storageType: S3",
+                folder);
+        eventually("the base")
+                .untilAsserted(() -> assertThat(kubectl("get", "etcdbackup/moment", "-o", "jsonpath={.status}"))
+                        .contains("\"succeeded\":true"));
+        RangeResponse saved = fill(cluster, 10);
+        Instant before = Instant.now();
+        kubectl("delete", "pods", "-l", "app=etcd-operator");
+        cluster.etcdctl("del", "--prefix", "k");
+        eventually("the deletion")
+                .until(() -> status("etcdbackup/moment", "etcdRevision")
+                        .equals(Long.toString(saved.getHeader().getRevision() + 1)));
+
+        create(
+                "EtcdRestore",
+                "moment",
+                "etcdCluster: {name: moment}",
+                "backupStorageType: S3",
+                folder,
+                "time: '" + before + "'");
+        awaitPhase("etcdrestore/moment", "Succeeded");
+        cluster.awaitSteady(1);
+        assertRestored(cluster, saved);
+        eventually("the refusal")
+                .untilAsserted(
+                        () -> assertThat(status("etcdbackup/moment", "Reason")).contains("the archive is of cluster"));
+        kubectl("delete", "etcdbackup/moment");
         cluster.delete();
     }
 

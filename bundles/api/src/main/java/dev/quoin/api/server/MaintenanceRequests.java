@@ -1,5 +1,7 @@
 package dev.quoin.api.server;
 
+import dev.quoin.rpc.archive.ReadLogRequest;
+import dev.quoin.rpc.archive.ReadLogResponse;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest;
 import dev.quoin.rpc.etcdserverpb.AlarmResponse;
 import dev.quoin.rpc.etcdserverpb.DefragmentRequest;
@@ -46,6 +48,11 @@ public interface MaintenanceRequests {
 
     /** Validates, enables or cancels a downgrade of the cluster; from level 3.5 on. */
     default void downgrade(Caller caller, DowngradeRequest request, Reply<DowngradeResponse> reply) {
+        reply.failed(new MemberException(EtcdError.NOT_CAPABLE));
+    }
+
+    /** The committed entries after the reader's last one, for a continuous backup. It does not wait for new entries. */
+    default void readLog(Caller caller, ReadLogRequest request, Reply<ReadLogResponse> reply) {
         reply.failed(new MemberException(EtcdError.NOT_CAPABLE));
     }
 

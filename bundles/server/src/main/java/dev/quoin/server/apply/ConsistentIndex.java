@@ -55,6 +55,11 @@ public final class ConsistentIndex {
         return stored == null ? 0 : ByteBuffer.wrap(stored).getLong();
     }
 
+    /** Sets the index alone, for a store that only becomes a snapshot. */
+    static void write(StoreTxn txn, long index) {
+        txn.put(Bucket.META, INDEX_KEY, bytes(index));
+    }
+
     /** Goes on from what another store holds. */
     void reload(StateStore store) throws BackendException {
         index = read(store);

@@ -247,7 +247,7 @@ public final class EntryApplier implements Applier {
         if (request == null) {
             request = parse(entry.data());
         }
-        if (applyMembership(txn, request)) {
+        if (applyMembership(membership, txn, request)) {
             answers.add(() -> proposed.answer(id, Outcome.NOTHING));
             return;
         }
@@ -278,7 +278,8 @@ public final class EntryApplier implements Applier {
     }
 
     /** The cluster's internal writes, in the forms that 3.5 and 3.6 give them; like those of v2 they are applied from the .snap on. */
-    private boolean applyMembership(StoreTxn txn, InternalRaftRequest request) throws IOException {
+    static boolean applyMembership(Membership membership, StoreTxn txn, InternalRaftRequest request)
+            throws IOException {
         try {
             if (request.hasClusterVersionSet()) {
                 membership.setClusterVersion(txn, request.getClusterVersionSet().getVer());
@@ -304,7 +305,7 @@ public final class EntryApplier implements Applier {
         return false;
     }
 
-    private static InternalRaftRequest parse(byte[] data) throws InvalidProtocolBufferException {
+    static InternalRaftRequest parse(byte[] data) throws InvalidProtocolBufferException {
         CodedInputStream input = CodedInputStream.newInstance(data);
         input.enableAliasing(true);
         try {

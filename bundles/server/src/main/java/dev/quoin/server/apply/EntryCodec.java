@@ -2,9 +2,11 @@ package dev.quoin.server.apply;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
+import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
+import java.util.function.IntPredicate;
 
 /**
  * Tells the two forms of a normal entry apart: etcd's {@code InternalRaftRequest}, and the raw v2 {@code Request} that
@@ -60,10 +62,23 @@ final class EntryCodec {
 
     /** Whether the request in an entry is one of the cluster's own about itself, found without parsing it. */
     static boolean isMembership(byte[] data) throws IOException {
+        return hasField(data, field -> field >= MEMBERSHIP_FIELD_MIN);
+    }
+
+    /** Whether the request in an entry is of a kind that has a password or a token. */
+    static boolean mayHoldSecret(byte[] data) throws IOException {
+        return hasField(
+                data,
+                field -> field == InternalRaftRequest.AUTHENTICATE_FIELD_NUMBER
+                        || field == InternalRaftRequest.AUTH_USER_ADD_FIELD_NUMBER
+                        || field == InternalRaftRequest.AUTH_USER_CHANGE_PASSWORD_FIELD_NUMBER);
+    }
+
+    private static boolean hasField(byte[] data, IntPredicate wanted) throws IOException {
         CodedInputStream input = CodedInputStream.newInstance(data);
         while (!input.isAtEnd()) {
             int tag = input.readTag();
-            if (WireFormat.getTagFieldNumber(tag) >= MEMBERSHIP_FIELD_MIN) {
+            if (wanted.test(WireFormat.getTagFieldNumber(tag))) {
                 return true;
             }
             input.skipField(tag);

@@ -7,6 +7,8 @@ import dev.quoin.api.server.MaintenanceRequests;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.PinnedImage;
 import dev.quoin.api.server.Reply;
+import dev.quoin.rpc.archive.ReadLogRequest;
+import dev.quoin.rpc.archive.ReadLogResponse;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest;
 import dev.quoin.rpc.etcdserverpb.AlarmResponse;
 import dev.quoin.rpc.etcdserverpb.DefragmentRequest;
@@ -76,6 +78,12 @@ public record AuthorizedMaintenance(AuthorizationFilter filter, MaintenanceReque
     public void downgrade(Caller caller, DowngradeRequest request, Reply<DowngradeResponse> reply) {
         Call call = new Call(caller, "Downgrade", request, Kind.WRITE, Requirement.ROOT);
         filter.admit(call, reply, checked -> next.downgrade(caller, request, checked));
+    }
+
+    @Override
+    public void readLog(Caller caller, ReadLogRequest request, Reply<ReadLogResponse> reply) {
+        Call call = new Call(caller, "ReadLog", request, Kind.READ, Requirement.ROOT);
+        filter.admit(call, reply, checked -> next.readLog(caller, request, checked));
     }
 
     @Override

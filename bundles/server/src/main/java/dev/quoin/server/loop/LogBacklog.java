@@ -15,11 +15,16 @@ public final class LogBacklog {
     public static final long INTERVAL_BYTES =
             Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
 
+    /** How long entries are kept for a reader of the log after its last request. */
+    private static final long READER_NANOS = 60_000_000_000L;
+
     private final LongSupplier logBytes;
     private final long bytesMax;
     private volatile long logBytesAtSaved;
     private volatile long logBytesAtBegun;
     private volatile boolean saving;
+    private volatile long readerIndex = Long.MAX_VALUE;
+    private volatile long readerNanos;
 
     /** @param logBytes what this member has written to its log */
     LogBacklog(LongSupplier logBytes, long heapBytes) {
@@ -65,5 +70,16 @@ public final class LogBacklog {
     /** Whether writes have to wait. Never while nothing is being saved: only an applied entry begins a snapshot. */
     public boolean full() {
         return saving && logBytes.getAsLong() - logBytesAtSaved > bytesMax;
+    }
+
+    /** A continuous backup still needs the entries after this index. */
+    public void readAfter(long index, long nanos) {
+        readerNanos = nanos;
+        readerIndex = index;
+    }
+
+    /** The last entry that no reader needs. Beyond {@link #bytesMax} entries are dropped all the same. */
+    public long lastRead(long nanos) {
+        return nanos - readerNanos < READER_NANOS ? readerIndex : Long.MAX_VALUE;
     }
 }

@@ -19,6 +19,8 @@ import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.PinnedImage;
 import dev.quoin.api.server.Reply;
 import dev.quoin.api.snapshot.DatabaseImages;
+import dev.quoin.rpc.archive.ReadLogRequest;
+import dev.quoin.rpc.archive.ReadLogResponse;
 import dev.quoin.rpc.etcdserverpb.AlarmMember;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest;
 import dev.quoin.rpc.etcdserverpb.AlarmResponse;
@@ -76,7 +78,8 @@ public final class MaintenanceService implements MaintenanceRequests {
             DatabaseImages images,
             CompatibilityLevel level,
             Quota quota,
-            Downgrades downgrades) {}
+            Downgrades downgrades,
+            LogReads logReads) {}
 
     public MaintenanceService(
             State state,
@@ -213,6 +216,13 @@ public final class MaintenanceService implements MaintenanceRequests {
     @Override
     public void downgrade(Caller caller, DowngradeRequest request, Reply<DowngradeResponse> reply) {
         state.downgrades().handle(caller, request, reply);
+    }
+
+    @Override
+    public void readLog(Caller caller, ReadLogRequest request, Reply<ReadLogResponse> reply) {
+        if (!refused(caller, Action.READ, reply)) {
+            state.logReads().read(request, reply);
+        }
     }
 
     @Override

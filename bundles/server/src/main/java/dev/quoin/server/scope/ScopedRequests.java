@@ -10,6 +10,8 @@ import dev.quoin.api.server.MaintenanceRequests;
 import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.PinnedImage;
 import dev.quoin.api.server.Reply;
+import dev.quoin.rpc.archive.ReadLogRequest;
+import dev.quoin.rpc.archive.ReadLogResponse;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest;
 import dev.quoin.rpc.etcdserverpb.AlarmResponse;
 import dev.quoin.rpc.etcdserverpb.AuthenticateRequest;
@@ -184,6 +186,11 @@ public record ScopedRequests(Scope scope)
     @Override
     public void snapshot(Caller caller, Reply<PinnedImage> reply) {
         diagnose(caller, reply, (member, isolated) -> member.maintenance().snapshot(caller, isolated));
+    }
+
+    @Override
+    public void readLog(Caller caller, ReadLogRequest request, Reply<ReadLogResponse> reply) {
+        call(reply, (member, isolated) -> member.maintenance().readLog(caller, request, isolated));
     }
 
     @Override

@@ -379,9 +379,10 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         LOG.atInfo().addKeyValue("snapshot-index", snapshot.index()).log("saved snapshot");
         loop.snapshotSaved(snapshot.index());
         if (!keepsLog.getAsBoolean()) {
-            loop.compact(snapshot.index() - settings.catchUpEntries());
-            loop.inspect(
-                    raft -> raft.compactToSize(Math.min(snapshot.index(), raft.applied()), LogBacklog.INTERVAL_BYTES));
+            long last = Math.min(
+                    snapshot.index(), backlog.lastRead(dependencies.clock().nanos()));
+            loop.compact(Math.min(last, snapshot.index() - settings.catchUpEntries()));
+            loop.inspect(raft -> raft.compactToSize(Math.min(last, raft.applied()), LogBacklog.INTERVAL_BYTES));
         }
         if (pinned != null) {
             saveCheckpoint(snapshot.index(), pinned);

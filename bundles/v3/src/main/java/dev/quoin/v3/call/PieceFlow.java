@@ -4,6 +4,7 @@ import dev.quoin.api.memory.Charge;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.Reply;
+import dev.quoin.calls.member.Statuses;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 

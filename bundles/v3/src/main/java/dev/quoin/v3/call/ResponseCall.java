@@ -8,6 +8,8 @@ import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.Reply;
 import dev.quoin.calls.Refusals;
+import dev.quoin.calls.member.CallHeaders;
+import dev.quoin.calls.member.Statuses;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Metadata;

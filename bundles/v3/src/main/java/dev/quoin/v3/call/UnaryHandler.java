@@ -7,6 +7,7 @@ import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.Reply;
+import dev.quoin.calls.member.Statuses;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeResponse;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
 import dev.quoin.rpc.etcdserverpb.TxnResponse;

@@ -2,6 +2,7 @@ package dev.quoin.v3.concurrency;
 
 import dev.quoin.api.mvcc.WatchSpec;
 import dev.quoin.api.server.EtcdError;
+import dev.quoin.calls.member.Statuses;
 import dev.quoin.rpc.mvccpb.Event;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import dev.quoin.rpc.v3electionpb.LeaderRequest;
@@ -9,7 +10,6 @@ import dev.quoin.rpc.v3electionpb.LeaderResponse;
 import dev.quoin.v3.call.EventLoop;
 import dev.quoin.v3.call.LeaderMonitor;
 import dev.quoin.v3.call.MemberSlot;
-import dev.quoin.v3.call.Statuses;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import java.util.Objects;

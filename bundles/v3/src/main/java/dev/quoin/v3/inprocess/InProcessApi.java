@@ -1,6 +1,6 @@
 package dev.quoin.v3.inprocess;
 
-import dev.quoin.v3.call.ForwardedName;
+import dev.quoin.calls.member.ForwardedName;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;

@@ -1,8 +1,8 @@
 package dev.quoin.v3.watch;
 
+import dev.quoin.calls.member.CallHeaders;
 import dev.quoin.rpc.etcdserverpb.WatchRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.WatchGrpc;
-import dev.quoin.v3.call.CallHeaders;
 import dev.quoin.v3.call.EventLoops;
 import dev.quoin.v3.call.MemberSlot;
 import dev.quoin.v3.call.Service;

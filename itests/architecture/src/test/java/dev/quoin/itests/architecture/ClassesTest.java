@@ -26,6 +26,7 @@ final class ClassesTest {
     private static final Set<String> EMBEDDED = Set.of(
             "dev.quoin.kubernetes",
             "dev.quoin.calls",
+            "dev.quoin.calls.member",
             "dev.quoin.gocompat.asn1",
             "dev.quoin.gocompat.flags",
             "dev.quoin.gocompat.json",
@@ -109,7 +110,8 @@ final class ClassesTest {
                 .resideOutsideOfPackage("dev.quoin.ctl.offline")
                 .should()
                 .dependOnClassesThat()
-                .haveNameMatching("dev\\.quoin\\.(?!(ctl|api|rpc|client|gocompat|kubernetes|shell\\.commands)\\.).*")
+                .haveNameMatching(
+                        "dev\\.quoin\\.(?!(ctl|archiver|api|rpc|client|gocompat|kubernetes|shell\\.commands)\\.).*")
                 .check(classesOf(BuiltBundle.of("ctl")));
     }
 

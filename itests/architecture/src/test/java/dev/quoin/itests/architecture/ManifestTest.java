@@ -32,6 +32,8 @@ final class ManifestTest {
             "discovery",
             "client",
             "tracing",
+            "archive",
+            "archiver",
             "profiling",
             "console",
             "kubernetes",

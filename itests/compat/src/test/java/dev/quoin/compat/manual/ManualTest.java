@@ -6,6 +6,7 @@ import dev.quoin.itests.support.Distribution;
 import dev.quoin.itests.support.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -62,6 +63,14 @@ class ManualTest {
     void backupAndRestore() throws Exception {
         Page page = new Page("backup-and-restore.md");
         String restore = page.take("etcdutl snapshot restore backup.db");
+        // Those of deletedPrefix.
+        List.of(
+                        "quoin archive run",
+                        "quoin archive log",
+                        "TIME",
+                        "quoin archive restore-prefix",
+                        "quoin archive export")
+                .forEach(page::take);
         String[] v2 = page.take("etcdutl backup").split("\n", -1);
         String output = run(
                 FREE_PORTS + "etcd --data-dir=/var/lib/etcd --enable-v2 &",
@@ -79,6 +88,34 @@ class ManualTest {
                 "etcdctl get fruit; curl -sf http://127.0.0.1:2379/v2/keys/fruit");
         assertThat(output).contains("fruit\nplum\n", "\"value\":\"pear\"");
         assertThat(page.unused()).isEmpty();
+    }
+
+    @Test
+    void deletedPrefix() throws Exception {
+        Page page = new Page("backup-and-restore.md");
+        String archived =
+                "until grep -qs '\"revision\":%d,' /var/lib/etcd-archive/archive.json; do kill -0 $archiver; sleep 0.2; done";
+        String output = run(
+                FREE_PORTS + "etcd --data-dir=/var/lib/etcd & member=$!",
+                AWAIT_HEALTH,
+                "started=$(date -Iseconds)",
+                page.take("quoin archive run") + " & archiver=$!",
+                archived.formatted(1),
+                "etcdctl put /app/a 1; etcdctl put /app/b 2; before=$(date +%FT%T.%3N)",
+                "etcdctl del --prefix /app/; etcdctl put /later 3",
+                archived.formatted(5),
+                page.take("quoin archive log").replace("14:00", "$started"),
+                page.take("quoin archive restore-prefix").replace("4710", "3"),
+                "echo prefix: $(etcdctl get --prefix /)",
+                "kill $archiver $member; wait",
+                page.take("quoin archive export").replace("14:02:06", "$before"),
+                FREE_PORTS + "etcd --data-dir=/var/lib/etcd-restored &",
+                AWAIT_HEALTH,
+                "echo cluster: $(etcdctl get --prefix /)");
+
+        assertThat(output)
+                .containsPattern(" 4 +- +delete +/app/b\n")
+                .contains("prefix: /app/a 1 /app/b 2 /later 3\n", "cluster: /app/a 1 /app/b 2\n");
     }
 
     /** Runs the lines in one shell, which ends at the first failure. Returns what it printed. */

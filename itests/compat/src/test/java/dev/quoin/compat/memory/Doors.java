@@ -64,6 +64,7 @@ final class Doors {
                     new Grpc("Election/Leader", "name: '/big'"),
                     new Grpc("Election/Observe", "name: '/big'"),
                     new Grpc("Election/Resign", LEADER),
+                    new Grpc("Archive/ReadLog", "after { index: 1 }"),
                     new Grpc("Health/Check", "service: 'BIG'"),
                     new Grpc("Health/Watch", "service: 'BIG'"))
             .map(Door.class::cast)

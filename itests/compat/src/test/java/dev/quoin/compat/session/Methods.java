@@ -3,6 +3,7 @@ package dev.quoin.compat.session;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
+import dev.quoin.rpc.grpc.archive.ArchiveGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.ClusterGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
@@ -33,6 +34,7 @@ public final class Methods {
             AuthGrpc.getServiceDescriptor(),
             LockGrpc.getServiceDescriptor(),
             ElectionGrpc.getServiceDescriptor(),
+            ArchiveGrpc.getServiceDescriptor(),
             HealthGrpc.getServiceDescriptor());
 
     private Methods() {}

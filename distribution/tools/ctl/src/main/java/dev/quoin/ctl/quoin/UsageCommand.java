@@ -4,6 +4,7 @@ import com.google.gson.Gson;
 import com.google.protobuf.ByteString;
 import dev.quoin.client.Client;
 import dev.quoin.ctl.Clients;
+import dev.quoin.ctl.ClusterOptions;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.Commands;
 import dev.quoin.ctl.etcdutl.KeyUsage;
@@ -30,6 +31,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -67,34 +69,8 @@ final class UsageCommand implements Callable<Integer> {
     @Option(names = "--top", paramLabel = "N", description = "Rows to show; 0 for all (default: 50).")
     private int top = 50;
 
-    @Option(
-            names = "--endpoints",
-            paramLabel = "URL,...",
-            description = "Default: ETCDCTL_ENDPOINTS, else 127.0.0.1:2379.")
-    private String endpoints = "";
-
-    @Option(
-            names = "--cacert",
-            paramLabel = "FILE",
-            defaultValue = "${env:ETCDCTL_CACERT}",
-            description = "The CA bundle.")
-    private @Nullable Path authority;
-
-    @Option(
-            names = "--cert",
-            paramLabel = "FILE",
-            defaultValue = "${env:ETCDCTL_CERT}",
-            description = "The client certificate.")
-    private @Nullable Path certificate;
-
-    @Option(names = "--key", paramLabel = "FILE", defaultValue = "${env:ETCDCTL_KEY}", description = "Its private key.")
-    private @Nullable Path key;
-
-    @Option(
-            names = "--user",
-            paramLabel = "NAME:PASSWORD",
-            description = "A user with the root role (default: ETCDCTL_USER).")
-    private String user = System.getenv().getOrDefault("ETCDCTL_USER", "");
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
 
     @Override
     public Integer call() throws IOException, CommandException {
@@ -135,7 +111,7 @@ final class UsageCommand implements Callable<Integer> {
         if (file != null) {
             return KeyUsage.of(file, prefix, depth, warnings);
         }
-        if (endpoints.isEmpty() && !quoin.dataDirectory().isEmpty()) {
+        if (!cluster.hasEndpoints() && !quoin.dataDirectory().isEmpty()) {
             Path data = Path.of(quoin.dataDirectory());
             if (OfflineMember.at(data, null).running()) {
                 throw new CommandException("the member in " + data + " is running: pass its client URL as --endpoints");
@@ -153,10 +129,9 @@ final class UsageCommand implements Callable<Integer> {
     }
 
     private void download(Path snapshot) throws IOException, CommandException {
-        String urls =
-                endpoints.isEmpty() ? System.getenv().getOrDefault("ETCDCTL_ENDPOINTS", "127.0.0.1:2379") : endpoints;
+
         Progress progress = new Progress(quoin.isTerminal() ? spec.commandLine().getErr() : null);
-        try (Client client = Clients.connect(urls, new Clients.Security(authority, certificate, key, false, user));
+        try (Client client = cluster.connect();
                 OutputStream target = Files.newOutputStream(snapshot)) {
             Iterator<SnapshotResponse> pieces =
                     MaintenanceGrpc.newBlockingStub(client.channel()).snapshot(SnapshotRequest.getDefaultInstance());
@@ -167,7 +142,8 @@ final class UsageCommand implements Callable<Integer> {
                 bytes += piece.size();
             }
         } catch (StatusRuntimeException e) {
-            throw new CommandException("cannot download a snapshot from " + urls + ": " + Clients.reason(e), e);
+            throw new CommandException(
+                    "cannot download a snapshot from " + cluster.endpoints() + ": " + Clients.reason(e), e);
         } finally {
             progress.clear();
         }

@@ -22,9 +22,13 @@ final class BackupMetrics {
     }
 
     void attempted(EtcdBackup backup, boolean succeeded, double seconds) {
+        counted(backup, succeeded);
+        duration.set(seconds, labels(backup));
+    }
+
+    void counted(EtcdBackup backup, boolean succeeded) {
         attempts.add(1, labels(backup));
         successes.add(succeeded ? 1 : 0, labels(backup));
-        duration.set(seconds, labels(backup));
     }
 
     /** From the status, so that an alert on the age of the last backup survives a restart. */

@@ -1,5 +1,6 @@
 package dev.quoin.operator.backup;
 
+import dev.quoin.archiver.follow.Archiver;
 import dev.quoin.operator.model.InvalidSpecException;
 import dev.quoin.operator.runtime.AbsentException;
 import dev.quoin.operator.runtime.EtcdConnection;
@@ -40,6 +41,7 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
     private static final int CONCURRENT_BACKUPS_MAX = 2;
 
     private static final Duration POLL = Duration.ofSeconds(2);
+    private static final Duration ARCHIVER_POLL = Duration.ofSeconds(5);
     private static final Duration PAUSE_MIN = Duration.ofMillis(100);
     private static final Comparator<EtcdBackup> AGE = Comparator.comparing(
                     (EtcdBackup it) -> it.getMetadata().getCreationTimestamp())
@@ -52,6 +54,7 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
     private final Stores stores;
     private final WorkDirectory work;
     private final InstantSource clock;
+    private final ContinuousBackups continuous;
     private final Semaphore slots = new Semaphore(CONCURRENT_BACKUPS_MAX);
 
     public BackupReconciler(
@@ -68,6 +71,7 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
         this.stores = stores;
         this.work = work;
         this.clock = clock;
+        this.continuous = new ContinuousBackups(kubernetes, stores, work);
     }
 
     @Override
@@ -81,11 +85,18 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
         EtcdBackup backup =
                 Statuses.current(kubernetes, known).filter(this::managed).orElse(null);
         if (backup == null) {
+            continuous.stop(known);
             metrics.forget(known);
             return Optional.empty();
         }
         try {
             BackupSpec spec = BackupSpec.parse(backup.getSpec());
+            Archiver.Settings archiving = spec.continuous();
+            if (archiving != null) {
+                archive(backup, spec, archiving);
+                return Optional.of(ARCHIVER_POLL);
+            }
+            continuous.stop(backup);
             if (untilDue(backup, spec).filter(Duration::isZero).isPresent()) {
                 refuseSharedPath(backup, spec);
                 if (!slots.tryAcquire()) {
@@ -101,12 +112,38 @@ public final class BackupReconciler implements Reconciler<EtcdBackup> {
             Duration least = BackupStatus.PENDING.equals(status(backup).phase()) ? POLL : PAUSE_MIN;
             return untilDue(backup, spec).map(delay -> delay.compareTo(least) < 0 ? least : delay);
         } catch (InvalidSpecException e) {
+            continuous.stop(backup);
             if (!Objects.equals(status(backup).reason(), e.getMessage())) {
                 fail(backup, "InvalidSpec", Transfer.describe(e), clock.instant());
             }
             return Optional.empty();
         } finally {
             metrics.show(backup, status(backup));
+        }
+    }
+
+    private void archive(EtcdBackup backup, BackupSpec spec, Archiver.Settings settings) throws InvalidSpecException {
+        BackupStatus shown = status(backup);
+        BackupStatus next;
+        try {
+            if (!continuous.isRunning(backup, clock.instant())) {
+                refuseSharedPath(backup, spec);
+                continuous.start(backup, spec, settings, clock.instant());
+            }
+            next = continuous.status(backup, spec, shown);
+        } catch (IOException e) {
+            next = shown.archiving(
+                    new Archiver.State(null, 0, 0, 0, Transfer.describe(e)),
+                    spec.location().path(spec.location().key()),
+                    backup.getMetadata().getGeneration());
+        }
+        write(backup, next);
+        String reason = next.reason();
+        if (reason != null && !reason.equals(shown.reason())) {
+            events.warning(backup, "BackupFailed", reason);
+        }
+        if (reason != null || (next.succeeded() && !next.equals(shown))) {
+            metrics.counted(backup, next.succeeded());
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.quoin.operator.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.quoin.archiver.follow.Archiver;
 import dev.quoin.operator.model.InvalidSpecException;
 import dev.quoin.operator.runtime.SpecFields;
 import dev.quoin.operator.storage.Location;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param interval zero for a single backup
  * @param maxBackups zero to keep all
+ * @param continuous null unless the log is archived; {@code interval} is then that of the base snapshots
  */
 record BackupSpec(
         List<String> endpoints,
@@ -26,7 +28,8 @@ record BackupSpec(
         Location location,
         Duration timeout,
         Duration interval,
-        long maxBackups) {
+        long maxBackups,
+        Archiver.@Nullable Settings continuous) {
 
     private static final int ENDPOINTS_MAX = 32;
     private static final long SECONDS_MAX = 366L * 24 * 3600;
@@ -44,18 +47,39 @@ record BackupSpec(
         }
         SpecFields policy = spec.object("backupPolicy");
         long timeout = policy.number("timeoutInSecond", SECONDS_MAX);
+        Duration interval = Duration.ofSeconds(policy.number("backupIntervalInSecond", SECONDS_MAX));
         return new BackupSpec(
                 endpoints,
                 spec.name("clientTLSSecret"),
                 spec.name("clientAuthSecret"),
                 Location.parse(spec, "storageType"),
                 timeout == 0 ? DEFAULT_TIMEOUT : Duration.ofSeconds(timeout),
-                Duration.ofSeconds(policy.number("backupIntervalInSecond", SECONDS_MAX)),
-                policy.number("maxBackups", BACKUPS_MAX));
+                interval,
+                policy.number("maxBackups", BACKUPS_MAX),
+                continuous(policy, interval));
     }
 
+    private static Archiver.@Nullable Settings continuous(SpecFields policy, Duration interval)
+            throws InvalidSpecException {
+        long retention = policy.number("retentionInSecond", 10 * SECONDS_MAX);
+        if (!policy.flag("continuous")) {
+            if (retention > 0) {
+                throw policy.invalid("retentionInSecond", "needs continuous: true; a periodic backup takes maxBackups");
+            }
+            return null;
+        }
+        if (policy.number("maxBackups", BACKUPS_MAX) > 0) {
+            throw policy.invalid("maxBackups", "does not apply to a continuous backup; use retentionInSecond");
+        }
+        Archiver.Settings defaults = Archiver.Settings.DEFAULTS;
+        return new Archiver.Settings(
+                interval.isZero() ? defaults.baseInterval() : interval,
+                retention == 0 ? defaults.retention() : Duration.ofSeconds(retention));
+    }
+
+    /** Whether it keeps several files at its path, and deletes old ones. */
     boolean periodic() {
-        return !interval.isZero();
+        return !interval.isZero() || continuous != null;
     }
 
     /** When the next attempt is due; empty for never. It depends only on the status, so a restart keeps the schedule. */

@@ -3,6 +3,8 @@ package dev.quoin.operator.backup;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.quoin.archiver.follow.Archiver;
+import dev.quoin.archiver.store.Point;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +68,25 @@ public record BackupStatus(
                 saved.path(),
                 saved.snapshot().size(),
                 saved.snapshot().sha256());
+    }
+
+    /** That of a continuous backup, whose last success is the newest point that can be restored. */
+    BackupStatus archiving(Archiver.State state, String folder, long generation) {
+        Point newest = state.newest();
+        boolean failing = !state.problem().isEmpty();
+        return new BackupStatus(
+                failing ? FAILED : RUNNING,
+                !failing && newest != null,
+                failing ? state.problem() : null,
+                failing || newest != null ? null : "taking the first base snapshot",
+                generation,
+                null,
+                null,
+                newest == null ? etcdRevision : Long.valueOf(newest.revision()),
+                newest == null ? lastSuccessDate : date(Instant.ofEpochMilli(newest.time())),
+                folder,
+                null,
+                null);
     }
 
     private BackupStatus attempt(

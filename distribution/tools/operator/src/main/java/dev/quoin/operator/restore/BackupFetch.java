@@ -1,5 +1,11 @@
 package dev.quoin.operator.restore;
 
+import dev.quoin.archiver.replay.Restorer;
+import dev.quoin.archiver.replay.Scratch;
+import dev.quoin.archiver.replay.Target;
+import dev.quoin.archiver.store.Manifest;
+import dev.quoin.archiver.store.Steps;
+import dev.quoin.operator.storage.ArchiveFolder;
 import dev.quoin.operator.storage.BackupSeries;
 import dev.quoin.operator.storage.BackupStore;
 import dev.quoin.operator.storage.Location;
@@ -12,30 +18,42 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** Downloads a backup into the work directory and verifies it. */
+/** Downloads a backup into the work directory, or exports a point of a continuous one there, and verifies it. */
 record BackupFetch(Stores stores, WorkDirectory work) {
     private static final Duration TIMEOUT = Duration.ofHours(6);
 
+    /** @param index the last entry of an exported point; null for a snapshot file */
+    record Fetched(Snapshot snapshot, @Nullable Long index) {}
+
     /** The caller deletes the file. */
-    Snapshot fetch(Location location, String namespace, Consumer<String> progress) throws IOException {
+    Fetched fetch(Location location, @Nullable Target point, String namespace, Consumer<String> progress)
+            throws IOException {
         Transfer transfer = new Transfer(TIMEOUT, progress);
         Path file = work.newFile();
         boolean verified = false;
         try (BackupStore store = stores.open(location, namespace)) {
-            transfer.begin("downloading the backup");
-            try (InputStream content = transfer.counted(open(store, location));
-                    OutputStream out = Files.newOutputStream(file)) {
-                content.transferTo(out);
+            Long index = null;
+            if (point == null) {
+                transfer.begin("downloading the backup");
+                try (InputStream content = transfer.counted(open(store, location));
+                        OutputStream out = Files.newOutputStream(file)) {
+                    content.transferTo(out);
+                }
+            } else {
+                index = export(new ArchiveFolder(store, location), point, file, transfer);
             }
             Snapshot snapshot = Snapshot.verify(file, transfer);
             verified = true;
-            return snapshot;
+            return new Fetched(snapshot, index);
         } catch (KubernetesClientException e) {
             throw e;
         } catch (RuntimeException e) {
@@ -47,10 +65,30 @@ record BackupFetch(Stores stores, WorkDirectory work) {
         }
     }
 
+    private long export(ArchiveFolder folder, Target point, Path file, Transfer transfer) throws IOException {
+        Steps steps = (name, total) -> done -> {
+            try {
+                transfer.begin(name.toLowerCase(Locale.ROOT) + (total > 0 ? " (" + done * 100 / total + " %)" : ""));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e.getMessage(), e);
+            }
+        };
+        // One at a time: each may take half of the heap.
+        synchronized (this) {
+            try (Scratch scratch = new Scratch(work.path())) {
+                return new Restorer(folder, scratch, steps).export(point, file).index();
+            }
+        }
+    }
+
     private static InputStream open(BackupStore store, Location location) throws IOException {
         try {
             return store.get(location.key());
         } catch (FileNotFoundException e) {
+            if (new ArchiveFolder(store, location).list().contains(Manifest.NAME)) {
+                throw new IOException(
+                        location.type().field() + ".path is a continuous backup: set spec.revision or spec.time", e);
+            }
             List<String> series = new BackupSeries(location.key()).newestFirst(store);
             String hint =
                     series.isEmpty() ? "" : "; the newest periodic backup there is " + location.path(series.get(0));

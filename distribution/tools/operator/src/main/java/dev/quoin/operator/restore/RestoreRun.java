@@ -1,5 +1,6 @@
 package dev.quoin.operator.restore;
 
+import dev.quoin.archiver.replay.Target;
 import dev.quoin.operator.cluster.ClusterObjects;
 import dev.quoin.operator.cluster.MemberPods;
 import dev.quoin.operator.cluster.PodProblems;
@@ -125,8 +126,9 @@ final class RestoreRun {
         requireClaimable(target);
         services.operator().image();
         write(RestoreStatus.VERIFYING, null);
-        Snapshot snapshot =
-                services.backups().fetch(spec.location(), namespace, text -> write(RestoreStatus.VERIFYING, text));
+        BackupFetch.Fetched fetched = services.backups()
+                .fetch(spec.location(), spec.point(), namespace, text -> write(RestoreStatus.VERIFYING, text));
+        Snapshot snapshot = fetched.snapshot();
         // Clients may have seen the revisions of an earlier restore of the same backup.
         long revision = Math.max(snapshot.revision(), target.restoredRevision()) + spec.revisionBump();
         try {
@@ -146,7 +148,8 @@ final class RestoreRun {
                 member,
                 snapshot.sha256(),
                 snapshot.revision(),
-                revision);
+                revision,
+                fetched.index());
     }
 
     static void refuseNewerFormat(String storage, String cluster) throws IOException {
@@ -275,7 +278,11 @@ final class RestoreRun {
             return ticket.get();
         }
         RestoreSpec spec = RestoreSpec.parse(restore.getSpec());
-        Snapshot snapshot = services.backups().fetch(spec.location(), namespace, text -> write(phase, text));
+        Long index = planned.backupIndex();
+        Target point = index == null ? null : new Target(Target.Kind.INDEX, index);
+        Snapshot snapshot = services.backups()
+                .fetch(spec.location(), point, namespace, text -> write(phase, text))
+                .snapshot();
         try {
             if (!snapshot.sha256().equals(planned.sha256())) {
                 throw new IOException("the backup has changed since it was verified; create a new EtcdRestore");

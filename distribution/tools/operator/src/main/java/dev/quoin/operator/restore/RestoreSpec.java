@@ -1,13 +1,24 @@
 package dev.quoin.operator.restore;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.quoin.archiver.replay.Target;
 import dev.quoin.operator.model.InvalidSpecException;
 import dev.quoin.operator.runtime.SpecFields;
 import dev.quoin.operator.storage.Location;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import org.jspecify.annotations.Nullable;
 
-/** A validated spec of an {@link EtcdRestore}. */
-record RestoreSpec(String cluster, Location location, long revisionBump) {
+/**
+ * A validated spec of an {@link EtcdRestore}.
+ *
+ * @param point the point of a continuous backup; null for a snapshot file
+ */
+record RestoreSpec(
+        String cluster,
+        Location location,
+        long revisionBump,
+        @Nullable Target point) {
     private static final long DEFAULT_BUMP = 1_000_000_000;
     private static final long BUMP_MAX = 1_000_000_000_000L;
 
@@ -15,7 +26,27 @@ record RestoreSpec(String cluster, Location location, long revisionBump) {
         SpecFields spec = SpecFields.of(json);
         long bump = spec.number("revisionBump", BUMP_MAX);
         return new RestoreSpec(
-                cluster(json), Location.parse(spec, "backupStorageType"), bump == 0 ? DEFAULT_BUMP : bump);
+                cluster(json), Location.parse(spec, "backupStorageType"), bump == 0 ? DEFAULT_BUMP : bump, point(spec));
+    }
+
+    private static @Nullable Target point(SpecFields spec) throws InvalidSpecException {
+        long revision = spec.number("revision", Long.MAX_VALUE);
+        String time = spec.text("time");
+        if (time.isEmpty()) {
+            return revision == 0 ? null : new Target(Target.Kind.REVISION, revision);
+        }
+        if (revision != 0) {
+            throw spec.invalid("time", "cannot be given together with revision");
+        }
+        try {
+            return time.equals("latest")
+                    ? Target.LATEST
+                    : new Target(
+                            Target.Kind.TIME,
+                            OffsetDateTime.parse(time).toInstant().toEpochMilli());
+        } catch (DateTimeParseException | ArithmeticException e) {
+            throw spec.invalid("time", "must be latest, or a time such as 2026-03-01T14:01:59Z");
+        }
     }
 
     static String cluster(@Nullable JsonNode json) throws InvalidSpecException {

@@ -36,10 +36,18 @@ public record RestoreStatus(
      * What is restored, and into what.
      *
      * @param member the name of the new cluster's first member
+     * @param backupIndex the last entry of a continuous backup that is restored
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
+    @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Plan(
-            String cluster, String clusterUID, String member, String sha256, long backupRevision, long newRevision) {}
+            String cluster,
+            String clusterUID,
+            String member,
+            String sha256,
+            long backupRevision,
+            long newRevision,
+            @Nullable Long backupIndex) {}
 
     /** A failed restore runs again only after an edit: days later it would replace a healthy cluster. */
     boolean finished(long generation) {

@@ -17,7 +17,7 @@ import java.util.Locale;
  * @param endpoint a URL without a trailing slash; empty for the vendor's
  */
 public record Location(Type type, String bucket, String key, String secret, String endpoint, boolean pathStyle) {
-    /** Stores allow 1024; a periodic backup adds its suffix. */
+    /** Stores allow 1024; a periodic or continuous backup adds its suffix. */
     private static final int PATH_BYTES_MAX = 960;
 
     private static final int FILE_NAME_BYTES_MAX = 200;

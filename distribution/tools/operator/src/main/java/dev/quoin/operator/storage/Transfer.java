@@ -53,7 +53,7 @@ public final class Transfer {
         }
         if (System.nanoTime() - reported >= REPORT_NANOS) {
             reported = System.nanoTime();
-            progress.accept(step + ": " + (bytes >> 20) + " MiB");
+            progress.accept(bytes == 0 ? step : step + ": " + (bytes >> 20) + " MiB");
         }
     }
 

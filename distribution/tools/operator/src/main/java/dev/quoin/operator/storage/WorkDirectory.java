@@ -1,7 +1,8 @@
 package dev.quoin.operator.storage;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -24,23 +25,23 @@ public final class WorkDirectory {
     }
 
     /** A new empty file, which the caller deletes. */
-    public synchronized Path newFile() throws IOException {
+    public Path newFile() throws IOException {
+        return Files.createTempFile(path(), null, null);
+    }
+
+    /** The directory, which exists. */
+    public synchronized Path path() throws IOException {
         if (!isOurs(directory)) {
             directory = create();
         }
-        return Files.createTempFile(directory, null, null);
+        return directory;
     }
 
     private Path create() throws IOException {
         Path unique = Files.createTempDirectory(preferred.resolveSibling("."), preferred.getFileName() + "-");
         user = Files.getOwner(unique);
         if (isOurs(preferred)) {
-            try (DirectoryStream<Path> files = Files.newDirectoryStream(preferred)) {
-                for (Path file : files) {
-                    Files.delete(file);
-                }
-            }
-            Files.delete(preferred);
+            MoreFiles.deleteRecursively(preferred, RecursiveDeleteOption.ALLOW_INSECURE);
         }
         try {
             return Files.move(unique, preferred);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Etcdctl;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
@@ -273,6 +274,21 @@ final class BackupReconcilerTest {
         assertThat(reconciler().reconcile(backup)).isEmpty();
         assertThat(S3.objects).hasSize(1);
         assertThat(metrics.text()).doesNotContain("name=\"b\"");
+    }
+
+    @Test
+    void continuousBackupSaysThatEtcdCannotServeIt() {
+        create("b", "{continuous: true}");
+        BackupReconciler operator = reconciler();
+        Await.until(
+                "the failure",
+                () -> operator.reconcile(read("b")).isPresent() && status("b").has("Reason"));
+        assertThat(status("b").path("Reason").asText()).contains("not a Quoin member with the feature archive");
+        assertThat(S3.objects).isEmpty();
+
+        API.apply("EtcdBackup", "b", "spec: {backupPolicy: {maxBackups: 3}}");
+        assertThat(operator.reconcile(read("b"))).isEmpty();
+        assertThat(status("b").path("Reason").asText()).contains("use retentionInSecond");
     }
 
     @Test

@@ -1,4 +1,4 @@
-package dev.quoin.v3.call;
+package dev.quoin.calls.member;
 
 import dev.quoin.api.server.Caller;
 import io.grpc.Grpc;

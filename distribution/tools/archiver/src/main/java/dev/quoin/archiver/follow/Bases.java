@@ -1,0 +1,206 @@
+package dev.quoin.archiver.follow;
+
+import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.Uninterruptibles;
+import dev.quoin.archiver.store.ArchiveFile;
+import dev.quoin.archiver.store.ArchiveFile.Kind;
+import dev.quoin.archiver.store.ArchiveStore;
+import dev.quoin.archiver.store.Catalog;
+import dev.quoin.archiver.store.Point;
+import dev.quoin.archiver.store.Snapshots;
+import dev.quoin.client.Client;
+import dev.quoin.rpc.archive.ReadLogRequest;
+import dev.quoin.rpc.archive.ReadLogResponse;
+import dev.quoin.rpc.etcdserverpb.SnapshotRequest;
+import dev.quoin.rpc.etcdserverpb.SnapshotResponse;
+import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
+import io.grpc.Context;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Takes base snapshots beside the reading of the log, and deletes what has expired. Its methods are for the archiver's thread. */
+final class Bases implements AutoCloseable {
+
+    private static final long RETRY_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long PRUNE_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final int DOWNLOAD_HOURS_MAX = 6;
+
+    private final Destination destination;
+    private final Archiver.Settings settings;
+    private final Consumer<String> log;
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> new Thread(task, "archive-base"));
+    private @Nullable ArchiveFile newest;
+    private @Nullable Future<Download> download;
+    private @Nullable Future<ArchiveFile> upload;
+    private long notBefore = System.nanoTime();
+    private long pruneAt = System.nanoTime();
+
+    private record Download(Path file, ArchiveFile base) {}
+
+    Bases(Destination destination, Archiver.Settings settings, Consumer<String> log) {
+        this.destination = destination;
+        this.settings = settings;
+        this.log = log;
+    }
+
+    /** The newest base from which the stored log goes on to its end; null if one is needed. */
+    @Nullable
+    ArchiveFile newest() {
+        return newest;
+    }
+
+    void newest(@Nullable ArchiveFile base) {
+        newest = base;
+    }
+
+    /**
+     * Takes the next step, if any is due.
+     *
+     * @param start the index from which the stored log has no hole
+     */
+    void advance(Client member, long clusterId, long start, Point stored) throws IOException, InterruptedException {
+        try {
+            if (upload != null) {
+                if (upload.isDone()) {
+                    ArchiveFile base = upload.get();
+                    newest = base.last() >= start ? base : newest;
+                    upload = null;
+                    pruneAt = System.nanoTime();
+                }
+            } else if (download != null) {
+                // A base that is ahead of the stored log would make the entries before it look lost.
+                if (download.isDone() && download.get().base().last() <= stored.index()) {
+                    Download done = download.get();
+                    download = null;
+                    upload = thread.submit(() -> upload(done));
+                }
+            } else if (due(stored) && System.nanoTime() - notBefore >= 0) {
+                download = thread.submit(() -> download(member, clusterId));
+            }
+        } catch (ExecutionException e) {
+            download = null;
+            upload = null;
+            notBefore = System.nanoTime() + RETRY_NANOS;
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            throw new IOException(
+                    "cannot take a base snapshot: "
+                            + (cause instanceof StatusRuntimeException status
+                                    ? LogSource.reason(status)
+                                    : cause.toString()),
+                    e);
+        }
+    }
+
+    private boolean due(Point stored) {
+        return newest == null
+                || (stored.index() > newest.last()
+                        && stored.time() - newest.time()
+                                >= settings.baseInterval().toMillis());
+    }
+
+    private Download download(Client member, long clusterId) throws IOException {
+        log.accept("taking a base snapshot");
+        Path file = destination.newFile();
+        Context.CancellableContext call = Context.current().withCancellation();
+        Context outer = call.attach();
+        try {
+            Iterator<SnapshotResponse> pieces = MaintenanceGrpc.newBlockingStub(member.channel())
+                    .withDeadlineAfter(DOWNLOAD_HOURS_MAX, TimeUnit.HOURS)
+                    .snapshot(SnapshotRequest.getDefaultInstance());
+            long time;
+            try (OutputStream out = Files.newOutputStream(file)) {
+                pieces.next().getBlob().writeTo(out);
+                time = now(member, clusterId);
+                while (pieces.hasNext()) {
+                    pieces.next().getBlob().writeTo(out);
+                }
+            }
+            return new Download(file, Snapshots.describe(file, time));
+        } catch (IOException | RuntimeException e) {
+            Files.deleteIfExists(file);
+            throw e;
+        } finally {
+            call.detachAndCancel(outer, null);
+        }
+    }
+
+    /** By the member's clock, as the times of entries are. */
+    private static long now(Client member, long clusterId) throws IOException {
+        ReadLogResponse position = LogSource.read(member, ReadLogRequest.getDefaultInstance());
+        if (position.getHeader().getClusterId() != clusterId || position.getCompleteUntil() == 0) {
+            throw new IOException("the member has changed");
+        }
+        return position.getCompleteUntil() + 1;
+    }
+
+    private ArchiveFile upload(Download done) throws IOException {
+        try (ArchiveStore store = destination.open();
+                InputStream content = Files.newInputStream(done.file())) {
+            store.put(done.base().name(), content, Files.size(done.file()));
+            log.accept("stored a base snapshot of " + done.base().end());
+            return done.base();
+        } finally {
+            Files.deleteIfExists(done.file());
+        }
+    }
+
+    /** Prunes after a new base, and when the retention has passed a base. */
+    void pruneIfDue(ArchiveStore store, long now) throws IOException {
+        if (System.nanoTime() - pruneAt >= 0 && newest != null) {
+            pruneAt = System.nanoTime()
+                    + Math.max(PRUNE_NANOS, settings.retention().toNanos() / 100);
+            int deleted = prune(store, now - settings.retention().toMillis());
+            if (deleted > 0) {
+                log.accept("deleted " + deleted + " expired files");
+            }
+        }
+    }
+
+    /** Deletes what no point from a time on needs, and returns the number of files. */
+    static int prune(ArchiveStore store, long time) throws IOException {
+        Catalog catalog = Catalog.read(store);
+        long kept = catalog.files(Kind.BASE).stream()
+                .filter(base -> base.time() <= time)
+                .mapToLong(ArchiveFile::last)
+                .max()
+                .orElse(-1);
+        int deleted = 0;
+        // Bases first: a base without its segments would look damaged.
+        for (Kind kind : Kind.values()) {
+            for (ArchiveFile file : catalog.files(kind)) {
+                if (kind == Kind.BASE ? file.last() < kept : file.last() <= kept) {
+                    store.delete(file.name());
+                    deleted++;
+                }
+            }
+        }
+        return deleted;
+    }
+
+    @Override
+    public void close() throws IOException {
+        thread.shutdownNow();
+        Uninterruptibles.awaitTerminationUninterruptibly(thread, Duration.ofSeconds(5));
+        if (download != null && download.isDone()) {
+            try {
+                Files.deleteIfExists(Futures.getDone(download).file());
+            } catch (ExecutionException e) {
+                log.accept("the base snapshot was not completed");
+            }
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package dev.quoin.archiver.follow;
+
+import dev.quoin.archiver.store.ArchiveFile;
+import dev.quoin.archiver.store.Manifest;
+import dev.quoin.client.Client;
+import dev.quoin.rpc.etcdserverpb.HashKVRequest;
+import dev.quoin.rpc.etcdserverpb.HashKVResponse;
+import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
+import io.grpc.CallOptions;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Asks the cluster for the hash of its keys, for at most a hundredth of the time: a member reads its whole history for it. */
+final class Hashes {
+
+    private static final int PAUSE_FACTOR = 100;
+    private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final int CALL_MINUTES_MAX = 30;
+
+    private @Nullable CompletableFuture<Answer> call;
+    private long callBase;
+    private long notBefore = System.nanoTime();
+    private Manifest.@Nullable Hash recorded;
+
+    private record Answer(HashKVResponse response, long nanos) {}
+
+    Hashes(Manifest.@Nullable Hash recorded) {
+        this.recorded = recorded;
+    }
+
+    /** The newest hash whose state the stored log reaches. */
+    Manifest.@Nullable Hash recorded() {
+        return recorded;
+    }
+
+    /** Whether a call has ended. A response to a request that is sent afterwards then covers its state. */
+    boolean answered() {
+        return call != null && call.isDone();
+    }
+
+    void askIfDue(Client member, ArchiveFile base, long revision) {
+        boolean newBase = recorded == null || recorded.base() != base.last();
+        if (call == null
+                && (newBase || Objects.requireNonNull(recorded).revision() < revision)
+                && System.nanoTime() - notBefore >= 0) {
+            long began = System.nanoTime();
+            callBase = base.last();
+            CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(CALL_MINUTES_MAX, TimeUnit.MINUTES);
+            call = member.call(MaintenanceGrpc.getHashKVMethod(), HashKVRequest.getDefaultInstance(), options)
+                    .thenApply(response -> new Answer(response, System.nanoTime() - began));
+        }
+    }
+
+    /** The stored log has reached the state of the answer. */
+    void accept() {
+        CompletableFuture<Answer> ended = Objects.requireNonNull(call);
+        call = null;
+        if (ended.isCompletedExceptionally()) {
+            notBefore = System.nanoTime() + RETRY_NANOS;
+            return;
+        }
+        HashKVResponse response = ended.join().response();
+        notBefore = System.nanoTime() + PAUSE_FACTOR * ended.join().nanos();
+        recorded = new Manifest.Hash(
+                callBase,
+                response.getHeader().getRevision(),
+                response.getCompactRevision(),
+                Integer.toUnsignedLong(response.getHash()));
+    }
+
+    /** Forgets a call whose state may be in a gap, and asks again as soon as there is a base. */
+    void reset() {
+        call = null;
+        notBefore = System.nanoTime();
+    }
+}

@@ -1,0 +1,96 @@
+package dev.quoin.archiver.follow;
+
+import dev.quoin.archiver.store.RefusedException;
+import dev.quoin.client.Client;
+import dev.quoin.rpc.archive.ReadLogRequest;
+import dev.quoin.rpc.archive.ReadLogResponse;
+import dev.quoin.rpc.grpc.archive.ArchiveGrpc;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Reads the log from one member, and from the next when that one fails or no longer has it. One thread. */
+final class LogSource implements AutoCloseable {
+
+    private static final int CALL_SECONDS_MAX = 10;
+
+    private final List<String> endpoints;
+    private final List<Client> members;
+    private int current;
+    private boolean answered;
+
+    LogSource(Client client) {
+        endpoints = client.endpoints();
+        members = endpoints.stream().map(client::forEndpoint).toList();
+    }
+
+    /** The member that answered last. */
+    Client member() {
+        return members.get(current);
+    }
+
+    String endpoint() {
+        return endpoints.get(current);
+    }
+
+    /** {@code COMPACTED} only if no member that answers has the next entry. */
+    ReadLogResponse read(ReadLogRequest request) throws IOException {
+        List<String> failures = new ArrayList<>();
+        ReadLogResponse compacted = null;
+        int first = current;
+        int refusals = 0;
+        for (int i = 0; i < members.size(); i++) {
+            int asked = (first + i) % members.size();
+            try {
+                ReadLogResponse response = read(members.get(asked), request);
+                answered = true;
+                current = asked;
+                if (response.getState() != ReadLogResponse.State.COMPACTED) {
+                    return response;
+                }
+                compacted = response;
+            } catch (StatusRuntimeException e) {
+                failures.add(endpoints.get(asked) + ": " + reason(e));
+                refusals += isRefusal(e.getStatus().getCode()) ? 1 : 0;
+            }
+        }
+        if (compacted != null) {
+            return compacted;
+        }
+        String message = "cannot read the log: " + String.join("; ", failures);
+        // Later the same answers can come from a bundle that is stopped for a while.
+        throw refusals == members.size() && !answered ? new RefusedException(message) : new IOException(message);
+    }
+
+    static ReadLogResponse read(Client member, ReadLogRequest request) {
+        return ArchiveGrpc.newBlockingStub(member.channel())
+                .withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS)
+                .readLog(request);
+    }
+
+    private static boolean isRefusal(Status.Code code) {
+        return code == Status.Code.UNIMPLEMENTED
+                || code == Status.Code.PERMISSION_DENIED
+                || code == Status.Code.INVALID_ARGUMENT;
+    }
+
+    static String reason(StatusRuntimeException failure) {
+        Status status = failure.getStatus();
+        Throwable cause = status.getCause();
+        return switch (status.getCode()) {
+            case UNIMPLEMENTED -> "this is not a Quoin member with the feature archive";
+            case DEADLINE_EXCEEDED -> "no answer in time";
+            case PERMISSION_DENIED, INVALID_ARGUMENT ->
+                status.getDescription() + " (it takes a user with the root role)";
+            default -> status.getDescription() + (cause == null ? "" : " (" + cause.getMessage() + ")");
+        };
+    }
+
+    @Override
+    public void close() {
+        members.forEach(Client::close);
+    }
+}

@@ -1,0 +1,146 @@
+package dev.quoin.archiver.replay;
+
+import dev.quoin.api.backend.BackendFactory;
+import dev.quoin.api.backend.BackendSnapshot;
+import dev.quoin.api.backend.Bucket;
+import dev.quoin.api.backend.StateStore;
+import dev.quoin.api.backend.StoreTxn;
+import dev.quoin.api.env.Clock;
+import dev.quoin.api.mvcc.MvccStore;
+import dev.quoin.archiver.store.Point;
+import dev.quoin.archiver.store.RefusedException;
+import dev.quoin.archiver.store.Snapshots;
+import dev.quoin.archiver.store.Steps;
+import dev.quoin.auth.BucketAuthStores;
+import dev.quoin.backend.OfflineBackend;
+import dev.quoin.env.LocalDisk;
+import dev.quoin.env.SystemClock;
+import dev.quoin.mvcc.KeyValueStores;
+import dev.quoin.rpc.archive.LogEntry;
+import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import dev.quoin.rpc.mvccpb.KeyValue;
+import dev.quoin.server.apply.OfflineApplier;
+import dev.quoin.server.snapshot.ImageImport;
+import dev.quoin.v2store.ReplicatedTrees;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.ServiceLoader;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A base snapshot in a temporary backend, and the entries that were applied to it. Only the key index is on the heap. One thread. */
+public final class Replica implements AutoCloseable {
+
+    /** A generous estimate for one revision of a key in the index. */
+    private static final int INDEX_BYTES_PER_RECORD = 200;
+
+    private static final int ENTRIES_PER_TXN = 256;
+
+    private final StateStore store;
+    private final OfflineApplier applier;
+    private @Nullable StoreTxn txn;
+    private long txnBytes;
+    private Point point;
+
+    /** @param directory an empty one, which the caller deletes */
+    Replica(BackendSnapshot base, Point point, Path directory) throws IOException {
+        requireHeap(base.count(Bucket.KEY) * INDEX_BYTES_PER_RECORD);
+        this.point = point;
+        Clock clock = new SystemClock();
+        List<BackendFactory> engines = ServiceLoader.load(BackendFactory.class).stream()
+                .map(ServiceLoader.Provider::get)
+                .toList();
+        store = OfflineBackend.of(new LocalDisk(), engines).open(directory);
+        try {
+            ImageImport.copy(base, store);
+            applier = new OfflineApplier(
+                    store,
+                    KeyValueStores.offline(clock),
+                    new BucketAuthStores(clock),
+                    new ReplicatedTrees(clock).create());
+        } catch (IOException | RuntimeException | LinkageError e) {
+            store.close();
+            throw e;
+        }
+    }
+
+    private static void requireHeap(long bytes) throws RefusedException {
+        if (bytes > Runtime.getRuntime().maxMemory() / 2) {
+            throw new RefusedException("the key index needs a heap of at least " + ((2 * bytes >> 20) + 1)
+                    + " MiB; raise it with QUOIN_JAVA_OPTS=-Xmx, or the container's memory limit");
+        }
+    }
+
+    public Point point() {
+        return point;
+    }
+
+    public MvccStore keyValues() {
+        endTxn();
+        return applier.keyValues();
+    }
+
+    /** -1 before the first compaction. */
+    long compactRevision() {
+        return applier.keyValues().compactRevision();
+    }
+
+    InternalRaftRequest apply(LogEntry entry) throws IOException {
+        long index = point.index() + 1;
+        if (txn == null) {
+            requireHeap(applier.keyValues().heapBytes() + (store.durable() ? 0 : store.sizeInUse()));
+            txn = store.begin();
+        }
+        InternalRaftRequest request = applier.apply(txn, index, entry.getData());
+        point = new Point(index, applier.keyValues().revision(), Math.max(point.time(), entry.getTime()));
+        txnBytes += entry.getData().size();
+        if (index % ENTRIES_PER_TXN == 0 || txnBytes > 1 << 20) {
+            endTxn();
+        }
+        return request;
+    }
+
+    /** Passes on what the last revision wrote. A deleted key has version 0. */
+    public void changes(Consumer<KeyValue> each) throws IOException {
+        for (long sub = 0; ; sub++) {
+            byte[] tombstone = ByteBuffer.allocate(2 * Long.BYTES + 2)
+                    .putLong(point.revision())
+                    .put((byte) '_')
+                    .putLong(sub)
+                    .put((byte) 't')
+                    .array();
+            byte[] record = store.get(Bucket.KEY, Arrays.copyOf(tombstone, tombstone.length - 1));
+            record = record == null ? store.get(Bucket.KEY, tombstone) : record;
+            if (record == null) {
+                return;
+            }
+            each.accept(KeyValue.parseFrom(record));
+        }
+    }
+
+    /** Writes the state as a new snapshot file. */
+    void save(Path file, Steps steps) throws IOException {
+        endTxn();
+        try (BackendSnapshot state = applier.pin(point.index())) {
+            Snapshots.write(state, file, steps);
+        }
+    }
+
+    private void endTxn() {
+        if (txn != null) {
+            txn.end();
+            txn = null;
+            txnBytes = 0;
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        endTxn();
+        applier.close();
+        store.close();
+    }
+}

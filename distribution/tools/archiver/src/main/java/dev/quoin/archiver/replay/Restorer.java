@@ -1,0 +1,221 @@
+package dev.quoin.archiver.replay;
+
+import dev.quoin.api.backend.BackendSnapshot;
+import dev.quoin.api.env.Disk;
+import dev.quoin.api.snapshot.DamagedImageException;
+import dev.quoin.archiver.store.ArchiveFile;
+import dev.quoin.archiver.store.ArchiveStore;
+import dev.quoin.archiver.store.Catalog;
+import dev.quoin.archiver.store.Catalog.Span;
+import dev.quoin.archiver.store.DamagedFileException;
+import dev.quoin.archiver.store.Manifest;
+import dev.quoin.archiver.store.Point;
+import dev.quoin.archiver.store.RefusedException;
+import dev.quoin.archiver.store.Segments;
+import dev.quoin.archiver.store.Snapshots;
+import dev.quoin.archiver.store.Steps;
+import dev.quoin.env.LocalDisk;
+import dev.quoin.rpc.archive.LogBatch;
+import dev.quoin.rpc.archive.LogEntry;
+import dev.quoin.rpc.archive.LogSegment;
+import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/** Rebuilds points of an archive, which an archiver may be writing to. One thread, and one {@link Replica} at a time. */
+public final class Restorer {
+
+    private final ArchiveStore store;
+    private final Scratch scratch;
+    private final Steps steps;
+    private Catalog catalog;
+
+    /** Sees each entry after it was applied. */
+    @FunctionalInterface
+    public interface Observer {
+        /** @param wrote whether the entry made a revision */
+        void applied(Replica replica, InternalRaftRequest request, boolean wrote) throws IOException;
+    }
+
+    public Restorer(ArchiveStore store, Scratch scratch, Steps steps) throws IOException {
+        this.store = store;
+        this.scratch = scratch;
+        this.steps = steps;
+        this.catalog = catalog(store);
+    }
+
+    /** Refuses an archive from which nothing can be restored. */
+    public static Catalog catalog(ArchiveStore store) throws IOException {
+        Catalog catalog = Catalog.read(store);
+        if (catalog.files(ArchiveFile.Kind.BASE).isEmpty()) {
+            throw new RefusedException(
+                    catalog.manifest().isPresent()
+                            ? "the archive has no base snapshot yet"
+                            : "there is no archive: no " + Manifest.NAME + " and no base snapshot");
+        }
+        return catalog;
+    }
+
+    public Catalog catalog() {
+        return catalog;
+    }
+
+    /** Writes a snapshot of the target, whole or not at all. The file must be on the file system of the scratch directory. */
+    public Point export(Target target, Path file) throws IOException {
+        try (Replica replica = restore(target)) {
+            Path part = scratch.resolve("export.db");
+            replica.save(part, steps);
+            Disk disk = new LocalDisk();
+            disk.rename(part, file);
+            disk.syncDirectory(file.toAbsolutePath().resolveSibling("."));
+            return replica.point();
+        }
+    }
+
+    /** The caller closes the result. */
+    public Replica restore(Target target) throws IOException {
+        Span span = spanWith(target);
+        // A base of the target's own revision may already have later leases and users.
+        List<ArchiveFile> bases = span.bases().stream()
+                .filter(base -> target.compare(base.end()) < (target.kind() == Target.Kind.REVISION ? 0 : 1))
+                .toList();
+        return replay(
+                bases.isEmpty() ? span.bases().subList(0, 1) : bases,
+                span.end(),
+                target,
+                (replica, request, wrote) -> {});
+    }
+
+    private Span spanWith(Target target) throws RefusedException {
+        List<Span> spans = catalog.spans();
+        for (int i = spans.size() - 1; i >= 0; i--) {
+            Span span = spans.get(i);
+            if (target.compare(span.start()) > 0) {
+                continue;
+            }
+            if (target.kind() == Target.Kind.LATEST ? span.hole().isEmpty() : target.compare(span.end()) >= 0) {
+                return span;
+            }
+            throw new RefusedException("cannot restore " + target + ": "
+                    + (span.hole().isEmpty() ? "the archive ends before it" : span.hole())
+                    + "; the last point that can be restored before it is " + span.end()
+                    + (i + 1 < spans.size()
+                            ? ", and the next is " + spans.get(i + 1).start()
+                            : ""));
+        }
+        throw new RefusedException("cannot restore " + target + ": the archive begins with "
+                + spans.get(0).start());
+    }
+
+    /**
+     * Opens the last of the bases that is intact, and applies entries up to the target or the end. The caller closes the result.
+     */
+    public Replica replay(List<ArchiveFile> bases, Point end, Target target, Observer observer) throws IOException {
+        Replica replica = open(bases);
+        try {
+            observer.applied(replica, InternalRaftRequest.getDefaultInstance(), false);
+            long start = replica.point().index();
+            LongConsumer done = steps.begin("Applying the log", end.index() - start);
+            boolean more = true;
+            while (more && replica.point().index() < end.index() && target.includes(replica.point(), 0)) {
+                more = applySegment(replica, target, observer);
+                done.accept(replica.point().index() - start);
+            }
+            return replica;
+        } catch (IOException | RuntimeException e) {
+            replica.close();
+            throw e;
+        }
+    }
+
+    private Replica open(List<ArchiveFile> bases) throws IOException {
+        ArchiveFile base = bases.get(bases.size() - 1);
+        scratch.clear();
+        try (BackendSnapshot database = fetch(base)) {
+            steps.begin("Loading the base snapshot", 0);
+            return new Replica(database, base.end(), Files.createDirectory(scratch.resolve("store")));
+        } catch (DamagedFileException e) {
+            if (bases.size() == 1) {
+                throw e;
+            }
+            steps.warn(e.getMessage() + "; using the base before it");
+            return open(bases.subList(0, bases.size() - 1));
+        } catch (NoClassDefFoundError e) {
+            throw new IOException(
+                    "a replay needs a distribution with the features server and auth: " + e.getMessage(), e);
+        } finally {
+            Files.deleteIfExists(scratch.resolve("base.db"));
+        }
+    }
+
+    /** Copies a base into the scratch directory, and checks it. */
+    BackendSnapshot fetch(ArchiveFile base) throws IOException {
+        Path file = scratch.resolve("base.db");
+        steps.begin("Reading " + base.name(), 0);
+        try (InputStream content = store.get(base.name())) {
+            Files.copy(content, file, StandardCopyOption.REPLACE_EXISTING);
+            if (!Snapshots.describe(file, base.time()).equals(base)) {
+                throw new DamagedFileException(base, "it holds another state than its name says");
+            }
+            return Snapshots.read(file);
+        } catch (DamagedImageException e) {
+            throw new DamagedFileException(base, "it does not match its SHA-256");
+        }
+    }
+
+    /** Returns false once the target is reached. */
+    private boolean applySegment(Replica replica, Target target, Observer observer) throws IOException {
+        for (LogBatch batch : segmentAfter(replica.point()).getBatchesList()) {
+            long last = batch.getLast().getIndex();
+            int applied = (int) Math.min(
+                    batch.getEntriesCount(),
+                    batch.getEntriesCount() - (last - replica.point().index()));
+            for (LogEntry entry : batch.getEntriesList().subList(applied, batch.getEntriesCount())) {
+                Point before = replica.point();
+                if (!target.includes(before, entry.getTime())) {
+                    return false;
+                }
+                InternalRaftRequest request = replica.apply(entry);
+                observer.applied(replica, request, replica.point().revision() > before.revision());
+            }
+            if (last == replica.point().index()
+                    && batch.getRevision() != 0
+                    && batch.getRevision() != replica.point().revision()) {
+                throw new IOException("after entry " + last + " the cluster had revision " + batch.getRevision()
+                        + ", but the replay has " + replica.point().revision()
+                        + ": the files are not of one cluster's history");
+            }
+        }
+        return true;
+    }
+
+    private LogSegment segmentAfter(Point point) throws IOException {
+        try {
+            try {
+                return read(point.index() + 1);
+            } catch (FileNotFoundException merged) {
+                catalog = Catalog.read(store);
+                return read(point.index() + 1);
+            }
+        } catch (DamagedFileException | FileNotFoundException e) {
+            throw new IOException(e.getMessage() + "; the last point that can be restored before it is " + point, e);
+        }
+    }
+
+    private LogSegment read(long index) throws IOException {
+        ArchiveFile file = catalog.segmentWith(index)
+                .orElseThrow(() -> new FileNotFoundException("the segment with entry " + index + " is missing"));
+        LogSegment segment = Segments.read(store, file);
+        String cluster = Long.toHexString(segment.getClusterId());
+        if (!catalog.manifest().map(Manifest::clusterId).orElse(cluster).equals(cluster)) {
+            throw new DamagedFileException(file, "it is of cluster " + cluster);
+        }
+        return segment;
+    }
+}

@@ -1,0 +1,65 @@
+package dev.quoin.archiver.store;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A base snapshot, a segment of the log or a gap in it, as its name describes it.
+ *
+ * @param first the index of the first entry; for a base, the same as {@code last}
+ * @param last the index of the last entry
+ * @param revision the revision after it; a segment may give an earlier one
+ * @param time in Unix milliseconds, by when all of it was applied
+ */
+public record ArchiveFile(Kind kind, long first, long last, long revision, long time) {
+
+    private static final Pattern NAME =
+            Pattern.compile("(base|log|gap)-(\\d{18})-(\\d{18})-r(\\d{1,18})-t(\\d{1,15})(\\.db|\\.gz|)");
+
+    /** What a file holds. */
+    public enum Kind {
+        BASE(".db"),
+        LOG(".gz"),
+        GAP("");
+
+        private final String suffix;
+
+        Kind(String suffix) {
+            this.suffix = suffix;
+        }
+    }
+
+    /** Empty for any other name. */
+    public static Optional<ArchiveFile> parse(String name) {
+        Matcher parts = NAME.matcher(name);
+        if (!parts.matches()) {
+            return Optional.empty();
+        }
+        return Optional.of(new ArchiveFile(
+                        Kind.valueOf(parts.group(1).toUpperCase(Locale.ROOT)),
+                        Long.parseLong(parts.group(2)),
+                        Long.parseLong(parts.group(3)),
+                        Long.parseLong(parts.group(4)),
+                        Long.parseLong(parts.group(5))))
+                .filter(file -> file.name().equals(name));
+    }
+
+    public String name() {
+        return String.format(
+                Locale.ROOT,
+                "%s-%018d-%018d-r%d-t%d%s",
+                kind.name().toLowerCase(Locale.ROOT),
+                first,
+                last,
+                revision,
+                time,
+                kind.suffix);
+    }
+
+    /** The state after it. */
+    public Point end() {
+        return new Point(last, revision, time);
+    }
+}

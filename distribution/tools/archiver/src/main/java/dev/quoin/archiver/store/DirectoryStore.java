@@ -1,0 +1,85 @@
+package dev.quoin.archiver.store;
+
+import dev.quoin.api.env.Disk;
+import dev.quoin.api.env.DiskFile;
+import dev.quoin.env.LocalDisk;
+import java.io.Closeable;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** An archive in a directory. Its files hold every value and the password hashes, so only their owner can read them. */
+public record DirectoryStore(Path directory) implements ArchiveStore {
+
+    private static final String PART = ".part";
+    private static final Disk DISK = new LocalDisk();
+
+    /** Creates the directory, takes it for one archiver, and removes what a killed one left. Closing gives it back. */
+    public Closeable lock() throws IOException {
+        if (Files.exists(directory) && !Files.isDirectory(directory)) {
+            throw new IOException(directory + " is not a directory");
+        }
+        DISK.createDirectories(directory);
+        Path file = directory.resolve(".lock");
+        DiskFile lock = DISK.exists(file) ? DISK.open(file) : DISK.create(file);
+        if (!lock.tryLock()) {
+            lock.close();
+            throw new IOException("another archiver is writing to " + directory);
+        }
+        for (String name : list()) {
+            if (name.startsWith(".archive-") && name.endsWith(PART)) {
+                delete(name);
+            }
+        }
+        return lock::close;
+    }
+
+    /** A new file that is not part of the archive. The caller deletes it. */
+    public Path newFile() throws IOException {
+        return Files.createTempFile(directory, ".archive-", PART);
+    }
+
+    @Override
+    public void put(String name, InputStream content, long size) throws IOException {
+        Path part = newFile();
+        try (FileChannel out = FileChannel.open(part, StandardOpenOption.WRITE)) {
+            content.transferTo(Channels.newOutputStream(out));
+            out.force(true);
+            DISK.rename(part, directory.resolve(name));
+        } finally {
+            Files.deleteIfExists(part);
+        }
+        DISK.syncDirectory(directory);
+    }
+
+    @Override
+    public InputStream get(String name) throws IOException {
+        try {
+            return Files.newInputStream(directory.resolve(name));
+        } catch (NoSuchFileException e) {
+            throw new FileNotFoundException(name + " does not exist");
+        }
+    }
+
+    @Override
+    public List<String> list() throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.map(file -> file.getFileName().toString()).toList();
+        } catch (java.nio.file.NotDirectoryException e) {
+            throw new IOException(directory + " is not a directory", e);
+        }
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        Files.deleteIfExists(directory.resolve(name));
+    }
+}

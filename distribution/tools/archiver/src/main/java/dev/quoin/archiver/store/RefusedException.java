@@ -1,0 +1,13 @@
+package dev.quoin.archiver.store;
+
+import java.io.IOException;
+
+/** A failure that another attempt does not mend. The message says what to do. */
+public final class RefusedException extends IOException {
+
+    private static final long serialVersionUID = 1L;
+
+    public RefusedException(String message) {
+        super(message);
+    }
+}

@@ -1,0 +1,132 @@
+package dev.quoin.archiver.follow;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.archiver.store.ArchiveFile;
+import dev.quoin.archiver.store.ArchiveFile.Kind;
+import dev.quoin.archiver.store.Catalog;
+import dev.quoin.archiver.store.DamagedFileException;
+import dev.quoin.archiver.store.DirectoryStore;
+import dev.quoin.archiver.store.Manifest;
+import dev.quoin.archiver.store.Point;
+import dev.quoin.archiver.store.Segments;
+import dev.quoin.rpc.archive.LogBatch;
+import dev.quoin.rpc.archive.LogEntry;
+import dev.quoin.rpc.archive.LogPoint;
+import dev.quoin.rpc.archive.LogSegment;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Segments as they are written, merged, listed and pruned. */
+class StoredLogTest {
+
+    @TempDir
+    Path directory;
+
+    private DirectoryStore store() {
+        return new DirectoryStore(directory);
+    }
+
+    @Test
+    void smallSegmentsAreMergedWithAllTheirEntries() throws IOException {
+        write(10, SegmentWriter.PARTS_MAX + 1);
+        List<ArchiveFile> segments = Catalog.read(store()).files(Kind.LOG);
+        assertThat(segments).extracting(ArchiveFile::first).containsExactly(11L, 11L + SegmentWriter.PARTS_MAX);
+        assertThat(Segments.read(store(), segments.get(0)).getBatchesList())
+                .isEqualTo(LongStream.range(11, 11 + SegmentWriter.PARTS_MAX)
+                        .mapToObj(StoredLogTest::batch)
+                        .toList());
+    }
+
+    @Test
+    void noChangedByteOrTruncationGivesOtherEntries() throws IOException {
+        write(10, 1);
+        ArchiveFile file = Catalog.read(store()).files(Kind.LOG).get(0);
+        LogSegment intact = Segments.read(store(), file);
+        Path path = directory.resolve(file.name());
+        byte[] bytes = Files.readAllBytes(path);
+        for (int i = 0; i < bytes.length; i++) {
+            Files.write(path, Arrays.copyOf(bytes, i));
+            assertThatThrownBy(() -> Segments.read(store(), file)).isInstanceOf(DamagedFileException.class);
+            byte[] changed = bytes.clone();
+            changed[i] ^= 0x10;
+            Files.write(path, changed);
+            try {
+                assertThat(Segments.read(store(), file)).isEqualTo(intact);
+            } catch (DamagedFileException e) {
+                assertThat(e).hasMessageStartingWith(file.name());
+            }
+        }
+    }
+
+    @Test
+    void partsThatAKilledMergeLeftAreNoHole() throws IOException {
+        create(Kind.BASE, 10, 10);
+        create(Kind.LOG, 11, 30);
+        create(Kind.LOG, 21, 25);
+        create(Kind.LOG, 31, 40);
+        assertThat(Catalog.read(store()).spans()).singleElement().satisfies(span -> {
+            assertThat(span.end().index()).isEqualTo(40);
+            assertThat(span.hole()).isEmpty();
+        });
+    }
+
+    @Test
+    void lostLastSegmentIsKnownFromTheManifest() throws IOException {
+        create(Kind.BASE, 10, 10);
+        new Manifest(Manifest.FORMAT, "a", 12, 0, 0, 99, null).write(store());
+        Catalog.Span span = Catalog.read(store()).spans().get(0);
+        assertThat(span.hole()).endsWith("is missing, with entries 11 to 12");
+        assertThat(span.end().time()).isEqualTo(10);
+    }
+
+    @Test
+    void pruningKeepsEveryPointFromTheTimeOn() throws IOException {
+        for (long base : List.of(10L, 20L, 30L)) {
+            create(Kind.BASE, base, base);
+            create(Kind.LOG, base - 4, base + 5);
+        }
+        Files.createFile(directory.resolve("notes.txt"));
+        assertThat(Bases.prune(store(), 9)).isZero();
+        assertThat(Bases.prune(store(), 29)).isEqualTo(2);
+        assertThat(Catalog.read(store()).spans()).singleElement().satisfies(span -> {
+            assertThat(span.start().index()).isEqualTo(20);
+            assertThat(span.end().index()).isEqualTo(35);
+        });
+        assertThat(directory.resolve("notes.txt")).exists();
+    }
+
+    @Test
+    void laterFormatIsRefused() throws IOException {
+        Files.writeString(directory.resolve(Manifest.NAME), "{\"format\":2}");
+        assertThatThrownBy(() -> Catalog.read(store())).hasMessageContaining("format 2");
+    }
+
+    private void write(long after, int segments) throws IOException {
+        SegmentWriter writer = new SegmentWriter(store(), 7, new Point(after, after, after));
+        for (int i = 1; i <= segments; i++) {
+            writer.add(batch(after + i));
+            writer.flush();
+        }
+    }
+
+    private static LogBatch batch(long index) {
+        return LogBatch.newBuilder()
+                .addEntries(LogEntry.newBuilder().setTime(index).setData(ByteString.copyFromUtf8("entry " + index)))
+                .setLast(LogPoint.newBuilder().setIndex(index))
+                .build();
+    }
+
+    /** An empty file, whose revision and time are its last index. */
+    private void create(Kind kind, long first, long last) throws IOException {
+        Files.createFile(directory.resolve(new ArchiveFile(kind, first, last, last, last).name()));
+    }
+}

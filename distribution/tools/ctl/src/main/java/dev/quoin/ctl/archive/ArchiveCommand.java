@@ -1,0 +1,33 @@
+package dev.quoin.ctl.archive;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code quoin archive}. */
+@Command(
+        name = "archive",
+        description = {
+            "Continuous backup, and restore of any moment.",
+            "These commands run on any machine, and need no --data-dir."
+        },
+        subcommands = {
+            RunCommand.class,
+            ListCommand.class,
+            LogCommand.class,
+            VerifyCommand.class,
+            ExportCommand.class,
+            RestorePrefixCommand.class
+        },
+        mixinStandardHelpOptions = true)
+public final class ArchiveCommand implements Runnable {
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Override
+    public void run() {
+        throw new ParameterException(spec.commandLine(), "missing command");
+    }
+}

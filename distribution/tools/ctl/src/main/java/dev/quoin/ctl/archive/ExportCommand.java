@@ -1,0 +1,42 @@
+package dev.quoin.ctl.archive;
+
+import dev.quoin.archiver.replay.Restorer;
+import dev.quoin.archiver.replay.Scratch;
+import dev.quoin.archiver.store.ArchiveStore;
+import dev.quoin.archiver.store.Point;
+import dev.quoin.ctl.CommandException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "export",
+        description = {
+            "Writes a snapshot of one moment, for 'etcdutl snapshot restore'.",
+            "It needs room for three copies of the database beside FILE."
+        },
+        mixinStandardHelpOptions = true)
+final class ExportCommand extends ReadingCommand {
+
+    @ArgGroup(multiplicity = "1")
+    private TargetOptions point = new TargetOptions();
+
+    @Parameters(paramLabel = "FILE", description = "The snapshot; an existing file is replaced.")
+    private Path file = Path.of("");
+
+    @Override
+    int run(ArchiveStore store) throws IOException, CommandException {
+        Path directory = file.toAbsolutePath().getParent();
+        if (directory == null || !Files.isDirectory(directory) || (Files.exists(file) && !Files.isRegularFile(file))) {
+            throw new CommandException(file + " must be a regular file in a directory that exists");
+        }
+        try (Scratch scratch = new Scratch(directory)) {
+            Point exported = new Restorer(store, scratch, this).export(point.target(), file);
+            print("Exported " + exported + " to " + file, fields(exported));
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,81 @@
+package dev.quoin.ctl.archive;
+
+import com.google.gson.Gson;
+import dev.quoin.archiver.replay.Scratch;
+import dev.quoin.archiver.store.ArchiveStore;
+import dev.quoin.archiver.store.DirectoryStore;
+import dev.quoin.archiver.store.Point;
+import dev.quoin.archiver.store.Steps;
+import dev.quoin.ctl.CommandException;
+import dev.quoin.ctl.etcdutl.Progress;
+import dev.quoin.shell.commands.QuoinCommand;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.function.LongConsumer;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** A command that reads an archive. */
+abstract class ReadingCommand implements Callable<Integer>, Steps {
+
+    @Spec
+    CommandSpec spec = CommandSpec.create();
+
+    @Option(names = "--from", required = true, paramLabel = "DIR", description = "The archive.")
+    private Path from = Path.of("");
+
+    private Progress progress = new Progress(null);
+
+    /** Returns the exit status. */
+    abstract int run(ArchiveStore store) throws IOException, CommandException;
+
+    @Override
+    public final Integer call() throws IOException, CommandException {
+        // What the member's code logs during a replay is not news.
+        System.setProperty("dev.quoin.log.level", "error");
+        progress = new Progress(
+                Boolean.getBoolean("quoin.terminal") ? spec.commandLine().getErr() : null);
+        try {
+            return run(new DirectoryStore(from));
+        } finally {
+            progress.clear();
+            spec.commandLine().getOut().flush();
+        }
+    }
+
+    @Override
+    public final LongConsumer begin(String name, long total) {
+        return progress.step(name, total);
+    }
+
+    @Override
+    public final void warn(String message) {
+        progress.clear();
+        spec.commandLine().getErr().println("Warning: " + message);
+    }
+
+    /** Prints a result: the text, or with {@code --json} the fields on one line. */
+    final void print(String text, Map<String, ?> fields) {
+        progress.clear();
+        spec.commandLine().getOut().println(isJson() ? new Gson().toJson(new TreeMap<>(fields)) : text);
+    }
+
+    final boolean isJson() {
+        return spec.root().userObject() instanceof QuoinCommand quoin && quoin.isJson();
+    }
+
+    static Map<String, ?> fields(Point point) {
+        return new TreeMap<>(
+                Map.of("revision", point.revision(), "index", point.index(), "time", Point.format(point.time())));
+    }
+
+    /** For a copy of the database: in {@code TMPDIR}, which the JVM does not read by itself. */
+    static Scratch scratch() throws IOException {
+        String directory = System.getenv().getOrDefault("TMPDIR", "");
+        return new Scratch(Path.of(directory.isEmpty() ? System.getProperty("java.io.tmpdir") : directory));
+    }
+}

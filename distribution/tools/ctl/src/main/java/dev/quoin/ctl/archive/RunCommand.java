@@ -1,0 +1,122 @@
+package dev.quoin.ctl.archive;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import dev.quoin.archiver.follow.Archiver;
+import dev.quoin.archiver.follow.Destination;
+import dev.quoin.archiver.store.DirectoryStore;
+import dev.quoin.archiver.store.Point;
+import dev.quoin.client.Client;
+import dev.quoin.ctl.ClusterOptions;
+import dev.quoin.ctl.CommandException;
+import dev.quoin.ctl.Commands;
+import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.flags.GoDuration;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+
+@Command(
+        name = "run",
+        description = {
+            "Follows a cluster into a directory, a few seconds behind, until it is stopped.",
+            "The members need the feature archive. With authentication it takes a user with the root role."
+        },
+        mixinStandardHelpOptions = true)
+final class RunCommand implements Callable<Integer> {
+
+    private static final Duration STOP_MAX = Duration.ofSeconds(20);
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Option(names = "--to", required = true, paramLabel = "DIR", description = "The archive; created if it is missing.")
+    private Path to = Path.of("");
+
+    @Option(
+            names = "--retention",
+            paramLabel = "DURATION",
+            converter = Durations.class,
+            description = "How far back every moment stays restorable (default: 7d).")
+    private Duration retention = Archiver.Settings.DEFAULTS.retention();
+
+    @Option(
+            names = "--base-interval",
+            paramLabel = "DURATION",
+            converter = Durations.class,
+            description = "The time between base snapshots (default: 24h).")
+    private Duration baseInterval = Archiver.Settings.DEFAULTS.baseInterval();
+
+    @Option(
+            names = "--metrics-address",
+            paramLabel = "HOST:PORT",
+            description = "Serve /metrics there (default: nowhere).")
+    private String metricsAddress = "";
+
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
+    @Override
+    @SuppressWarnings("try") // the lock and the metrics are only held
+    public Integer call() throws IOException, CommandException, InterruptedException {
+        DirectoryStore directory = new DirectoryStore(to);
+        CountDownLatch ended = new CountDownLatch(1);
+        try (Client client = cluster.connect();
+                Closeable lock = directory.lock()) {
+            Archiver archiver = new Archiver(
+                    client, new Directory(directory), new Archiver.Settings(baseInterval, retention), this::log);
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+                archiver.stop();
+                var unused = Uninterruptibles.awaitUninterruptibly(ended, STOP_MAX);
+            }));
+            try (Closeable metrics =
+                    metricsAddress.isEmpty() ? () -> {} : ArchiverMetrics.serve(metricsAddress, archiver)) {
+                archiver.run();
+            }
+            log("stopped");
+        } finally {
+            ended.countDown();
+        }
+        return 0;
+    }
+
+    private void log(String message) {
+        spec.commandLine()
+                .getErr()
+                .println(Point.format(System.currentTimeMillis()) + " " + Commands.printable(message));
+    }
+
+    private record Directory(DirectoryStore open) implements Destination {
+        @Override
+        public Path newFile() throws IOException {
+            return open.newFile();
+        }
+    }
+
+    /** Go's durations, and days. */
+    static final class Durations implements ITypeConverter<Duration> {
+        @Override
+        public Duration convert(String text) {
+            try {
+                Duration duration = text.matches("\\d{1,5}d")
+                        ? Duration.ofDays(Long.parseLong(text.replace("d", "")))
+                        : GoDuration.parse(text);
+                if (duration.toSeconds() < 1) {
+                    throw new TypeConversionException("must be at least 1s");
+                }
+                return duration;
+            } catch (FlagValueException e) {
+                throw new TypeConversionException("'" + text + "' is not a duration such as 90m, 12h or 7d");
+            }
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package dev.quoin.operator.backup;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import dev.quoin.archiver.follow.Archiver;
+import dev.quoin.archiver.follow.Destination;
+import dev.quoin.operator.runtime.EtcdConnection;
+import dev.quoin.operator.storage.Transfer;
+import io.fabric8.kubernetes.client.informers.cache.Cache;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The archiver of one generation of a continuous backup, on a thread of its own. */
+final class ContinuousRun implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ContinuousRun.class);
+    private static final Duration STOP_MAX = Duration.ofSeconds(15);
+
+    final String uid;
+    final long generation;
+    private Instant lastWell;
+    private final EtcdConnection etcd;
+    private final Archiver archiver;
+    private final Thread thread;
+    private volatile String failure = "";
+
+    ContinuousRun(
+            EtcdBackup backup, EtcdConnection etcd, Destination destination, Archiver.Settings settings, Instant now) {
+        String name = Cache.metaNamespaceKeyFunc(backup);
+        this.uid = backup.getMetadata().getUid();
+        this.generation = backup.getMetadata().getGeneration();
+        this.lastWell = now;
+        this.etcd = etcd;
+        archiver = new Archiver(
+                etcd.client(),
+                destination,
+                settings,
+                message -> LOG.atInfo().addKeyValue("backup", name).log(message));
+        thread = new Thread(this::run, "archive-" + name);
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void run() {
+        try (etcd) {
+            archiver.run();
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            failure = Transfer.describe(e);
+        }
+    }
+
+    /** With the reason as its problem if the archiver has ended. */
+    Archiver.State state() {
+        Archiver.State state = archiver.state();
+        return failure.isEmpty()
+                ? state
+                : new Archiver.State(state.newest(), state.baseTime(), state.gaps(), state.failures(), failure);
+    }
+
+    /** The time since a call of this method last found no problem. */
+    synchronized Duration failingFor(Instant now) {
+        if (state().problem().isEmpty()) {
+            lastWell = now;
+        }
+        return Duration.between(lastWell, now);
+    }
+
+    /** Waits, so that a successor does not write beside it. */
+    @Override
+    public void close() {
+        archiver.stop();
+        Uninterruptibles.joinUninterruptibly(thread, STOP_MAX);
+        thread.interrupt();
+    }
+}

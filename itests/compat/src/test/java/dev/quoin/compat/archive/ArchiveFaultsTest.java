@@ -1,0 +1,169 @@
+package dev.quoin.compat.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Http;
+import dev.quoin.itests.support.Output;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.Server;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One member's archive, with a gap in it: what the commands say of holes, damage and other clusters. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ArchiveFaultsTest {
+
+    private Path directory;
+    private Server member;
+    private Archive archive;
+    private String between;
+    private String metrics;
+
+    /** Revisions 2 and 3 each have a segment. The member no longer has the log of 4 to 203 when the archiver is back. */
+    @BeforeAll
+    void record(@TempDir Path shared) throws Exception {
+        directory = shared;
+        archive = new Archive(shared.resolve("archive"));
+        member = Server.of(Server.Kind.QUOIN, shared.resolve("data"))
+                .flags("--snapshot-count=20", "--snapshot-catchup-entries=5", "--compatibility-level=3.6")
+                .start();
+        try (Program archiver = archive.start(member.endpoint());
+                Client client = new Client(member)) {
+            archive.awaitHash(archiver, 1);
+            client.put("/a", "1");
+            between = Instant.now().toString();
+            archive.awaitHash(archiver, 2);
+            client.put("/b", "2");
+            archive.awaitHash(archiver, 3);
+            archiver.stop();
+            for (int i = 0; i < 200; i++) {
+                client.put("/c/" + i, "3");
+            }
+        }
+        member.stop();
+        member.start();
+        String address = "127.0.0.1:" + Ports.free();
+        try (Program archiver = archive.start(member.endpoint(), "--metrics-address=" + address)) {
+            archive.awaitHash(archiver, 203);
+            member.print("del", "--prefix", "/c/");
+            archive.awaitHash(archiver, 204);
+            metrics = Http.get("http://" + address + "/metrics") + member.page("/metrics");
+        }
+    }
+
+    @AfterAll
+    void stop() {
+        member.close();
+    }
+
+    @Test
+    void gapIsRecordedAndNamed() throws IOException {
+        assertThat(archive.print("list")).containsPattern(" 1-3 +1 +gap: ").containsPattern(" 203-204 +1\n");
+        assertThat(metrics)
+                .contains(
+                        "quoin_archiver_gaps_total 1\n", "quoin_archiver_revision 204\n", "quoin_archive_readers 1\n");
+        assertExportFails(
+                archive, "--revision=100", "gap: ", "before it is revision 3 at", "the next is revision 203 at");
+        assertExportFails(archive, "--revision=205", "the archive ends before it", "revision 204 at");
+    }
+
+    @Test
+    void timeIncludesWhatWasAcknowledgedByThen() throws IOException {
+        assertThat(archive.print("export", "--time=" + between, directory + "/time.db"))
+                .startsWith("Exported revision 2 ");
+    }
+
+    @Test
+    void logSumsUpADeletedPrefix() throws IOException {
+        assertThat(archive.print("log", "--prefix=/c/", "--deletes"))
+                .containsPattern(" 204 +- +delete +200 keys, /c/0 to /c/99\n");
+    }
+
+    @Test
+    void damagedSegmentIsNamed() throws IOException {
+        Archive copy = archive.copy(directory.resolve("damaged"));
+        Path segment = segmentOfRevision3(copy);
+        byte[] bytes = Files.readAllBytes(segment);
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(segment, bytes);
+        assertExportFails(copy, "--revision=3", segment.getFileName() + " is damaged", "before it is revision 2 at");
+        Output verified = copy.run("verify");
+        assertThat(verified.text()).contains(segment.getFileName() + " is damaged", "revision 204 matches");
+        assertThat(verified.status()).isEqualTo(1);
+    }
+
+    @Test
+    void missingSegmentIsNamed() throws IOException {
+        Archive copy = archive.copy(directory.resolve("missing"));
+        Path segment = segmentOfRevision3(copy);
+        Files.delete(segment);
+        assertExportFails(
+                copy,
+                "--revision=3",
+                segment.getFileName().toString().substring(0, 23) + "* is missing",
+                "before it is revision 2 at");
+    }
+
+    @Test
+    void verifyNoticesAnotherHash() throws IOException {
+        Archive copy = archive.copy(directory.resolve("other-hash"));
+        Path manifest = copy.directory().resolve("archive.json");
+        Files.writeString(manifest, Files.readString(manifest).replaceFirst("\"value\":\\d+", "\"value\":7"));
+        Output verified = copy.run("verify");
+        assertThat(verified.text()).contains("but the cluster's was 7");
+        assertThat(verified.status()).isEqualTo(1);
+    }
+
+    @Test
+    void refusesAnotherClusterAndItsOwnAfterARestore() throws IOException {
+        try (Server other =
+                Server.of(Server.Kind.QUOIN, directory.resolve("other")).start()) {
+            assertRunFails(other, "the archive is of cluster");
+        }
+        member.stop();
+        member.wipe();
+        member.start();
+        assertRunFails(member, "the cluster was restored or created again");
+    }
+
+    @Test
+    void saysThatEtcdHasNoLogToGive() throws IOException {
+        try (Server etcd = Server.start(Server.Kind.ETCD, directory.resolve("etcd"))) {
+            assertRunFails(etcd, "not a Quoin member with the feature archive");
+        }
+    }
+
+    private void assertRunFails(Server server, String reason) throws IOException {
+        List<Path> before = archive.files("");
+        try (Program archiver = archive.start(server.endpoint())) {
+            assertThat(archiver.awaitExit()).isEqualTo(1);
+            assertThat(archiver.log()).contains(reason);
+        }
+        assertThat(archive.files("")).isEqualTo(before);
+    }
+
+    private static Path segmentOfRevision3(Archive archive) throws IOException {
+        return archive.files("log-").stream()
+                .filter(file -> file.toString().contains("-r3-"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void assertExportFails(Archive from, String target, String... words) throws IOException {
+        Path out = Files.createTempDirectory(directory, "out");
+        Output output = from.run("export", target, out + "/export.db");
+        assertThat(output.text()).contains(words);
+        assertThat(output.status()).isEqualTo(1);
+        assertThat(out).isEmptyDirectory();
+    }
+}

@@ -1,0 +1,197 @@
+package dev.quoin.compat.archive;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.client.Client;
+import dev.quoin.client.Keys;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Etcdctl;
+import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.Seeds;
+import dev.quoin.itests.support.Server;
+import dev.quoin.rpc.archive.ReadLogRequest;
+import dev.quoin.rpc.etcdserverpb.AuthUserAddRequest;
+import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.etcdserverpb.SnapshotRequest;
+import dev.quoin.rpc.etcdserverpb.SnapshotResponse;
+import dev.quoin.rpc.etcdserverpb.StatusRequest;
+import dev.quoin.rpc.etcdserverpb.StatusResponse;
+import dev.quoin.rpc.grpc.archive.ArchiveGrpc;
+import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
+import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
+import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Through kills of the leader and of the archiver, an export equals the snapshot that the cluster gave at that revision. */
+class ArchiveTest {
+
+    private static final String ROOT = "--user=root:" + RandomWrites.PASSWORD;
+
+    @TempDir
+    Path directory;
+
+    private final NavigableMap<Long, Path> live = new TreeMap<>();
+
+    static LongStream seeds() {
+        return Seeds.of(Seeds.full() ? 6 : 1);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void exportEqualsWhatTheClusterHeld(long seed) throws Exception {
+        Archive archive = new Archive(directory.resolve("archive"));
+        try (Cluster cluster = Cluster.start(
+                        directory,
+                        Collections.nCopies(3, Server.Kind.QUOIN),
+                        "--snapshot-count=50",
+                        "--bcrypt-cost=4");
+                Client client = Client.builder()
+                        .endpoints(cluster.endpoints().split(",", -1))
+                        .credentials("root", RandomWrites.PASSWORD)
+                        .failoverTimeout(Await.LIMIT)
+                        .build()) {
+            write(cluster, client, archive, new Random(seed));
+        }
+        assertThat(archive.print("verify")).contains("The hash at revision " + live.lastKey() + " matches");
+        assertThat(archive.files("gap-")).isEmpty();
+        Path export = directory.resolve("export.db");
+        for (Map.Entry<Long, Path> point : live.entrySet()) {
+            archive.print("export", "--revision=" + point.getKey(), export.toString());
+            assertThat(Content.of(export))
+                    .as("seed %d, revision %d", seed, point.getKey())
+                    .isEqualTo(Content.of(point.getValue()));
+        }
+        assertThat(archive.print("log", "--prefix=/mark")).containsPattern(" " + live.lastKey() + " +root +put +/mark");
+        for (Path segment : archive.files("log-")) {
+            try (InputStream in = new GZIPInputStream(Files.newInputStream(segment))) {
+                assertThat(new String(in.readAllBytes(), UTF_8)).doesNotContain(RandomWrites.PASSWORD);
+            }
+        }
+        assertEtcdRestores(export);
+    }
+
+    private void write(Cluster cluster, Client client, Archive archive, Random random) throws Exception {
+        RandomWrites writes = new RandomWrites(client, random);
+        Program archiver = archive.start(cluster.endpoints(), ROOT);
+        try {
+            archiver.awaitLine("stored a base snapshot");
+            writes.enableAuth();
+            long revision = 1;
+            for (int round = 0; round < 6; round++) {
+                writes.run(20 + random.nextInt(60), revision);
+                Server killed = round % 3 == 1 ? leader(cluster, client) : null;
+                if (killed != null) {
+                    killed.kill();
+                } else if (round % 3 == 2) {
+                    archiver.kill();
+                }
+                writes.run(20 + random.nextInt(60), revision);
+                if (killed != null) {
+                    killed.start();
+                } else if (!archiver.isAlive()) {
+                    archiver =
+                            archive.start(cluster.endpoints(), ROOT, "--base-interval=" + (round == 2 ? "5s" : "1h"));
+                }
+                revision = mark(client);
+            }
+            archive.awaitHash(archiver, revision);
+            assertOnlyRootReads(cluster, client);
+        } finally {
+            archiver.close();
+        }
+    }
+
+    private static Server leader(Cluster cluster, Client client) {
+        for (Server member : cluster.members()) {
+            StatusResponse status = client.forEndpoint(member.endpoint())
+                    .call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
+                    .join();
+            if (status.getLeader() == status.getHeader().getMemberId()) {
+                return member;
+            }
+        }
+        return cluster.member(0);
+    }
+
+    /** Writes a revision, and saves the cluster's snapshot of it. */
+    private long mark(Client client) throws IOException {
+        Client member = client.forEndpoint(client.endpoints().get(0));
+        long revision = Await.answer(
+                        "the mark",
+                        () -> KVGrpc.newBlockingStub(member.channel())
+                                .put(PutRequest.newBuilder()
+                                        .setKey(Keys.of("/mark"))
+                                        .build()))
+                .getHeader()
+                .getRevision();
+        Path file = directory.resolve(revision + ".db");
+        Iterator<SnapshotResponse> pieces =
+                MaintenanceGrpc.newBlockingStub(member.channel()).snapshot(SnapshotRequest.getDefaultInstance());
+        try (OutputStream out = Files.newOutputStream(file)) {
+            while (pieces.hasNext()) {
+                pieces.next().getBlob().writeTo(out);
+            }
+        }
+        live.put(revision, file);
+        return revision;
+    }
+
+    private static void assertOnlyRootReads(Cluster cluster, Client root) {
+        root.call(
+                        AuthGrpc.getUserAddMethod(),
+                        AuthUserAddRequest.newBuilder()
+                                .setName("app")
+                                .setPassword("app")
+                                .build())
+                .join();
+        try (Client user = Client.builder()
+                        .endpoints(cluster.member(0).endpoint())
+                        .credentials("app", "app")
+                        .build();
+                Client anonymous =
+                        Client.builder().endpoints(cluster.member(0).endpoint()).build()) {
+            assertThatThrownBy(() -> user.call(ArchiveGrpc.getReadLogMethod(), ReadLogRequest.getDefaultInstance())
+                            .join())
+                    .hasMessageContaining("permission denied");
+            assertThatThrownBy(() -> anonymous
+                            .call(ArchiveGrpc.getReadLogMethod(), ReadLogRequest.getDefaultInstance())
+                            .join())
+                    .hasMessageContaining("user name is empty");
+        }
+    }
+
+    private void assertEtcdRestores(Path export) throws IOException {
+        try (Server etcd = Server.of(Server.Kind.ETCD, directory.resolve("restored"))) {
+            Etcdctl.print(
+                    "snapshot",
+                    "restore",
+                    export.toString(),
+                    "--data-dir=" + etcd.data(),
+                    "--name=" + etcd.name(),
+                    "--initial-cluster=" + etcd.name() + "=" + etcd.peerUrl(),
+                    "--initial-advertise-peer-urls=" + etcd.peerUrl());
+            etcd.start();
+            assertThat(etcd.print(ROOT, "get", "/mark", "-w", "json"))
+                    .contains("\"mod_revision\":" + live.lastKey() + ",");
+            assertThat(etcd.etcdctl("get", "/mark").text()).contains("user name is empty");
+        }
+    }
+}
