@@ -79,7 +79,7 @@ public final class Archiver {
                         follower = new Follower(store, source, bases, log);
                     }
                     pause = follower.advance() ? 0 : POLL_MILLIS;
-                    update(follower, bases, "");
+                    update(follower, bases, bases.problem());
                 } catch (RefusedException e) {
                     throw e;
                 } catch (IOException e) {
@@ -99,7 +99,7 @@ public final class Archiver {
     private void update(@Nullable Follower follower, Bases bases, String problem) {
         State before = state;
         if (!problem.equals(before.problem())) {
-            log.accept(problem.isEmpty() ? "reading the log again" : problem + "; will try again");
+            log.accept(problem.isEmpty() ? "working again" : problem + "; will try again");
         }
         ArchiveFile base = bases.newest();
         state = new State(

@@ -46,6 +46,7 @@ final class Bases implements AutoCloseable {
     private @Nullable ArchiveFile newest;
     private @Nullable Future<Download> download;
     private @Nullable Future<ArchiveFile> upload;
+    private String problem = "";
     private long notBefore = System.nanoTime();
     private long pruneAt = System.nanoTime();
 
@@ -72,13 +73,14 @@ final class Bases implements AutoCloseable {
      *
      * @param start the index from which the stored log has no hole
      */
-    void advance(Client member, long clusterId, long start, Point stored) throws IOException, InterruptedException {
+    void advance(Client member, long clusterId, long start, Point stored) throws InterruptedException {
         try {
             if (upload != null) {
                 if (upload.isDone()) {
                     ArchiveFile base = upload.get();
                     newest = base.last() >= start ? base : newest;
                     upload = null;
+                    problem = "";
                     pruneAt = System.nanoTime();
                 }
             } else if (download != null) {
@@ -96,13 +98,14 @@ final class Bases implements AutoCloseable {
             upload = null;
             notBefore = System.nanoTime() + RETRY_NANOS;
             Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-            throw new IOException(
-                    "cannot take a base snapshot: "
-                            + (cause instanceof StatusRuntimeException status
-                                    ? LogSource.reason(status)
-                                    : cause.toString()),
-                    e);
+            problem = "cannot take a base snapshot: "
+                    + (cause instanceof StatusRuntimeException status ? LogSource.reason(status) : cause.toString());
         }
+    }
+
+    /** Why the last attempt failed; empty once a base is stored. */
+    String problem() {
+        return problem;
     }
 
     private boolean due(Point stored) {
@@ -194,8 +197,8 @@ final class Bases implements AutoCloseable {
     @Override
     public void close() throws IOException {
         thread.shutdownNow();
-        Uninterruptibles.awaitTerminationUninterruptibly(thread, Duration.ofSeconds(5));
-        if (download != null && download.isDone()) {
+        boolean ended = Uninterruptibles.awaitTerminationUninterruptibly(thread, Duration.ofSeconds(5));
+        if (ended && download != null && download.isDone()) {
             try {
                 Files.deleteIfExists(Futures.getDone(download).file());
             } catch (ExecutionException e) {

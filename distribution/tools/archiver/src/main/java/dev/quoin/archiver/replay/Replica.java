@@ -69,7 +69,7 @@ public final class Replica implements AutoCloseable {
 
     private static void requireHeap(long bytes) throws RefusedException {
         if (bytes > Runtime.getRuntime().maxMemory() / 2) {
-            throw new RefusedException("the key index needs a heap of at least " + ((2 * bytes >> 20) + 1)
+            throw new RefusedException("the key index needs a heap of at least " + ((bytes >> 19) + 1)
                     + " MiB; raise it with QUOIN_JAVA_OPTS=-Xmx, or the container's memory limit");
         }
     }
@@ -97,7 +97,7 @@ public final class Replica implements AutoCloseable {
         InternalRaftRequest request = applier.apply(txn, index, entry.getData());
         point = new Point(index, applier.keyValues().revision(), Math.max(point.time(), entry.getTime()));
         txnBytes += entry.getData().size();
-        if (index % ENTRIES_PER_TXN == 0 || txnBytes > 1 << 20) {
+        if (index % ENTRIES_PER_TXN == 0 || txnBytes > (1 << 20)) {
             endTxn();
         }
         return request;

@@ -39,7 +39,7 @@ public final class Restorer {
     /** Sees each entry after it was applied. */
     @FunctionalInterface
     public interface Observer {
-        /** @param wrote whether the entry made a revision */
+        /** Also called for the base, with an empty request. {@code wrote} is whether the entry made a revision. */
         void applied(Replica replica, InternalRaftRequest request, boolean wrote) throws IOException;
     }
 

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 record BackupFetch(Stores stores, WorkDirectory work) {
     private static final Duration TIMEOUT = Duration.ofHours(6);
 
-    /** @param index the last entry of an exported point; null for a snapshot file */
+    /** A verified snapshot, and the index of its last entry if it was exported. */
     record Fetched(Snapshot snapshot, @Nullable Long index) {}
 
     /** The caller deletes the file. */
