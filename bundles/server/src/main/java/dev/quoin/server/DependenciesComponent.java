@@ -4,6 +4,7 @@ import dev.quoin.api.auth.AuthStores;
 import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.Disk;
+import dev.quoin.api.filter.RequestFilter;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.metrics.RelayedMeters;
 import dev.quoin.api.mvcc.MvccStores;
@@ -15,7 +16,9 @@ import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.server.config.DiscoverySource;
 import dev.quoin.server.config.MemberDependencies;
+import dev.quoin.server.filter.FilterChain;
 import dev.quoin.server.loop.ThreadExecutors;
+import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
@@ -33,6 +36,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 public final class DependenciesComponent {
 
     private final RelayedMeters meters = new RelayedMeters();
+    private final FilterChain filters = new FilterChain(new ThreadExecutors());
     private final MemberDependencies dependencies;
 
     @Activate
@@ -68,7 +72,8 @@ public final class DependenciesComponent {
                 new ThreadExecutors(),
                 new Random(),
                 auth,
-                discovery);
+                discovery,
+                filters);
     }
 
     /** Metrics come and go without disturbing the member. */
@@ -82,6 +87,15 @@ public final class DependenciesComponent {
 
     void unbindMeters(Meters bound) {
         meters.unbind(bound);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC, updated = "bindFilter")
+    void bindFilter(RequestFilter filter, Map<String, Object> properties) {
+        filters.put(filter, properties);
+    }
+
+    void unbindFilter(Map<String, Object> properties) {
+        filters.remove(properties);
     }
 
     MemberDependencies all() {

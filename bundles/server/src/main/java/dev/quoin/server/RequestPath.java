@@ -29,6 +29,7 @@ import dev.quoin.server.enforcement.AuthorizedKeyValues;
 import dev.quoin.server.enforcement.AuthorizedLeases;
 import dev.quoin.server.enforcement.AuthorizedMaintenance;
 import dev.quoin.server.enforcement.AuthorizedWatches;
+import dev.quoin.server.enforcement.FilterSettings;
 import dev.quoin.server.http.PeerAuthorization;
 import dev.quoin.server.http.PeerHandlers;
 import dev.quoin.server.http.QuoinHandlers;
@@ -132,7 +133,12 @@ final class RequestPath {
         proposals = new Proposals(loop, state.applied(), ids, clock, timeoutMillis, sizes, entries, timeouts, meters);
         reads = new ReadIndexes(loop, state.applied(), ids, clock, timeoutMillis, meters);
         filter = new AuthorizationFilter(
-                state.authorizer(), reads, state.applied()::get, dependencies.executors(), meters);
+                state.authorizer(),
+                reads,
+                state.applied()::get,
+                dependencies.filters(),
+                dependencies.executors(),
+                meters);
         auth = authCalls(dependencies, level, state, headers);
         noSpace = new NoSpaceAlarm(headers.memberId(), state.alarms(), proposals);
         leader = new LeaderCalls(loop, membership, peers.requests(), ticker, clock, timeoutMillis, electionMillis);
@@ -141,7 +147,9 @@ final class RequestPath {
         QuotaCheck room = new QuotaCheck(quota, noSpace);
         room.guard(proposals);
         keyValues = new AuthorizedKeyValues(
-                filter, new KeyValues(store, proposals, reads, guard, headers, txns, room, workers, slow));
+                filter,
+                new FilterSettings(store),
+                new KeyValues(store, proposals, reads, guard, headers, txns, room, workers, slow));
         CaughtUp caughtUp = new CaughtUp(loop, state.applied(), ticker);
         Renewals renewals = new Renewals(() -> store.get().lessor(), primacy, reads);
         LeaseCalls calls = new LeaseCalls(() -> store.get().lessor(), leader, renewals);

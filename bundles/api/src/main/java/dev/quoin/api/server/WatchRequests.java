@@ -32,4 +32,15 @@ public interface WatchRequests {
             reply.failed(new MemberException(EtcdError.PERMISSION_DENIED));
         }
     }
+
+    /**
+     * The same for a watcher that counts as its user's until it ends. If it is permitted, the caller's next step on the stream
+     * must be to create it, or to close the stream.
+     *
+     * @param stream from {@link #open}
+     */
+    default void authorize(
+            Caller caller, WatchCreateRequest request, WatchStream stream, Reply<WatchCreateRequest> reply) {
+        authorize(caller, request, reply);
+    }
 }

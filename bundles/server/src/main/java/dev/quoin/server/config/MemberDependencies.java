@@ -12,6 +12,7 @@ import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.SnapshotFiles;
 import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.api.wal.WriteAheadLogs;
+import dev.quoin.server.filter.FilterChain;
 import dev.quoin.server.loop.MemberExecutors;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -39,9 +40,10 @@ public record MemberDependencies(
         MemberExecutors executors,
         RandomGenerator random,
         @Nullable AuthStores auth,
-        DiscoverySource discovery) {
+        DiscoverySource discovery,
+        FilterChain filters) {
 
-    /** Without discovery. */
+    /** Without discovery and request filters. */
     public MemberDependencies(
             Rafts rafts,
             WriteAheadLogs logs,
@@ -72,13 +74,14 @@ public record MemberDependencies(
                 executors,
                 random,
                 auth,
-                new DiscoverySource());
+                new DiscoverySource(),
+                new FilterChain(executors));
     }
 
     /** The same with another way to open key-value states. */
     public MemberDependencies with(MvccStores others) {
         return new MemberDependencies(
                 rafts, logs, snapshots, images, backend, others, v2stores, disk, clock, meters, peers, executors,
-                random, auth, discovery);
+                random, auth, discovery, filters);
     }
 }

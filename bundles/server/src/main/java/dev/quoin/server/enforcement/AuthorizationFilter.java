@@ -10,10 +10,13 @@ import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
+import dev.quoin.server.filter.ClientRequest;
+import dev.quoin.server.filter.FilterChain;
 import dev.quoin.server.loop.MemberExecutors;
 import dev.quoin.server.policy.Authorizer;
 import dev.quoin.server.policy.Requirement;
 import dev.quoin.server.request.ReadIndexes;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -25,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A permitted request goes on at once, on the caller's thread. A refusal may only mean that this member lags or has not seen
  * the token yet, so the filter first verifies a signed token, catches up with the leader, and asks again. A read is checked once
  * more before its response leaves if permissions have changed meanwhile; a write is checked again when it is applied.
+ *
+ * <p>While request filters are registered, a permitted request passes them first, and goes on from their threads.
  */
 public final class AuthorizationFilter implements AutoCloseable {
     private static final int VERIFICATIONS_WAITING_MAX = 10_000;
@@ -33,6 +38,7 @@ public final class AuthorizationFilter implements AutoCloseable {
     private final AuthStore store;
     private final ReadIndexes reads;
     private final LongSupplier appliedIndex;
+    private final FilterChain filters;
     private final MemberExecutors.Pool verifier;
     private final AtomicBoolean reloading = new AtomicBoolean();
     private final Counter refusals;
@@ -42,12 +48,14 @@ public final class AuthorizationFilter implements AutoCloseable {
             Authorizer authorizer,
             ReadIndexes reads,
             LongSupplier appliedIndex,
+            FilterChain filters,
             MemberExecutors executors,
             Meters meters) {
         this.authorizer = authorizer;
         this.store = authorizer.store();
         this.reads = reads;
         this.appliedIndex = appliedIndex;
+        this.filters = filters;
         this.verifier = executors.pool("quoin-jwt", 1, VERIFICATIONS_WAITING_MAX);
         this.refusals = meters.counter(
                 "quoin_auth_refused_requests_total",
@@ -66,7 +74,7 @@ public final class AuthorizationFilter implements AutoCloseable {
             // Authentication may have been enabled by entries that this member has yet to apply.
             reads.whenLinearizable(failure -> decide(call, reply, serve));
         } else if (authorizer.refusal(state, caller, call.requirement()) == null) {
-            serve.accept(checked(call, state, reply));
+            permitted(call, state, reply, serve);
         } else if (!unverified(caller)) {
             catchUp(call, reply, serve);
         } else if (!verifier.execute(() -> verify(call, reply, serve))) {
@@ -150,10 +158,46 @@ public final class AuthorizationFilter implements AutoCloseable {
         AuthState state = store.state();
         MemberException refusal = authorizer.refusal(state, call.caller(), call.requirement());
         if (refusal == null) {
-            serve.accept(checked(call, state, reply));
+            permitted(call, state, reply, serve);
         } else {
             reply.failed(refused(call, refusal));
         }
+    }
+
+    private <T> void permitted(Call call, AuthState state, Reply<T> reply, Consumer<Reply<T>> serve) {
+        Reply<T> checked = checked(call, state, reply);
+        CountedWatchStream stream = call.stream();
+        int watchers = stream == null
+                ? 0
+                : stream.reserve(authorizer.identity(call.caller()).user());
+        ClientRequest request = filters.isEmpty() ? null : forFilters(call, state, watchers);
+        if (request == null) {
+            serve.accept(checked);
+            return;
+        }
+        filters.check(request, checked, () -> {
+            // Not every write is checked in full when it is applied.
+            MemberException refusal = store.state() == state ? null : refusal(call.caller(), call.requirement());
+            if (refusal == null) {
+                serve.accept(checked);
+            } else {
+                reply.failed(refused(call, refusal));
+            }
+        });
+    }
+
+    /** Null for what no filter sees: the ways by which root removes a filter or changes its settings. */
+    private @Nullable ClientRequest forFilters(Call call, AuthState state, int watchers) {
+        Message request = call.request();
+        if (request == null || call.caller().isLocal()) {
+            return null;
+        }
+        String user = authorizer.identity(call.caller()).user();
+        List<String> roles = state.rolesOf(user);
+        boolean root = !state.enabled() || (roles != null && roles.contains(AuthState.ROOT));
+        return root && FilterSettings.areAllOf(request)
+                ? null
+                : new ClientRequest(call.method(), request, user, root, watchers);
     }
 
     private <T> Reply<T> checked(Call call, AuthState admitted, Reply<T> reply) {

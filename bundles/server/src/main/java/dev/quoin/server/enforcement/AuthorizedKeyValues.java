@@ -20,7 +20,8 @@ import dev.quoin.server.enforcement.Call.Kind;
 import dev.quoin.server.policy.Requirement;
 
 /** The KV requests, each behind its permissions. */
-public record AuthorizedKeyValues(AuthorizationFilter filter, KeyValueRequests next) implements KeyValueRequests {
+public record AuthorizedKeyValues(AuthorizationFilter filter, FilterSettings settings, KeyValueRequests next)
+        implements KeyValueRequests {
     @Override
     public void range(Caller caller, RangeRequest request, Reply<RangeResponse> reply) {
         filter.admit(read(caller, "Range", request), reply, checked -> next.range(caller, request, checked));
@@ -35,19 +36,28 @@ public record AuthorizedKeyValues(AuthorizationFilter filter, KeyValueRequests n
     @Override
     public void put(Caller caller, PutRequest request, Reply<PutResponse> reply) {
         // A lease may have many keys; every cluster version checks them when the entry is applied.
-        Call call = new Call(caller, "Put", request, Kind.WRITE, access -> access.put(request));
+        Call call = new Call(caller, "Put", request, Kind.WRITE, access -> {
+            access.put(request);
+            settings.check(access, request);
+        });
         filter.admit(call, reply, checked -> next.put(caller, request, checked));
     }
 
     @Override
     public void deleteRange(Caller caller, DeleteRangeRequest request, Reply<DeleteRangeResponse> reply) {
-        Call call = new Call(caller, "DeleteRange", request, Kind.WRITE, access -> access.deleteRange(request));
+        Call call = new Call(caller, "DeleteRange", request, Kind.WRITE, access -> {
+            access.deleteRange(request);
+            settings.check(access, request);
+        });
         filter.admit(call, reply, checked -> next.deleteRange(caller, request, checked));
     }
 
     @Override
     public void txn(Caller caller, TxnRequest request, Reply<TxnResponse> reply) {
-        Call call = new Call(caller, "Txn", request, kind(request), access -> access.txn(request));
+        Call call = new Call(caller, "Txn", request, kind(request), access -> {
+            access.txn(request);
+            settings.check(access, request);
+        });
         filter.admit(call, reply, checked -> next.txn(caller, request, checked));
     }
 

@@ -21,6 +21,7 @@ import dev.quoin.rpc.etcdserverpb.HashRequest;
 import dev.quoin.rpc.etcdserverpb.HashResponse;
 import dev.quoin.rpc.etcdserverpb.MoveLeaderRequest;
 import dev.quoin.rpc.etcdserverpb.MoveLeaderResponse;
+import dev.quoin.rpc.etcdserverpb.SnapshotRequest;
 import dev.quoin.rpc.etcdserverpb.StatusRequest;
 import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import dev.quoin.server.enforcement.Call.Kind;
@@ -64,7 +65,8 @@ public record AuthorizedMaintenance(AuthorizationFilter filter, MaintenanceReque
 
     @Override
     public void snapshot(Caller caller, Reply<PinnedImage> reply) {
-        Call call = new Call(caller, "Snapshot", null, Kind.LOCAL_ACTION, Requirement.ROOT);
+        Call call =
+                new Call(caller, "Snapshot", SnapshotRequest.getDefaultInstance(), Kind.LOCAL_ACTION, Requirement.ROOT);
         filter.admit(call, errorsOfLevel(reply), checked -> next.snapshot(caller, checked));
     }
 

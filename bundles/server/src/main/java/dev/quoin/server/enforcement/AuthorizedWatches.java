@@ -10,14 +10,25 @@ import dev.quoin.api.server.WatchRequests;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.server.enforcement.Call.Kind;
 import dev.quoin.server.policy.Requirement;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** The Watch requests. As in etcd, a watcher is checked when it is created. */
-public record AuthorizedWatches(AuthorizationFilter filter, WatchRequests next) implements WatchRequests {
+public final class AuthorizedWatches implements WatchRequests {
     private static final ByteString LEAST_KEY = ByteString.copyFrom(new byte[1]);
+
+    private final AuthorizationFilter filter;
+    private final WatchRequests next;
+    private final Map<String, Integer> watchersOfUsers = new ConcurrentHashMap<>();
+
+    public AuthorizedWatches(AuthorizationFilter filter, WatchRequests next) {
+        this.filter = filter;
+        this.next = next;
+    }
 
     @Override
     public WatchStream open(WatchListener listener, Runnable stopped) throws MemberException {
-        return next.open(listener, stopped);
+        return new CountedWatchStream(watchersOfUsers, next, listener, stopped);
     }
 
     @Override
@@ -29,6 +40,23 @@ public record AuthorizedWatches(AuthorizationFilter filter, WatchRequests next) 
     public void authorize(Caller caller, WatchCreateRequest request, Reply<WatchCreateRequest> reply) {
         Call call = new Call(caller, "Watch", request, Kind.READ, requirement(request));
         filter.admit(call, reply, checked -> next.authorize(caller, request, checked));
+    }
+
+    @Override
+    public void authorize(
+            Caller caller, WatchCreateRequest request, WatchStream stream, Reply<WatchCreateRequest> reply) {
+        if (!(stream instanceof CountedWatchStream counted)) {
+            throw new IllegalArgumentException("the stream is not one of this member");
+        }
+        Reply<WatchCreateRequest> releasing = new FilteredReply<>(reply) {
+            @Override
+            MemberException failure(MemberException failure) {
+                counted.cancelReservation();
+                return failure;
+            }
+        };
+        Call call = new Call(caller, "Watch", request, Kind.READ, requirement(request), counted);
+        filter.admit(call, releasing, checked -> next.authorize(caller, request, checked));
     }
 
     private static Requirement requirement(WatchCreateRequest request) {

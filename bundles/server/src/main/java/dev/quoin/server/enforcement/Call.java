@@ -8,10 +8,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request on its way through the {@link AuthorizationFilter}.
  *
- * @param method the RPC's name, for the audit log
- * @param request for the audit log; null where there is none
+ * @param method the RPC's name, for the audit log and for filters
+ * @param request for the same; null for an action that is no v3 request, which no filter sees
+ * @param stream where the call creates a watcher that is counted
  */
-record Call(Caller caller, String method, @Nullable Message request, Kind kind, Requirement requirement) {
+record Call(
+        Caller caller,
+        String method,
+        @Nullable Message request,
+        Kind kind,
+        Requirement requirement,
+        @Nullable CountedWatchStream stream) {
+    Call(Caller caller, String method, @Nullable Message request, Kind kind, Requirement requirement) {
+        this(caller, method, request, kind, requirement, null);
+    }
+
     /** How a request is served. */
     enum Kind {
         /** Reads the cluster's current state. */

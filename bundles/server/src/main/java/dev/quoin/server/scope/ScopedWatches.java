@@ -44,6 +44,17 @@ public record ScopedWatches(Scope scope) implements WatchRequests {
         }
     }
 
+    @Override
+    public void authorize(
+            Caller caller, WatchCreateRequest request, WatchStream stream, Reply<WatchCreateRequest> reply) {
+        Reply<WatchCreateRequest> isolated = new IsolatedReply<>(scope, reply);
+        try {
+            scope.require().watches().authorize(caller, request, ((Stream) stream).stream, isolated);
+        } catch (MemberException e) {
+            isolated.failed(e);
+        }
+    }
+
     private static final class Stream implements WatchStream, WatchListener, Scope.Registration {
         private final Scope scope;
         private final Executor executor;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import dev.quoin.api.auth.AuthOptions;
 import dev.quoin.api.auth.AuthStore;
@@ -13,15 +14,22 @@ import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.Reply;
 import dev.quoin.auth.BucketAuthStores;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.server.enforcement.Call.Kind;
+import dev.quoin.server.filter.FilterChain;
 import dev.quoin.server.fixture.FutureReply;
 import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.MapStore;
 import dev.quoin.server.loop.ThreadExecutors;
 import dev.quoin.server.policy.Authorizer;
 import dev.quoin.server.policy.Requirement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,8 +38,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the gate does when permissions change while a read is under way. */
 class AuthorizationFilterTest {
+    private static final Map<String, Long> SERVICE = Map.of("service.id", 1L);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
     private final MapStore store = new MapStore();
     private final FutureReply<String> client = new FutureReply<>();
+    private final FilterChain filters = new FilterChain(new ThreadExecutors());
     private AuthStore auth;
     private AuthorizationFilter filter;
 
@@ -42,6 +54,7 @@ class AuthorizationFilterTest {
                 new Authorizer(auth, () -> null, true, level -> true),
                 null,
                 () -> 0,
+                filters,
                 new ThreadExecutors(),
                 Meters.NONE);
         for (String name : List.of("root", "alice")) {
@@ -52,6 +65,7 @@ class AuthorizationFilterTest {
 
     @AfterEach
     void close() {
+        filters.remove(SERVICE);
         filter.close();
         auth.close();
     }
@@ -80,6 +94,49 @@ class AuthorizationFilterTest {
         apply("auth_role_add { name: 'other' }");
         read.done("value");
         assertThat(client).isCompletedWithValue("value");
+    }
+
+    @Test
+    void noFilterStandsBetweenRootAndTheWaysToEndIt() throws Exception {
+        apply("auth_enable {}");
+        filters.put(
+                request -> {
+                    throw new IllegalStateException("broken");
+                },
+                SERVICE);
+        Caller root = new Caller("", "root");
+        String setting = "key: '_quoin/filters/a'";
+
+        assertThat(write(root, TextFormat.parse(setting, PutRequest.class))).isCompleted();
+        assertThat(write(root, null)).isCompleted();
+        assertThat(write(Caller.LOCAL, PutRequest.getDefaultInstance())).isCompleted();
+        String mixed = "success { request_put { " + setting + " } } failure { request_put { key: 'other' } }";
+        assertThat(write(root, TextFormat.parse(mixed, TxnRequest.class)))
+                .failsWithin(PATIENCE)
+                .withThrowableThat()
+                .withMessageContaining("request filter");
+    }
+
+    @Test
+    void aWriteIsRefusedIfItsPermissionIsRevokedWhileAFilterRuns() throws Exception {
+        apply("auth_enable {}");
+        CompletableFuture<Boolean> revoked = new CompletableFuture<>();
+        filters.put(request -> revoked.join(), SERVICE);
+        FutureReply<String> write = write(new Caller("", "alice"), PutRequest.getDefaultInstance());
+
+        apply("auth_user_revoke_role { name: 'alice' role: 'root' }");
+        revoked.complete(true);
+
+        assertThat(write).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("permission denied");
+    }
+
+    private FutureReply<String> write(Caller caller, @Nullable Message request) {
+        FutureReply<String> reply = new FutureReply<>();
+        filter.admit(
+                new Call(caller, "Put", request, Kind.WRITE, Requirement.ROOT),
+                reply,
+                checked -> checked.done("served"));
+        return reply;
     }
 
     /** A default method that was left to the interface would never reach the member. */

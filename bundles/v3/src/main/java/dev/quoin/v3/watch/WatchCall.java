@@ -180,7 +180,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         }
         // No further request is read until this one is decided, so that answers keep their order.
         asked = true;
-        present.watches().authorize(caller, request, new WatchPermit(shared.loop, refusal -> {
+        WatchPermit permit = new WatchPermit(shared.loop, refusal -> {
             asked = false;
             if (!ended) {
                 if (!authorized(open, present.header(), request, refusal)) {
@@ -188,7 +188,18 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
                 }
                 flush();
             }
-        }));
+        });
+        if (hasTakenId(request)) {
+            // It will not be created, so it must not be counted.
+            present.watches().authorize(caller, request, permit);
+        } else {
+            present.watches().authorize(caller, request, open, permit);
+        }
+    }
+
+    /** Also that of a watcher that was compacted away and not yet cancelled. */
+    private boolean hasTakenId(WatchCreateRequest request) {
+        return request.getWatchId() != 0 && watchers.containsKey(request.getWatchId());
     }
 
     /** Returns whether the watcher was created. */
@@ -204,8 +215,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
             return false;
         }
         try {
-            if (request.getWatchId() != 0 && watchers.containsKey(request.getWatchId())) {
-                // Also one that was compacted away and not yet cancelled.
+            if (hasTakenId(request)) {
                 throw new DuplicateWatchIdException();
             }
             long id = open.create(spec(request, header.getRevision()));

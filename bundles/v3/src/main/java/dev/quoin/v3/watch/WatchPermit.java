@@ -16,6 +16,7 @@ record WatchPermit(EventLoop loop, Consumer<@Nullable MemberException> decided) 
                     case PERMISSION_DENIED -> "PermissionDenied";
                     case UNAUTHENTICATED -> "Unauthenticated";
                     case INVALID_ARGUMENT -> "InvalidArgument";
+                    case RESOURCE_EXHAUSTED -> "ResourceExhausted";
                     default -> null;
                 };
         return code == null ? null : "rpc error: code = " + code + " desc = " + refusal.text();

@@ -1,0 +1,134 @@
+package dev.quoin.server.enforcement;
+
+import dev.quoin.api.mvcc.DuplicateWatchIdException;
+import dev.quoin.api.mvcc.EmptyWatchRangeException;
+import dev.quoin.api.mvcc.WatchEvents;
+import dev.quoin.api.mvcc.WatchListener;
+import dev.quoin.api.mvcc.WatchSpec;
+import dev.quoin.api.mvcc.WatchStream;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.api.server.WatchRequests;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A stream whose watchers count as their users', from the moment they are authorised until they end.
+ *
+ * <p>The store calls the listener with its lock held, so this one's lock is never held while the store is called.
+ */
+final class CountedWatchStream implements WatchStream, WatchListener {
+    private final Map<String, Integer> counts;
+    private final WatchListener listener;
+    private final WatchStream stream;
+
+    // Guarded by this.
+    private final Map<Long, String> users = new HashMap<>();
+
+    /** The user of the watcher that is created next. */
+    private @Nullable String reserved;
+
+    /** A watcher may be compacted before {@link #create} has learned its id. Null outside of that method. */
+    private @Nullable Set<Long> compactedMeanwhile;
+
+    private boolean closed;
+
+    /** @param counts the watchers of each user that has any; a concurrent map that all streams share */
+    CountedWatchStream(Map<String, Integer> counts, WatchRequests next, WatchListener listener, Runnable stopped)
+            throws MemberException {
+        this.counts = counts;
+        this.listener = listener;
+        this.stream = next.open(this, stopped);
+    }
+
+    /** Counts the next watcher, and returns how many its user has with it. */
+    synchronized int reserve(String user) {
+        cancelReservation();
+        if (closed || user.isEmpty()) {
+            return 0;
+        }
+        reserved = user;
+        return counts.merge(user, 1, Integer::sum);
+    }
+
+    synchronized void cancelReservation() {
+        release(reserved);
+        reserved = null;
+    }
+
+    @Override
+    public long create(WatchSpec spec) throws DuplicateWatchIdException, EmptyWatchRangeException {
+        Set<Long> compacted = new HashSet<>();
+        synchronized (this) {
+            compactedMeanwhile = compacted;
+        }
+        try {
+            long id = stream.create(spec);
+            synchronized (this) {
+                if (reserved != null && !compacted.contains(id)) {
+                    users.put(id, reserved);
+                    reserved = null;
+                }
+            }
+            return id;
+        } finally {
+            synchronized (this) {
+                compactedMeanwhile = null;
+                cancelReservation();
+            }
+        }
+    }
+
+    @Override
+    public boolean cancel(long watchId) {
+        ended(watchId);
+        return stream.cancel(watchId);
+    }
+
+    @Override
+    public void requestProgress(long watchId) {
+        stream.requestProgress(watchId);
+    }
+
+    @Override
+    public void resume() {
+        stream.resume();
+    }
+
+    @Override
+    public void close() {
+        synchronized (this) {
+            closed = true;
+            cancelReservation();
+            users.values().forEach(this::release);
+            users.clear();
+        }
+        stream.close();
+    }
+
+    @Override
+    public boolean offer(long watchId, WatchEvents events) {
+        return listener.offer(watchId, events);
+    }
+
+    @Override
+    public void compacted(long watchId, long compactRevision) {
+        ended(watchId);
+        listener.compacted(watchId, compactRevision);
+    }
+
+    private synchronized void ended(long watchId) {
+        release(users.remove(watchId));
+        if (compactedMeanwhile != null) {
+            compactedMeanwhile.add(watchId);
+        }
+    }
+
+    private void release(@Nullable String user) {
+        if (user != null) {
+            counts.computeIfPresent(user, (name, count) -> count == 1 ? null : count - 1);
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package dev.quoin.server.enforcement;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.filter.RequestFilter;
+import dev.quoin.api.mvcc.CompactedException;
+import dev.quoin.api.mvcc.FutureRevisionException;
+import dev.quoin.api.mvcc.MvccStore;
+import dev.quoin.api.mvcc.RangeContent;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
+import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import dev.quoin.rpc.etcdserverpb.RequestOp;
+import dev.quoin.rpc.etcdserverpb.TxnRequest;
+import dev.quoin.server.policy.Access;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The keys under {@link RequestFilter#SETTINGS_PREFIX}, which only root may write. Like filters, the rule holds before a request
+ * is proposed and not when it is applied, where etcd members would decide otherwise.
+ */
+public record FilterSettings(Supplier<MvccStore> store) {
+    private static final ByteString PREFIX = ByteString.copyFromUtf8(RequestFilter.SETTINGS_PREFIX);
+
+    /** The prefix ends with a slash, which {@code 0} follows. */
+    private static final ByteString END = PREFIX.substring(0, PREFIX.size() - 1).concat(ByteString.copyFromUtf8("0"));
+
+    private static final ByteString UNBOUNDED = ByteString.copyFrom(new byte[1]);
+    private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
+
+    void check(Access access, PutRequest put) throws MemberException {
+        if (put.getKey().startsWith(PREFIX)) {
+            access.root();
+        }
+    }
+
+    /** While there are no settings, anybody may delete a range that includes the prefix, as in etcd. */
+    void check(Access access, DeleteRangeRequest delete) throws MemberException {
+        ByteString key = delete.getKey();
+        ByteString end = delete.getRangeEnd();
+        boolean reachesIn = ORDER.compare(key, PREFIX) < 0 && (end.equals(UNBOUNDED) || ORDER.compare(end, PREFIX) > 0);
+        if (key.startsWith(PREFIX) || (reachesIn && exist())) {
+            access.root();
+        }
+    }
+
+    void check(Access access, TxnRequest txn) throws MemberException {
+        for (List<RequestOp> branch : List.of(txn.getSuccessList(), txn.getFailureList())) {
+            for (RequestOp op : branch) {
+                switch (op.getRequestCase()) {
+                    case REQUEST_PUT -> check(access, op.getRequestPut());
+                    case REQUEST_DELETE_RANGE -> check(access, op.getRequestDeleteRange());
+                    case REQUEST_TXN -> check(access, op.getRequestTxn());
+                    case REQUEST_RANGE, REQUEST_NOT_SET -> {}
+                }
+            }
+        }
+    }
+
+    private boolean exist() {
+        try {
+            return store.get().range(PREFIX, END, 0, 0, RangeContent.COUNT).count() > 0;
+        } catch (CompactedException | FutureRevisionException | BackendException e) {
+            // Not known, so the stricter answer.
+            return true;
+        }
+    }
+
+    /** Whether a request reads or writes these keys and no others. */
+    static boolean areAllOf(Message request) {
+        if (request instanceof PutRequest put) {
+            return put.getKey().startsWith(PREFIX);
+        } else if (request instanceof RangeRequest range) {
+            return include(range.getKey(), range.getRangeEnd());
+        } else if (request instanceof DeleteRangeRequest delete) {
+            return include(delete.getKey(), delete.getRangeEnd());
+        }
+        return request instanceof TxnRequest txn
+                && txn.getSuccessCount() + txn.getFailureCount() > 0
+                && txn.getCompareList().stream().allMatch(compare -> include(compare.getKey(), compare.getRangeEnd()))
+                && Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+                        .allMatch(op -> areAllOf(request(op)));
+    }
+
+    private static Message request(RequestOp op) {
+        return switch (op.getRequestCase()) {
+            case REQUEST_PUT -> op.getRequestPut();
+            case REQUEST_RANGE -> op.getRequestRange();
+            case REQUEST_DELETE_RANGE -> op.getRequestDeleteRange();
+            case REQUEST_TXN -> op.getRequestTxn();
+            case REQUEST_NOT_SET -> op;
+        };
+    }
+
+    private static boolean include(ByteString key, ByteString end) {
+        return key.startsWith(PREFIX) && !end.equals(UNBOUNDED) && ORDER.compare(end, END) <= 0;
+    }
+}

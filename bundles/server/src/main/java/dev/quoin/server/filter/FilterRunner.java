@@ -1,0 +1,235 @@
+package dev.quoin.server.filter;
+
+import dev.quoin.api.filter.FilteredRequest;
+import dev.quoin.api.filter.RequestFilter;
+import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.api.server.Reply;
+import dev.quoin.server.loop.MemberExecutors;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Calls one filter on threads of its own. Each user has a queue and a few of the threads, and users take turns, so a flood delays
+ * and overflows only its sender's queue. Any thread.
+ *
+ * <p>Time is counted in ticks of a timer, so that a pause of the whole process makes no filter late. A late filter is not
+ * interrupted: it may be reading the backend.
+ */
+final class FilterRunner implements AutoCloseable {
+    static final int USER_THREADS_MAX = 4;
+    static final int USER_WAITING_MAX = 10_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(FilterRunner.class);
+    private static final int THREADS = 16;
+    private static final int TURNS_WAITING_MAX = 4_096 * USER_THREADS_MAX;
+    private static final long TICK_MILLIS = 100;
+    private static final int RUNNING_TICKS_MAX = 10;
+    private static final int WAITING_TICKS_MAX = 30;
+    private static final int WARNING_TICKS_MIN = 50;
+
+    private final RequestFilter filter;
+    private final String name;
+    private final MemberExecutors.Pool pool;
+    private final MemberExecutors.Timer timer;
+
+    // Guarded by this. Whoever removes a check from a queue or from the running ones answers it.
+    private final Map<String, UserQueue> queues = new HashMap<>();
+    private final Set<Check> running = new HashSet<>();
+    private long ticks;
+    private long warnedAt = -WARNING_TICKS_MIN;
+    private boolean closed;
+
+    private static final class Check {
+        final FilteredRequest request;
+        final Reply<?> reply;
+        final Runnable passed;
+        long lastTick;
+
+        Check(FilteredRequest request, Reply<?> reply, Runnable passed) {
+            this.request = request;
+            this.reply = reply;
+            this.passed = passed;
+        }
+    }
+
+    private static final class UserQueue {
+        final String user;
+        final Queue<Check> waiting = new ArrayDeque<>();
+
+        /** Its tasks in the pool, queued or running. */
+        int turns;
+
+        UserQueue(String user) {
+            this.user = user;
+        }
+    }
+
+    FilterRunner(RequestFilter filter, MemberExecutors executors) {
+        this.filter = filter;
+        this.name = filter.getClass().getName();
+        this.pool = executors.pool("quoin-filter", THREADS, TURNS_WAITING_MAX);
+        this.timer = executors.timer("quoin-filter-timer");
+        timer.every(TICK_MILLIS, this::refuseLate);
+    }
+
+    /** Either runs {@code passed} or fails the reply, once. */
+    void submit(FilteredRequest request, Reply<?> reply, Runnable passed) {
+        enqueue(new Check(request, reply, passed)).run();
+    }
+
+    /** Returns what is left to do without the lock. */
+    private synchronized Runnable enqueue(Check check) {
+        if (closed) {
+            return check.passed;
+        }
+        UserQueue queue = queues.computeIfAbsent(check.request.user(), UserQueue::new);
+        if (queue.waiting.size() >= USER_WAITING_MAX) {
+            return () -> check.reply.failed(new MemberException(EtcdError.TOO_MANY_REQUESTS));
+        }
+        check.lastTick = ticks + WAITING_TICKS_MAX;
+        queue.waiting.add(check);
+        if (queue.turns >= USER_THREADS_MAX) {
+            return () -> {};
+        }
+        queue.turns++;
+        return () -> schedule(queue);
+    }
+
+    private void schedule(UserQueue queue) {
+        if (pool.execute(() -> takeTurn(queue))) {
+            return;
+        }
+        List<Check> stranded;
+        synchronized (this) {
+            stranded = endTurn(queue) ? List.copyOf(queue.waiting) : List.of();
+        }
+        stranded.forEach(check -> check.reply.failed(new MemberException(EtcdError.TOO_MANY_REQUESTS)));
+    }
+
+    private void takeTurn(UserQueue queue) {
+        try {
+            Check check = begin(queue);
+            if (check != null) {
+                run(check);
+            }
+        } finally {
+            if (needsAnotherTurn(queue)) {
+                schedule(queue);
+            }
+        }
+    }
+
+    private synchronized @Nullable Check begin(UserQueue queue) {
+        Check check = queue.waiting.poll();
+        if (check != null) {
+            check.lastTick = ticks + RUNNING_TICKS_MAX;
+            running.add(check);
+        }
+        return check;
+    }
+
+    private synchronized boolean needsAnotherTurn(UserQueue queue) {
+        if (queue.waiting.isEmpty()) {
+            endTurn(queue);
+        }
+        return !queue.waiting.isEmpty();
+    }
+
+    /** Returns whether it was the user's last one. */
+    private boolean endTurn(UserQueue queue) {
+        return --queue.turns == 0 && queues.remove(queue.user, queue);
+    }
+
+    private void run(Check check) {
+        MemberException refusal = refusal(check.request);
+        synchronized (this) {
+            if (!running.remove(check)) {
+                return;
+            }
+        }
+        if (refusal == null) {
+            check.passed.run();
+        } else {
+            check.reply.failed(refusal);
+        }
+    }
+
+    private @Nullable MemberException refusal(FilteredRequest request) {
+        try {
+            filter.check(request);
+            return null;
+        } catch (MemberException refusal) {
+            return refusal;
+        } catch (Throwable failure) {
+            warn("a request filter failed; refused the request", failure);
+            return new MemberException(
+                    EtcdError.Code.INTERNAL, "etcdserver: request filter " + name + " failed; see the member's log");
+        } finally {
+            // The request is served on this thread, and an interrupt would close the backend's files.
+            Thread.interrupted();
+        }
+    }
+
+    private void refuseLate() {
+        List<Check> late;
+        synchronized (this) {
+            ticks++;
+            late = new ArrayList<>(running);
+            late.removeIf(check -> check.lastTick >= ticks);
+            late.forEach(running::remove);
+            for (UserQueue queue : queues.values()) {
+                while (!queue.waiting.isEmpty() && queue.waiting.element().lastTick < ticks) {
+                    late.add(queue.waiting.remove());
+                }
+            }
+        }
+        if (!late.isEmpty()) {
+            warn("a request filter is too slow; refused the request", null);
+            MemberException refusal = new MemberException(
+                    EtcdError.Code.UNAVAILABLE, "etcdserver: request filter " + name + " did not answer in time");
+            late.forEach(check -> check.reply.failed(refusal));
+        }
+    }
+
+    /** A broken filter fails with every request, and must not fill the log. */
+    private void warn(String message, @Nullable Throwable cause) {
+        synchronized (this) {
+            if (ticks - warnedAt < WARNING_TICKS_MIN) {
+                return;
+            }
+            warnedAt = ticks;
+        }
+        LOG.atWarn().addKeyValue("filter", name).setCause(cause).log(message);
+    }
+
+    @Override
+    public void close() {
+        List<Check> waiting = new ArrayList<>();
+        synchronized (this) {
+            closed = true;
+            for (UserQueue queue : queues.values()) {
+                waiting.addAll(queue.waiting);
+                queue.waiting.clear();
+            }
+        }
+        waiting.forEach(check -> check.passed.run());
+        pool.close();
+        timer.close();
+        List<Check> unanswered;
+        synchronized (this) {
+            unanswered = List.copyOf(running);
+            running.clear();
+        }
+        unanswered.forEach(check -> check.reply.failed(new MemberException(EtcdError.TIMEOUT)));
+    }
+}

@@ -1,0 +1,5 @@
+/** Asks the registered request filters about a request, each on threads of its own. */
+@NullMarked
+package dev.quoin.server.filter;
+
+import org.jspecify.annotations.NullMarked;
