@@ -50,6 +50,7 @@
     <module>bundles/profiling</module>
     <module>bundles/tracing</module>
     <module>bundles/archive</module>
+    <module>bundles/limits</module>
     <module>bundles/client</module>
     <module>bundles/discovery</module>
     <module>bundles/proxy</module>

@@ -133,6 +133,12 @@
     <bundle start-level="30">mvn:dev.quoin/console/${project.version}</bundle>
   </feature>
 
+  <feature name="quoin-limits" version="${project.version}" install="manual"
+           description="Limits for users and prefixes, set with quoin limit">
+    <feature>quoin-server</feature>
+    <bundle start-level="30">mvn:dev.quoin/limits/${project.version}</bundle>
+  </feature>
+
   <feature name="quoin-profiling" version="${project.version}" install="manual"
            description="JVM profiles at /debug/pprof/, served if enable-pprof is set">
     <feature>quoin-runtime</feature>
@@ -169,6 +175,7 @@
     <feature>quoin-api-v2</feature>
     <feature>quoin-gateway</feature>
     <feature>quoin-console</feature>
+    <feature>quoin-limits</feature>
     <feature>quoin-profiling</feature>
     <feature>quoin-tracing</feature>
     <feature>quoin-archive</feature>
@@ -192,6 +199,7 @@
   <feature name="discovery" version="${project.version}" install="manual" hidden="true"><feature>quoin-discovery</feature></feature>
   <feature name="proxy" version="${project.version}" install="manual" hidden="true"><feature>quoin-proxy</feature></feature>
   <feature name="console" version="${project.version}" install="manual" hidden="true"><feature>quoin-console</feature></feature>
+  <feature name="limits" version="${project.version}" install="manual" hidden="true"><feature>quoin-limits</feature></feature>
   <feature name="profiling" version="${project.version}" install="manual" hidden="true"><feature>quoin-profiling</feature></feature>
   <feature name="tracing" version="${project.version}" install="manual" hidden="true"><feature>quoin-tracing</feature></feature>
   <feature name="archive" version="${project.version}" install="manual" hidden="true"><feature>quoin-archive</feature></feature>

@@ -85,7 +85,7 @@ record AuthOperation(
         }
     }
 
-    private static void addUsers(AuthGrpc.AuthBlockingStub auth) {
+    static void addUsers(AuthGrpc.AuthBlockingStub auth) {
         if (auth.userList(AuthUserListRequest.getDefaultInstance()).getUsersCount() > 0) {
             return;
         }
@@ -110,7 +110,7 @@ record AuthOperation(
         }
     }
 
-    private static ClientInterceptor token(AuthGrpc.AuthBlockingStub auth, String user) {
+    static ClientInterceptor token(AuthGrpc.AuthBlockingStub auth, String user) {
         Metadata headers = new Metadata();
         headers.put(
                 Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER),

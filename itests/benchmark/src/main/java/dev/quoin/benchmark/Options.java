@@ -39,6 +39,7 @@ final class Options {
                         "--proxies",
                         "--starts",
                         "--large",
+                        "--limits",
                         "--million" -> options.groups.add(arg);
                 case "--load-tool" -> {
                     options.groups.add("--load-tool");
@@ -103,6 +104,7 @@ final class Options {
               --cluster         three members of each
             --archive         three members with and without a continuous backup, and its export
               --proxies         the three proxies; the v2 proxy compares with /usr/bin/etcd
+              --limits          one user beside another who floods, and whom Quoin limits to 100 requests a second
               --load-tool=FILE  puts and ranges, sent by etcd's tools/benchmark and by this driver
 
             Options:

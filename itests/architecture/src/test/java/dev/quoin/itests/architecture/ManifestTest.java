@@ -49,7 +49,7 @@ final class ManifestTest {
     /** Who may use the client library. */
     private static final Set<String> CLIENTS = Set.of("client", "proxy", "discovery", "etcdctl", "ctl");
     /** Who may use the generated messages alone. */
-    private static final Set<String> FORMATS = Set.of("api", "wal", "snapshot", "mvcc", "auth", "v2store");
+    private static final Set<String> FORMATS = Set.of("api", "wal", "snapshot", "mvcc", "auth", "v2store", "limits");
 
     static List<BuiltBundle> bundles() throws IOException {
         return BuiltBundle.all();

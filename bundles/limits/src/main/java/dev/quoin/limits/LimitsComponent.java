@@ -1,0 +1,87 @@
+package dev.quoin.limits;
+
+import dev.quoin.api.endpoint.HttpHandler;
+import dev.quoin.api.endpoint.HttpRequest;
+import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.filter.RequestFilter;
+import dev.quoin.api.metrics.Meters;
+import dev.quoin.api.metrics.RelayedMeters;
+import dev.quoin.api.server.Ready;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToLongFunction;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+
+/** Enforces the limits while the member serves, and shows them. */
+@Component(
+        service = HttpHandler.class,
+        immediate = true,
+        property = {HttpHandler.PATHS + "=" + LimitsPage.PATH, HttpHandler.LISTENERS + "=client"})
+public final class LimitsComponent implements HttpHandler {
+    private final BundleContext context;
+    private final RelayedMeters meters = new RelayedMeters();
+    private final Refusals refusals = new Refusals(meters);
+    private final Map<Ready, MemberLimits> members = new ConcurrentHashMap<>();
+
+    @Activate
+    public LimitsComponent(BundleContext context) {
+        this.context = context;
+        usageGauge("keys", Size::keys);
+        usageGauge("bytes", Size::bytes);
+    }
+
+    private void usageGauge(String limit, ToLongFunction<Size> measure) {
+        meters.gauge(
+                "quoin_limits_highest_usage_ratio",
+                "The size of the fullest prefix, divided by its limit.",
+                () -> serving().map(limits -> limits.highestUsage(measure)).orElse(0.0),
+                "limit",
+                limit);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void bindReady(Ready ready) {
+        MemberLimits limits = new MemberLimits(ready.member(), refusals, this::register);
+        members.put(ready, limits);
+        limits.start();
+    }
+
+    void unbindReady(Ready ready) {
+        MemberLimits limits = members.remove(ready);
+        if (limits != null) {
+            limits.close();
+        }
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void bindMeters(Meters bound) {
+        meters.bind(bound);
+    }
+
+    void unbindMeters(Meters bound) {
+        meters.unbind(bound);
+    }
+
+    /** Ranked above other filters, so that a flood ends before it costs them anything. */
+    private Runnable register(RequestFilter filter) {
+        Map<String, Object> properties = Map.of(Constants.SERVICE_RANKING, 1_000, RequestFilter.SKIP_ESSENTIAL, true);
+        return context.registerService(RequestFilter.class, filter, FrameworkUtil.asDictionary(properties))::unregister;
+    }
+
+    private Optional<MemberLimits> serving() {
+        return members.values().stream().findAny();
+    }
+
+    @Override
+    public void handle(HttpRequest request, HttpResponder responder) {
+        LimitsPage.answer(request, responder, serving().orElse(null));
+    }
+}

@@ -1,0 +1,127 @@
+package dev.quoin.limits;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import dev.quoin.api.filter.FilteredRequest;
+import dev.quoin.api.filter.RequestFilter;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.limits.Refusals.Limit;
+import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.etcdserverpb.RequestOp;
+import dev.quoin.rpc.etcdserverpb.TxnRequest;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Refuses what would exceed a limit. Any thread. */
+final class LimitsFilter implements RequestFilter {
+    /** The size of a key before the request; zero if it does not exist. */
+    interface KeySizes {
+        Size of(ByteString key) throws MemberException;
+    }
+
+    record PrefixLimit(ByteString prefix, Size max, Supplier<Size> used) {}
+
+    record UserLimit(String user, TokenBucket requests, long watchers) {}
+
+    private final KeySizes stored;
+    private final Refusals refusals;
+    private final LongSupplier nanos;
+    private volatile List<PrefixLimit> prefixes = List.of();
+    private volatile Map<String, UserLimit> users = Map.of();
+
+    LimitsFilter(KeySizes stored, Refusals refusals, LongSupplier nanos) {
+        this.stored = stored;
+        this.refusals = refusals;
+        this.nanos = nanos;
+    }
+
+    /** A user whose rate stays the same keeps its bucket. One thread at a time. */
+    void enforce(StoredLimits limits, Function<ByteString, Supplier<Size>> usage) {
+        Map<String, UserLimit> next = new LinkedHashMap<>();
+        limits.users().forEach((user, max) -> {
+            UserLimit known = users.get(user);
+            TokenBucket requests = known != null && known.requests.perSecond() == max.requestsPerSecond()
+                    ? known.requests
+                    : new TokenBucket(max.requestsPerSecond(), nanos.getAsLong());
+            next.put(user, new UserLimit(user, requests, max.watchers()));
+        });
+        users = next;
+        prefixes = limits.prefixes().entrySet().stream()
+                .map(limit -> new PrefixLimit(limit.getKey(), limit.getValue(), usage.apply(limit.getKey())))
+                .toList();
+    }
+
+    List<PrefixLimit> prefixes() {
+        return prefixes;
+    }
+
+    Collection<UserLimit> users() {
+        return users.values();
+    }
+
+    @Override
+    public void check(FilteredRequest request) throws MemberException {
+        UserLimit user = users.get(request.user());
+        if (user != null) {
+            if (user.requests.perSecond() > 0 && !user.requests.take(nanos.getAsLong())) {
+                throw refusals.ofUser(user.user, Limit.REQUESTS_PER_SECOND, user.requests.perSecond());
+            }
+            if (user.watchers > 0 && request.watchers() > user.watchers) {
+                throw refusals.ofUser(user.user, Limit.WATCHERS, user.watchers);
+            }
+        }
+        Message message = request.message();
+        if (!request.puts().isEmpty()) {
+            for (PrefixLimit limit : prefixes) {
+                // Only near the limit is it worth reading what the puts replace.
+                if (exceeded(limit, growth(message, limit.prefix, key -> Size.ZERO)) != null) {
+                    refuseIfExceeded(limit, growth(message, limit.prefix, stored));
+                }
+            }
+        }
+    }
+
+    private void refuseIfExceeded(PrefixLimit limit, Size growth) throws MemberException {
+        Limit exceeded = exceeded(limit, growth);
+        if (exceeded != null) {
+            throw refusals.ofPrefix(
+                    limit.prefix, exceeded, exceeded == Limit.KEYS ? limit.max.keys() : limit.max.bytes());
+        }
+    }
+
+    /** What does not grow passes, also where the prefix is above its limit already. */
+    private static @Nullable Limit exceeded(PrefixLimit limit, Size growth) {
+        Size after = limit.used.get().plus(growth);
+        if (growth.keys() > 0 && limit.max.keys() > 0 && after.keys() > limit.max.keys()) {
+            return Limit.KEYS;
+        }
+        return growth.bytes() > 0 && limit.max.bytes() > 0 && after.bytes() > limit.max.bytes() ? Limit.BYTES : null;
+    }
+
+    /** The most that the puts of a request add to a prefix. Of a transaction's branches only one runs. */
+    private static Size growth(Message request, ByteString prefix, KeySizes before) throws MemberException {
+        if (request instanceof TxnRequest txn) {
+            return growth(txn.getSuccessList(), prefix, before).max(growth(txn.getFailureList(), prefix, before));
+        }
+        if (request instanceof PutRequest put
+                && !put.getIgnoreValue()
+                && put.getKey().startsWith(prefix)) {
+            return new Size(1, (long) put.getKey().size() + put.getValue().size()).minus(before.of(put.getKey()));
+        }
+        return Size.ZERO;
+    }
+
+    private static Size growth(List<RequestOp> branch, ByteString prefix, KeySizes before) throws MemberException {
+        Size sum = Size.ZERO;
+        for (RequestOp op : branch) {
+            sum = sum.plus(growth(op.hasRequestTxn() ? op.getRequestTxn() : op.getRequestPut(), prefix, before));
+        }
+        return sum;
+    }
+}

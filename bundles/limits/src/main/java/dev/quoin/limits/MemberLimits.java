@@ -1,0 +1,171 @@
+package dev.quoin.limits;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.api.filter.RequestFilter;
+import dev.quoin.api.server.Member;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.rpc.mvccpb.KeyValue;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the filter of one serving member in line with the stored limits, and registers it while there are any.
+ *
+ * <p>The limits are polled, because a learner has no watchers, and because a store without any watcher applies faster. Prefixes
+ * are counted on a second thread, so that a large one delays no change of the limits.
+ */
+final class MemberLimits implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberLimits.class);
+    private static final long POLL_MILLIS = 250;
+    private static final long CLOSE_SECONDS_MAX = 2;
+
+    /** Registers a filter, and returns what unregisters it. */
+    interface Registry {
+        Runnable register(RequestFilter filter);
+    }
+
+    private interface Step {
+        void run() throws MemberException;
+    }
+
+    final LimitsFilter filter;
+    private final LocalKeys keys;
+    private final Registry registry;
+    private final ScheduledExecutorService polling = thread("quoin-limits");
+    private final ScheduledExecutorService counting = thread("quoin-limits-count");
+    private volatile boolean closed;
+
+    private final Map<ByteString, PrefixUsage> usages = new ConcurrentHashMap<>();
+    private final AtomicBoolean countPending = new AtomicBoolean();
+
+    /** Of the counting thread: those that may have a watcher. */
+    private final Set<PrefixUsage> followed = new HashSet<>();
+
+    // Of the polling thread.
+    private List<KeyValue> stored = List.of();
+    private long readRevision;
+    private @Nullable Runnable unregister;
+
+    MemberLimits(Member member, Refusals refusals, Registry registry) {
+        this.keys = new LocalKeys(member);
+        this.filter = new LimitsFilter(keys::sizeOf, refusals, System::nanoTime);
+        this.registry = registry;
+    }
+
+    Member member() {
+        return keys.member();
+    }
+
+    /** How full the fullest prefix is, where 1 is at its limit. */
+    double highestUsage(ToLongFunction<Size> measure) {
+        return filter.prefixes().stream()
+                .filter(limit -> measure.applyAsLong(limit.max()) > 0)
+                .mapToDouble(
+                        limit -> (double) measure.applyAsLong(limit.used().get()) / measure.applyAsLong(limit.max()))
+                .max()
+                .orElse(0);
+    }
+
+    void start() {
+        var unused = polling.scheduleWithFixedDelay(() -> attempt(this::poll), 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void poll() throws MemberException {
+        readLimits();
+        if (!usages.isEmpty() && !closed && countPending.compareAndSet(false, true)) {
+            counting.execute(this::count);
+        }
+    }
+
+    private void readLimits() throws MemberException {
+        if (keys.revision() == readRevision) {
+            return;
+        }
+        List<KeyValue> now = new ArrayList<>();
+        readRevision = keys.scan(StoredLimits.KEYS, 2L * StoredLimits.COUNT_MAX, () -> closed, now::add);
+        if (!now.equals(stored)) {
+            stored = now;
+            enforce(StoredLimits.of(
+                    now, why -> LOG.atWarn().addKeyValue("error", why).log("ignored an invalid limit")));
+        }
+    }
+
+    private void enforce(StoredLimits limits) {
+        boolean removed = usages.keySet().retainAll(limits.prefixes().keySet());
+        filter.enforce(limits, prefix -> usages.computeIfAbsent(prefix, key -> new PrefixUsage(keys, key))::size);
+        if (!limits.isEmpty() && unregister == null) {
+            unregister = registry.register(filter);
+        } else if (limits.isEmpty() && unregister != null) {
+            unregister.run();
+            unregister = null;
+        }
+        if (removed) {
+            counting.execute(this::count);
+        }
+    }
+
+    private void count() {
+        countPending.set(false);
+        Set<PrefixUsage> wanted = Set.copyOf(usages.values());
+        followed.stream().filter(usage -> !wanted.contains(usage)).forEach(PrefixUsage::close);
+        followed.clear();
+        followed.addAll(wanted);
+        for (PrefixUsage usage : wanted) {
+            attempt(() -> usage.refresh(() -> closed));
+        }
+    }
+
+    /** What fails is tried again at the next poll. */
+    private void attempt(Step step) {
+        try {
+            if (!closed) {
+                step.run();
+            }
+        } catch (MemberException | IllegalStateException e) {
+            // The member stops, is busy, or has compacted the revision that was being read.
+            LOG.atDebug().setCause(e).log("failed to read the limits or their keys");
+        } catch (RuntimeException e) {
+            LOG.atError().setCause(e).log("failed to follow the limits");
+        }
+    }
+
+    /** The threads are not interrupted: they may be reading the backend. */
+    @Override
+    public void close() {
+        closed = true;
+        polling.execute(() -> enforce(StoredLimits.NONE));
+        end(polling);
+        end(counting);
+    }
+
+    private static void end(ScheduledExecutorService thread) {
+        thread.shutdown();
+        try {
+            if (!thread.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
+                LOG.warn("a read of the limits goes on after they were stopped");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static ScheduledExecutorService thread(String name) {
+        return Executors.newSingleThreadScheduledExecutor(task -> {
+            Thread thread = new Thread(task, name);
+            thread.setDaemon(true);
+            return thread;
+        });
+    }
+}

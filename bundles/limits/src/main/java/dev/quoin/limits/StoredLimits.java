@@ -1,0 +1,80 @@
+package dev.quoin.limits;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.protobuf.ByteString;
+import dev.quoin.api.filter.RequestFilter;
+import dev.quoin.rpc.mvccpb.KeyValue;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The limits as the cluster stores them: one key for each prefix and user, with a JSON object. A maximum of 0 means none. */
+record StoredLimits(Map<ByteString, Size> prefixes, Map<String, OfUser> users) {
+    static final StoredLimits NONE = new StoredLimits(Map.of(), Map.of());
+    static final ByteString KEYS = ByteString.copyFromUtf8(RequestFilter.SETTINGS_PREFIX + "limits/");
+    static final int COUNT_MAX = 1_000;
+
+    private static final ByteString PREFIXES = KEYS.concat(ByteString.copyFromUtf8("prefixes/"));
+    private static final ByteString USERS = KEYS.concat(ByteString.copyFromUtf8("users/"));
+    private static final int VALUE_BYTES_MAX = 1_024;
+
+    record OfUser(long requestsPerSecond, long watchers) {}
+
+    /** @param ignored is told of each key that is no valid limit, and why */
+    static StoredLimits of(List<KeyValue> stored, Consumer<String> ignored) {
+        Map<ByteString, Size> prefixes = new LinkedHashMap<>();
+        Map<String, OfUser> users = new LinkedHashMap<>();
+        for (KeyValue limit : stored) {
+            ByteString key = limit.getKey();
+            try {
+                if (prefixes.size() + users.size() == COUNT_MAX) {
+                    throw new IllegalArgumentException("there are more than " + COUNT_MAX + " limits");
+                } else if (key.startsWith(PREFIXES) && key.size() > PREFIXES.size()) {
+                    JsonObject json = parse(limit.getValue(), Set.of("keys", "bytes"));
+                    prefixes.put(key.substring(PREFIXES.size()), new Size(number(json, "keys"), number(json, "bytes")));
+                } else if (key.startsWith(USERS) && key.size() > USERS.size()) {
+                    JsonObject json = parse(limit.getValue(), Set.of("requestsPerSecond", "watchers"));
+                    users.put(
+                            key.substring(USERS.size()).toStringUtf8(),
+                            new OfUser(number(json, "requestsPerSecond"), number(json, "watchers")));
+                } else {
+                    throw new IllegalArgumentException("the key names no prefix and no user");
+                }
+            } catch (IllegalArgumentException e) {
+                ignored.accept(Refusals.quoted(key) + ": " + e.getMessage());
+            }
+        }
+        return new StoredLimits(prefixes, users);
+    }
+
+    private static JsonObject parse(ByteString value, Set<String> names) {
+        String expected = "the value must be a JSON object with "
+                + String.join(" or ", names.stream().sorted().toList());
+        try {
+            if (value.size() <= VALUE_BYTES_MAX
+                    && JsonParser.parseString(value.toStringUtf8()) instanceof JsonObject json
+                    && names.containsAll(json.keySet())) {
+                return json;
+            }
+        } catch (JsonParseException e) {
+            throw new IllegalArgumentException(expected, e);
+        }
+        throw new IllegalArgumentException(expected);
+    }
+
+    private static long number(JsonObject json, String name) {
+        String text = json.has(name) ? json.get(name).toString() : "0";
+        if (!text.matches("[0-9]{1,18}")) {
+            throw new IllegalArgumentException(name + " must be a whole number that is not negative");
+        }
+        return Long.parseLong(text);
+    }
+
+    boolean isEmpty() {
+        return prefixes.isEmpty() && users.isEmpty();
+    }
+}

@@ -1,0 +1,55 @@
+package dev.quoin.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.rpc.mvccpb.KeyValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class StoredLimitsTest {
+    private final List<String> ignored = new ArrayList<>();
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "7",
+                "{",
+                "[]",
+                "{\"key\":1}",
+                "{\"keys\":-1}",
+                "{\"keys\":1.5}",
+                "{\"keys\":null}",
+                "{\"keys\":99999999999999999999}"
+            })
+    void namesAnInvalidLimitAndKeepsTheOthers(String value) {
+        StoredLimits limits = StoredLimits.of(
+                List.of(limit("prefixes//a/", value), limit("users/alice", "{\"watchers\":3}")), ignored::add);
+
+        assertThat(limits).isEqualTo(new StoredLimits(Map.of(), Map.of("alice", new StoredLimits.OfUser(0, 3))));
+        assertThat(ignored).singleElement().asString().contains("prefixes//a/");
+    }
+
+    @Test
+    void takesNoMoreThanTheMaximum() {
+        List<KeyValue> stored = IntStream.rangeClosed(0, StoredLimits.COUNT_MAX)
+                .mapToObj(i -> limit("prefixes/" + i, "{\"keys\":1}"))
+                .toList();
+
+        assertThat(StoredLimits.of(stored, ignored::add).prefixes()).hasSize(StoredLimits.COUNT_MAX);
+        assertThat(ignored).hasSize(1);
+    }
+
+    private static KeyValue limit(String name, String value) {
+        return KeyValue.newBuilder()
+                .setKey(StoredLimits.KEYS.concat(ByteString.copyFromUtf8(name)))
+                .setValue(ByteString.copyFromUtf8(value))
+                .build();
+    }
+}

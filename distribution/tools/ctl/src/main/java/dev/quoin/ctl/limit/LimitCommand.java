@@ -1,0 +1,143 @@
+package dev.quoin.ctl.limit;
+
+import dev.quoin.client.Client;
+import dev.quoin.ctl.CommandException;
+import dev.quoin.shell.commands.QuoinCommand;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code quoin limit}. */
+@Command(
+        name = "limit",
+        description = {
+            "Sets, lists and removes the limits of prefixes and users.",
+            "It connects to --endpoints, as root if authentication is enabled. Members with the feature limits enforce them."
+        },
+        synopsisSubcommandLabel = "COMMAND",
+        mixinStandardHelpOptions = true)
+public final class LimitCommand {
+    private static final long MAXIMUM_MAX = 999_999_999_999_999_999L;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Mixin
+    private RemoteOptions remote = new RemoteOptions();
+
+    /** What a limit is for. */
+    static final class Subject {
+        @Option(names = "--prefix", paramLabel = "PREFIX", description = "The keys that begin with this.")
+        private @Nullable String prefix;
+
+        @Option(names = "--for-user", paramLabel = "NAME", description = "The requests of this user.")
+        private @Nullable String user;
+
+        String key(CommandSpec spec) {
+            String name = prefix == null ? user : prefix;
+            if (name == null || name.isEmpty() || (prefix != null && user != null)) {
+                throw new ParameterException(
+                        spec.commandLine(), "give either --prefix or --for-user, with a value that is not empty");
+            }
+            return (prefix == null ? LimitKeys.USERS : LimitKeys.PREFIXES) + name;
+        }
+    }
+
+    static final class Maxima {
+        @Option(names = "--keys", paramLabel = "N", description = "The most keys of the prefix.")
+        private @Nullable Long keys;
+
+        @Option(
+                names = "--bytes",
+                paramLabel = "N",
+                description = "The most bytes of its keys and values, without history.")
+        private @Nullable Long bytes;
+
+        @Option(names = "--requests-per-second", paramLabel = "N", description = "The user's rate, on each member.")
+        private @Nullable Long requestsPerSecond;
+
+        @Option(names = "--watchers", paramLabel = "N", description = "The user's most watchers, on each member.")
+        private @Nullable Long watchers;
+    }
+
+    @Command(
+            name = "set",
+            description = "Sets limits. 0 means none; one that is not given stays as it is.",
+            mixinStandardHelpOptions = true)
+    void set(@Mixin Subject subject, @Mixin Maxima given) throws IOException, CommandException {
+        CommandSpec set = subcommand("set");
+        String key = subject.key(set);
+        Map<String, Long> ofPrefix = given("keys", given.keys, "bytes", given.bytes);
+        Map<String, Long> ofUser = given("requestsPerSecond", given.requestsPerSecond, "watchers", given.watchers);
+        Map<String, Long> maxima = subject.prefix == null ? ofUser : ofPrefix;
+        if (maxima.isEmpty() || ofPrefix.isEmpty() == ofUser.isEmpty()) {
+            throw new ParameterException(
+                    set.commandLine(),
+                    "--prefix takes --keys and --bytes; --for-user takes --requests-per-second and --watchers");
+        }
+        if (maxima.values().stream().anyMatch(max -> max < 0 || max > MAXIMUM_MAX)) {
+            throw new ParameterException(set.commandLine(), "a limit must be between 0, for none, and " + MAXIMUM_MAX);
+        }
+        try (Client client = remote.connect()) {
+            new LimitKeys(client).set(key, maxima);
+        }
+        print(isJson() ? "{}\n" : "OK\n");
+    }
+
+    @Command(
+            name = "remove",
+            description = "Removes the limits of a prefix or a user.",
+            mixinStandardHelpOptions = true)
+    void remove(@Mixin Subject subject) throws IOException, CommandException {
+        String key = subject.key(subcommand("remove"));
+        try (Client client = remote.connect()) {
+            if (!new LimitKeys(client).remove(key)) {
+                throw new CommandException("there is no such limit; see 'quoin limit list'");
+            }
+        }
+        print(isJson() ? "{}\n" : "OK\n");
+    }
+
+    @Command(name = "list", description = "Lists the limits.", mixinStandardHelpOptions = true)
+    void list() throws IOException, CommandException {
+        LimitList list = new LimitList(spec.commandLine().getErr()::println);
+        try (Client client = remote.connect()) {
+            new LimitKeys(client).list(LimitKeys.PREFIXES).forEach(list::addPrefix);
+            new LimitKeys(client).list(LimitKeys.USERS).forEach(list::addUser);
+        }
+        print(isJson() ? list.json() + "\n" : list.tables());
+    }
+
+    private static Map<String, Long> given(
+            String first, @Nullable Long ofFirst, String second, @Nullable Long ofSecond) {
+        Map<String, Long> maxima = new TreeMap<>();
+        if (ofFirst != null) {
+            maxima.put(first, ofFirst);
+        }
+        if (ofSecond != null) {
+            maxima.put(second, ofSecond);
+        }
+        return maxima;
+    }
+
+    private CommandSpec subcommand(String name) {
+        return Objects.requireNonNull(spec.subcommands().get(name)).getCommandSpec();
+    }
+
+    private boolean isJson() {
+        return spec.root().userObject() instanceof QuoinCommand quoin && quoin.isJson();
+    }
+
+    private void print(String text) {
+        spec.commandLine().getOut().print(text);
+        spec.commandLine().getOut().flush();
+    }
+}
