@@ -43,15 +43,17 @@ final class LimitRows {
         try (ServerProcess server = ServerProcess.start(subject, options.serverCpus, false);
                 Connections admin = new Connections(server, 1)) {
             ManagedChannel channel = admin.channels().get(0);
-            KVGrpc.newBlockingStub(channel).put(PutRequest.newBuilder()
-                    .setKey(ByteString.copyFromUtf8("_quoin/filters/limits/users/user"))
-                    .setValue(ByteString.copyFromUtf8(LIMIT))
-                    .build());
+            KVGrpc.newBlockingStub(channel)
+                    .put(PutRequest.newBuilder()
+                            .setKey(ByteString.copyFromUtf8("_quoin/filters/limits/users/user"))
+                            .setValue(ByteString.copyFromUtf8(LIMIT))
+                            .build());
             AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(channel);
             AuthOperation.addUsers(auth);
             auth.authEnable(AuthEnableRequest.getDefaultInstance());
             try (Connections quiet = new Connections(List.of(server), 1, List.of(AuthOperation.token(auth, "root")));
-                    Connections flood = new Connections(List.of(server), 1, List.of(AuthOperation.token(auth, "user")))) {
+                    Connections flood =
+                            new Connections(List.of(server), 1, List.of(AuthOperation.token(auth, "user")))) {
                 // Both paths are compiled before anything is measured.
                 new Load(quiet.channels(), options.width(100), requests.puts()).run(options.scaled(100_000));
                 beside(quiet, flood, Runnable::run);
@@ -72,7 +74,9 @@ final class LimitRows {
         AtomicBoolean finished = new AtomicBoolean();
         CountDownLatch ended = new CountDownLatch(clients);
         for (int i = 0; i < clients; i++) {
-            PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("flood/" + i)).build();
+            PutRequest put = PutRequest.newBuilder()
+                    .setKey(ByteString.copyFromUtf8("flood/" + i))
+                    .build();
             send(flood.channels().get(0), put, next, finished, ended);
         }
         try {
@@ -84,7 +88,8 @@ final class LimitRows {
     }
 
     /** Sends again after each answer, whatever it is. */
-    private static void send(ManagedChannel channel, PutRequest put, Executor next, AtomicBoolean finished, CountDownLatch ended) {
+    private static void send(
+            ManagedChannel channel, PutRequest put, Executor next, AtomicBoolean finished, CountDownLatch ended) {
         if (finished.get()) {
             ended.countDown();
         } else {

@@ -39,7 +39,7 @@ public interface WatchRequests {
      *
      * @param stream from {@link #open}
      */
-    default void authorize(
+    default void authorizeCounted(
             Caller caller, WatchCreateRequest request, WatchStream stream, Reply<WatchCreateRequest> reply) {
         authorize(caller, request, reply);
     }

@@ -43,7 +43,7 @@ public final class AuthorizedWatches implements WatchRequests {
     }
 
     @Override
-    public void authorize(
+    public void authorizeCounted(
             Caller caller, WatchCreateRequest request, WatchStream stream, Reply<WatchCreateRequest> reply) {
         if (!(stream instanceof CountedWatchStream counted)) {
             throw new IllegalArgumentException("the stream is not one of this member");

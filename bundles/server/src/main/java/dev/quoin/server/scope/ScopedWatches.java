@@ -45,11 +45,11 @@ public record ScopedWatches(Scope scope) implements WatchRequests {
     }
 
     @Override
-    public void authorize(
+    public void authorizeCounted(
             Caller caller, WatchCreateRequest request, WatchStream stream, Reply<WatchCreateRequest> reply) {
         Reply<WatchCreateRequest> isolated = new IsolatedReply<>(scope, reply);
         try {
-            scope.require().watches().authorize(caller, request, ((Stream) stream).stream, isolated);
+            scope.require().watches().authorizeCounted(caller, request, ((Stream) stream).stream, isolated);
         } catch (MemberException e) {
             isolated.failed(e);
         }

@@ -193,7 +193,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
             // It will not be created, so it must not be counted.
             present.watches().authorize(caller, request, permit);
         } else {
-            present.watches().authorize(caller, request, open, permit);
+            present.watches().authorizeCounted(caller, request, open, permit);
         }
     }
 
