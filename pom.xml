@@ -53,6 +53,9 @@
     <module>bundles/limits</module>
     <module>bundles/client</module>
     <module>bundles/discovery</module>
+    <module>bundles/singleton</module>
+    <module>bundles/config</module>
+    <module>bundles/rsa.discovery</module>
     <module>bundles/proxy</module>
     <module>bundles/operations</module>
     <module>bundles/shell</module>
@@ -128,6 +131,12 @@
     <osgi.log.version>1.5.0</osgi.log.version>
     <osgi.metatype.version>1.4.1</osgi.metatype.version>
     <bnd.version>7.3.0</bnd.version>
+    <cm-json.version>2.0.6</cm-json.version>
+    <parsson.version>1.1.7</parsson.version>
+    <!-- That of Karaf, which then installs no second one. -->
+    <converter.version>1.0.14</converter.version>
+    <osgi.rsa.version>1.1.0</osgi.rsa.version>
+    <aries.rsa.version>1.16.1</aries.rsa.version>
     <karaf.version>4.4.10</karaf.version>
     <pax.exam.version>4.14.0</pax.exam.version>
 

@@ -15,6 +15,8 @@
   <properties>
     <!-- What goes into system/; a distribution of one's own names fewer. -->
     <quoin.features>quoin</quoin.features>
+    <!-- In system/ too, but not started unless a user names them. -->
+    <quoin.optional.features>singleton,cluster-config,rsa-discovery</quoin.optional.features>
     <!-- What "etcd -version" prints as Git SHA; a release build sets it. -->
     <quoin.revision/>
     <skipTests>false</skipTests>
@@ -227,6 +229,24 @@
               <stripVersion>true</stripVersion>
             </configuration>
           </execution>
+          <!-- For index.xml: it reads the .cfg files of a framework that bnd launches. -->
+          <execution>
+            <id>fileinstall</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/quoin/sdk</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.felix</groupId>
+                  <artifactId>org.apache.felix.fileinstall</artifactId>
+                  <version>3.7.4</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -252,7 +272,7 @@
                 <descriptor>file:${project.build.directory}/quoin/features/felix.xml</descriptor>
                 <descriptor>file:${project.build.directory}/quoin/features/feature.xml</descriptor>
               </descriptors>
-              <features>${quoin.features}</features>
+              <features>${quoin.features},${quoin.optional.features}</features>
               <repository>${project.build.directory}/quoin/system</repository>
             </configuration>
           </execution>
@@ -293,6 +313,32 @@
           </execution>
         </executions>
       </plugin>
+      <!-- index.xml: system/ and the framework as an OSGi repository, for bnd. -->
+      <plugin>
+        <groupId>biz.aQute.bnd</groupId>
+        <artifactId>bnd-indexer-maven-plugin</artifactId>
+        <version>7.2.3</version>
+        <executions>
+          <execution>
+            <id>index</id>
+            <phase>package</phase>
+            <goals>
+              <goal>local-index</goal>
+            </goals>
+            <configuration>
+              <indexName>Quoin ${project.version}</indexName>
+              <inputDir>${project.build.directory}/quoin</inputDir>
+              <indexFiles>
+                <include>system/**/*.jar</include>
+                <include>lib/org.apache.felix.framework.jar</include>
+                <include>sdk/org.apache.felix.fileinstall-*.jar</include>
+              </indexFiles>
+              <outputFile>${project.build.directory}/quoin/index.xml</outputFile>
+              <includeGzip>false</includeGzip>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <executions>
@@ -307,6 +353,7 @@
         <configuration>
           <systemPropertyVariables>
             <quoin.home>${project.build.directory}/quoin</quoin.home>
+            <quoin.optional.features>${quoin.optional.features}</quoin.optional.features>
             <quoin.version>${project.version}</quoin.version>
           </systemPropertyVariables>
         </configuration>

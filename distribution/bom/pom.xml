@@ -52,6 +52,9 @@
       <dependency><groupId>dev.quoin</groupId><artifactId>server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>settings</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>shell</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.quoin</groupId><artifactId>singleton</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.quoin</groupId><artifactId>config</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.quoin</groupId><artifactId>rsa.discovery</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>snapshot</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>tracing</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quoin</groupId><artifactId>v2</artifactId><version>${project.version}</version></dependency>

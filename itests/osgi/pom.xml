@@ -137,6 +137,31 @@
                   <artifactId>org.apache.felix.healthcheck.api</artifactId>
                   <version>2.0.4</version>
                 </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.aries.rsa</groupId>
+                  <artifactId>org.apache.aries.rsa.spi</artifactId>
+                  <version>${aries.rsa.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.aries.rsa</groupId>
+                  <artifactId>org.apache.aries.rsa.core</artifactId>
+                  <version>${aries.rsa.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.aries.rsa</groupId>
+                  <artifactId>org.apache.aries.rsa.topology-manager</artifactId>
+                  <version>${aries.rsa.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.aries.rsa.provider</groupId>
+                  <artifactId>org.apache.aries.rsa.provider.tcp</artifactId>
+                  <version>${aries.rsa.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>biz.aQute.bnd</groupId>
+                  <artifactId>biz.aQute.bnd</artifactId>
+                  <version>7.1.0</version>
+                </artifactItem>
                 <!-- That of the health checks, beside our own. -->
                 <artifactItem>
                   <groupId>org.slf4j</groupId>

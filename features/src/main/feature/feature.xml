@@ -120,6 +120,31 @@
     <bundle start-level="10">mvn:dev.quoin/discovery/${project.version}</bundle>
   </feature>
 
+  <feature name="quoin-singleton" version="${project.version}" install="manual"
+           description="Components that are active in one framework of a cluster">
+    <feature>quoin-client</feature>
+    <bundle start-level="30">mvn:dev.quoin/singleton/${project.version}</bundle>
+  </feature>
+
+  <feature name="quoin-cluster-config" version="${project.version}" install="manual"
+           description="Config Admin configurations that are kept in the cluster">
+    <feature>quoin-client</feature>
+    <bundle start-level="10">mvn:org.apache.felix/org.apache.felix.converter/${converter.version}</bundle>
+    <bundle start-level="10">mvn:org.eclipse.parsson/jakarta.json/${parsson.version}</bundle>
+    <bundle start-level="10">mvn:org.apache.felix/org.apache.felix.cm.json/${cm-json.version}</bundle>
+    <bundle start-level="30">mvn:dev.quoin/config/${project.version}</bundle>
+  </feature>
+
+  <feature name="quoin-rsa-discovery" version="${project.version}" install="manual"
+           description="Endpoint discovery for Remote Service Admin">
+    <feature>quoin-client</feature>
+    <bundle start-level="10">mvn:org.apache.felix/org.apache.felix.converter/${converter.version}</bundle>
+    <bundle start-level="10">mvn:org.eclipse.parsson/jakarta.json/${parsson.version}</bundle>
+    <bundle start-level="10">mvn:org.apache.felix/org.apache.felix.cm.json/${cm-json.version}</bundle>
+    <bundle start-level="10">mvn:org.osgi/org.osgi.service.remoteserviceadmin/${osgi.rsa.version}</bundle>
+    <bundle start-level="30">mvn:dev.quoin/rsa.discovery/${project.version}</bundle>
+  </feature>
+
   <feature name="quoin-proxy" version="${project.version}" install="manual"
            description="The TCP gateway, the gRPC proxy and the v2 proxy; they need no member">
     <feature>quoin-client</feature>
@@ -197,6 +222,9 @@
   <feature name="gateway" version="${project.version}" install="manual" hidden="true"><feature>quoin-gateway</feature></feature>
   <feature name="client" version="${project.version}" install="manual" hidden="true"><feature>quoin-client</feature></feature>
   <feature name="discovery" version="${project.version}" install="manual" hidden="true"><feature>quoin-discovery</feature></feature>
+  <feature name="singleton" version="${project.version}" install="manual" hidden="true"><feature>quoin-singleton</feature></feature>
+  <feature name="cluster-config" version="${project.version}" install="manual" hidden="true"><feature>quoin-cluster-config</feature></feature>
+  <feature name="rsa-discovery" version="${project.version}" install="manual" hidden="true"><feature>quoin-rsa-discovery</feature></feature>
   <feature name="proxy" version="${project.version}" install="manual" hidden="true"><feature>quoin-proxy</feature></feature>
   <feature name="console" version="${project.version}" install="manual" hidden="true"><feature>quoin-console</feature></feature>
   <feature name="limits" version="${project.version}" install="manual" hidden="true"><feature>quoin-limits</feature></feature>

@@ -6,6 +6,7 @@ import dev.quoin.launcher.flags.LaunchLog;
 import dev.quoin.launcher.flags.LoggedSettings;
 import dev.quoin.launcher.flags.ProxyMode;
 import dev.quoin.launcher.flags.Refusal;
+import dev.quoin.launcher.framework.ConfigurationFiles;
 import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FeatureList;
 import dev.quoin.launcher.framework.FrameworkFacts;
@@ -97,7 +98,8 @@ public final class Main {
                     .map(ServiceManager::new));
             process.fallBackOn(reason -> ProxyMode.fallsBack(plan.settings()) && reason.contains(CLUSTER_FULL));
             process.requireMember(plan.settings());
-            process.start(bundles, plan.configurations());
+            Path etc = ConfigurationFiles.directory(home, System.getenv());
+            process.start(bundles, ConfigurationFiles.addTo(plan.configurations(), etc, log));
         } catch (Refusal refusal) {
             log.fatal(refusal.reason());
             System.exit(1);

@@ -49,7 +49,9 @@ class DistributionIT {
     @Test
     void holdsNoJarThatNoFeatureNames() throws Refusal, IOException {
         List<Path> named = new ArrayList<>();
-        for (BundleEntry bundle : FeatureList.of(HOME).expand(FeatureList.chosen(HOME, ""))) {
+        List<String> features = new ArrayList<>(FeatureList.chosen(HOME, ""));
+        features.addAll(List.of(System.getProperty("quoin.optional.features").split(",", -1)));
+        for (BundleEntry bundle : FeatureList.of(HOME).expand(features)) {
             named.add(FeatureList.jar(HOME, bundle.url()));
         }
         try (Stream<Path> files = Files.walk(HOME.resolve("system"))) {

@@ -41,9 +41,14 @@ public final class ConfigurationWriter {
                 }
             });
             for (Map.Entry<String, Map<String, Object>> entry : all.entrySet()) {
-                Object configuration = adminType
-                        .getMethod("getConfiguration", String.class, String.class)
-                        .invoke(admin, entry.getKey(), ANY_LOCATION);
+                String[] pid = entry.getKey().split("~", 2);
+                Object configuration = pid.length == 1
+                        ? adminType
+                                .getMethod("getConfiguration", String.class, String.class)
+                                .invoke(admin, pid[0], ANY_LOCATION)
+                        : adminType
+                                .getMethod("getFactoryConfiguration", String.class, String.class, String.class)
+                                .invoke(admin, pid[0], pid[1], ANY_LOCATION);
                 configurationType
                         .getMethod("update", Dictionary.class)
                         .invoke(configuration, FrameworkUtil.asDictionary(entry.getValue()));

@@ -27,6 +27,8 @@ public final class FrameworkFacts {
                         .toString(),
                 BUNDLES,
                 Path.of(settings.text("data-dir"), BUNDLES).toAbsolutePath().toString(),
+                "quoin.data.dir",
+                Path.of(settings.text("data-dir")).toAbsolutePath().toString(),
                 "quoin.features.known",
                 String.join(",", features.names()),
                 "quoin.features.installed",

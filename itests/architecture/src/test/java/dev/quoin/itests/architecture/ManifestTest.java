@@ -31,6 +31,9 @@ final class ManifestTest {
             "proxy",
             "discovery",
             "client",
+            "singleton",
+            "config",
+            "rsa.discovery",
             "tracing",
             "archive",
             "archiver",
@@ -47,7 +50,8 @@ final class ManifestTest {
             "operations",
             "shell");
     /** Who may use the client library. */
-    private static final Set<String> CLIENTS = Set.of("client", "proxy", "discovery", "etcdctl", "ctl");
+    private static final Set<String> CLIENTS =
+            Set.of("client", "proxy", "discovery", "etcdctl", "ctl", "singleton", "config", "rsa.discovery");
     /** Who may use the generated messages alone. */
     private static final Set<String> FORMATS = Set.of("api", "wal", "snapshot", "mvcc", "auth", "v2store", "limits");
 

@@ -133,6 +133,10 @@ final class KarafContainer implements AutoCloseable {
         return running.exitValue();
     }
 
+    long pid() {
+        return process.pid();
+    }
+
     Path home() {
         return home;
     }

@@ -1,0 +1,89 @@
+package dev.quoin.config;
+
+import dev.quoin.client.Keys;
+import jakarta.json.Json;
+import jakarta.json.JsonObject;
+import jakarta.json.JsonReader;
+import jakarta.json.JsonValue;
+import jakarta.json.stream.JsonParsingException;
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.felix.cm.json.io.Configurations;
+
+/**
+ * One configuration in the JSON of the OSGi Configurator.
+ *
+ * @param force whether it replaces a configuration that was made locally
+ */
+record JsonConfiguration(String text, Map<String, Object> properties, boolean force) {
+    static final int CHARACTERS_MAX = 256 << 10;
+    static final int PROPERTIES_MAX = 1000;
+
+    /** File Install and Karaf would write the configuration to the file that it names. */
+    private static final String FILE_NAME = "felix.fileinstall.filename";
+
+    static JsonConfiguration parse(String text) throws InvalidConfigurationException {
+        if (text.length() > CHARACTERS_MAX) {
+            throw new InvalidConfigurationException("it has more than " + CHARACTERS_MAX + " characters");
+        }
+        JsonObject object = object(text);
+        if (object.size() > PROPERTIES_MAX) {
+            throw new InvalidConfigurationException("it has more than " + PROPERTIES_MAX + " properties");
+        }
+        Map<String, Object> properties = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        for (Map.Entry<String, JsonValue> entry : object.entrySet()) {
+            if (entry.getKey().startsWith(":configurator:")) {
+                continue;
+            }
+            int before = properties.size();
+            properties.putAll(convert(entry.getKey(), entry.getValue()));
+            if (properties.size() == before) {
+                throw invalid(entry.getKey(), "is there twice; case does not count");
+            }
+        }
+        if (properties.containsKey(FILE_NAME) || properties.containsKey("")) {
+            throw invalid(properties.containsKey("") ? "" : FILE_NAME, "is not allowed");
+        }
+        return new JsonConfiguration(
+                text, properties, object.getString(":configurator:policy", "").equals("force"));
+    }
+
+    private static JsonObject object(String text) throws InvalidConfigurationException {
+        StringReader source = new StringReader(text.startsWith("\uFEFF") ? text.substring(1) : text);
+        try (JsonReader reader = Json.createReader(Configurations.jsonCommentAwareReader(source))) {
+            return reader.readObject();
+        } catch (JsonParsingException e) {
+            throw new InvalidConfigurationException(
+                    "it is not a JSON object; see line " + e.getLocation().getLineNumber());
+        } catch (IOException | RuntimeException e) {
+            throw new InvalidConfigurationException("it is not a JSON object, or is nested too deeply");
+        }
+    }
+
+    /** One property at a time, to name the one at fault: the library's messages hold values. */
+    private static Map<String, Object> convert(String name, JsonValue value) throws InvalidConfigurationException {
+        Map<String, Object> converted;
+        try {
+            converted = Configurations.buildReader()
+                    .build(Json.createObjectBuilder().add(name, value).build())
+                    .readConfiguration();
+        } catch (IOException | RuntimeException e) {
+            throw invalid(name, "has an unknown type, or a value that does not fit it");
+        }
+        if (converted == null) {
+            throw invalid(name, "is null");
+        }
+        return converted;
+    }
+
+    private static InvalidConfigurationException invalid(String name, String reason) {
+        return new InvalidConfigurationException("the property " + Keys.quoted(Keys.of(name)) + " " + reason);
+    }
+
+    @Override
+    public String toString() {
+        return "a configuration of " + properties.size() + " properties";
+    }
+}

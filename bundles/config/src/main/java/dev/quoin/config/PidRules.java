@@ -1,0 +1,38 @@
+package dev.quoin.config;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Which PIDs the cluster may set. */
+final class PidRules {
+    private static final int LENGTH_MAX = 200;
+    private static final String NAME = "[\\w-]+(\\.[\\w-]+)*";
+    private static final Pattern PID = Pattern.compile(NAME + "(~" + NAME + ")?");
+
+    private final List<String> denied;
+
+    /** @param lists patterns, in lists with commas */
+    PidRules(String @Nullable [] lists) {
+        String all = lists == null ? "" : String.join(",", lists);
+        denied = Stream.of(all.toLowerCase(Locale.ROOT).split("[,\\s]+", -1)).toList();
+    }
+
+    /** Case is ignored, because Config Admin may keep its files on a file system that ignores it. */
+    void check(String pid) throws InvalidConfigurationException {
+        if (pid.length() > LENGTH_MAX || !PID.matcher(pid).matches()) {
+            throw new InvalidConfigurationException("the key must end in PID or FACTORY~NAME: at most " + LENGTH_MAX
+                    + " letters, digits, '_' and '-', with single dots between them");
+        }
+        String name = pid.toLowerCase(Locale.ROOT);
+        for (String pattern : denied) {
+            if (pattern.endsWith("*")
+                    ? name.startsWith(pattern.substring(0, pattern.length() - 1))
+                    : (name.equals(pattern) || name.startsWith(pattern + "~"))) {
+                throw new InvalidConfigurationException("denied-pids has " + pattern);
+            }
+        }
+    }
+}

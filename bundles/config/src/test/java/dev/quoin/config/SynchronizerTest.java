@@ -1,0 +1,113 @@
+package dev.quoin.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.client.Keys;
+import dev.quoin.rpc.mvccpb.KeyValue;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class SynchronizerTest {
+    @TempDir
+    Path directory;
+
+    private Map<String, JsonConfiguration> applied = Map.of();
+
+    private Synchronizer started(String denied) {
+        applied = Map.of();
+        Synchronizer synchronizer = new Synchronizer(
+                Keys.of("/c/"),
+                new PidRules(new String[] {denied}),
+                new StateFile(directory.resolve("state"), "/c/"),
+                all -> applied = all);
+        synchronizer.restore();
+        return synchronizer;
+    }
+
+    private static KeyValue entry(String pid, String json) {
+        return KeyValue.newBuilder()
+                .setKey(Keys.of("/c/" + pid))
+                .setValue(Keys.of(json))
+                .build();
+    }
+
+    @Test
+    void readsTypesCommentsAndAByteOrderMark() throws Exception {
+        JsonConfiguration read = JsonConfiguration.parse(
+                "\uFEFF{ // why\r\n\"port:Integer\": 80, \"url\": \"http://a/*\", \"l\": [1, 2], \":configurator:policy\": \"force\"}");
+        assertThat(read.properties())
+                .hasSize(3)
+                .containsEntry("port", 80)
+                .containsEntry("url", "http://a/*")
+                .containsEntry("l", new Long[] {1L, 2L});
+        assertThat(read.force()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "secret",
+                "[\"secret\"]",
+                "{\"a\": secret}",
+                "{\"a:Integer\": \"secret\"}",
+                "{\"a:Thing\": \"secret\"}",
+                "{\"a\": null}",
+                "{\"a\": \"secret\", \"A\": 1}",
+                "{\"\": \"secret\"}",
+                "{\"Felix.fileinstall.filename\": \"secret\"}"
+            })
+    void refusesWithoutShowingValues(String json) {
+        assertThatThrownBy(() -> JsonConfiguration.parse(json))
+                .isInstanceOf(InvalidConfigurationException.class)
+                .hasMessageNotContaining("secret")
+                .hasNoCause();
+    }
+
+    @Test
+    void refusesWhatIsTooDeepOrTooLarge() {
+        assertThatThrownBy(() -> JsonConfiguration.parse("{\"a\":" + "[".repeat(100_000)))
+                .hasMessageContaining("nested");
+        assertThatThrownBy(() -> JsonConfiguration.parse("{}" + " ".repeat(1 << 20)))
+                .hasMessageContaining("more than");
+    }
+
+    @Test
+    void keepsTheLastGoodConfigurationOverARestart() throws IOException {
+        started("").update(List.of(entry("a", "{\"v\": \"é\"}"), entry("f~1", "{}")));
+        assertThat(Files.getPosixFilePermissions(directory.resolve("state")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+
+        Synchronizer restarted = started("");
+        assertThat(applied).containsOnlyKeys("a", "f~1");
+        restarted.update(List.of(entry("a", "{broken")));
+        assertThat(applied).containsOnlyKeys("a");
+        assertThat(applied.get("a").properties()).containsEntry("v", "é");
+
+        restarted.update(List.of());
+        started("");
+        assertThat(applied).isEmpty();
+    }
+
+    @Test
+    void refusesDeniedAndMalformedPidsAlsoFromTheFile() {
+        started("dev.quoin.*, f")
+                .update(
+                        List.of("dev.quoin.member", "DEV.quoin.client~x", "f~1", "f2", "../x", "a~b~c", "", "g")
+                                .stream()
+                                .map(pid -> entry(pid, "{}"))
+                                .toList());
+        assertThat(applied).containsOnlyKeys("f2", "g");
+        started("g");
+        assertThat(applied).containsOnlyKeys("f2");
+    }
+}

@@ -1,0 +1,63 @@
+package dev.quoin.singleton;
+
+import dev.quoin.client.Client;
+import dev.quoin.client.Keys;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.osgi.annotation.bundle.Capability;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.condition.Condition;
+
+/** Runs a candidate for each group. It requires its configuration, so that it never starts on the wrong cluster. */
+@Component(
+        service = {},
+        immediate = true,
+        configurationPid = SingletonConfig.PID,
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
+@Capability(namespace = "osgi.service", uses = Condition.class, attribute = SingletonComponent.PUBLISHED)
+public final class SingletonComponent {
+    static final String PUBLISHED = "objectClass:List<String>=\"org.osgi.service.condition.Condition\"";
+
+    private static final int TTL_SECONDS_MIN = 2;
+    private static final int TTL_SECONDS_MAX = 3600;
+
+    private final List<Candidate> candidates = new ArrayList<>();
+
+    @Activate
+    public SingletonComponent(
+            @Reference(name = "client") Client client, BundleContext context, SingletonConfig config) {
+        if (config.ttl() < TTL_SECONDS_MIN || config.ttl() > TTL_SECONDS_MAX) {
+            throw new IllegalArgumentException(SingletonConfig.PID + ": ttl must be 2 to 3600 seconds");
+        }
+        String framework = context.getProperty(Constants.FRAMEWORK_UUID);
+        Duration ttl = Duration.ofSeconds(config.ttl());
+        for (String group : GroupNames.valid(config.groups())) {
+            candidates.add(new Candidate(client, Keys.of(config.prefix() + group + "/"), framework, ttl, key -> {
+                Map<String, Object> properties = Map.of(
+                        Condition.CONDITION_ID,
+                        "quoin.singleton." + group,
+                        "quoin.singleton.token",
+                        key.getCreateRevision(),
+                        "quoin.singleton.key",
+                        key.getKey().toStringUtf8());
+                return context.registerService(
+                        Condition.class, Condition.INSTANCE, FrameworkUtil.asDictionary(properties))::unregister;
+            }));
+        }
+        candidates.forEach(Candidate::start);
+    }
+
+    @Deactivate
+    void stop() throws InterruptedException {
+        Candidate.stopAll(candidates);
+    }
+}

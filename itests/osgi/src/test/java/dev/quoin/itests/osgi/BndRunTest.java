@@ -1,0 +1,65 @@
+package dev.quoin.itests.osgi;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.SystemEtcd;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The example {@code bndrun}, resolved against the distribution's index and run by bnd's command line. */
+@Tag("long")
+final class BndRunTest {
+    @TempDir
+    Path directory;
+
+    private ProcessBuilder java(Path place, String... arguments) {
+        ProcessBuilder java = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-Duser.home=" + directory);
+        java.command().addAll(List.of(arguments));
+        return java.directory(place.toFile());
+    }
+
+    @Test
+    void resolvesAndLeadsItsGroup() throws Exception {
+        SystemEtcd.assumeInstalled();
+        Path example = Files.createDirectories(directory.resolve("examples/bndrun"));
+        Program.output(
+                "cp",
+                "-r",
+                Features.HOME.resolve("index.xml"),
+                Features.HOME.resolve("system"),
+                Features.HOME.resolve("lib"),
+                Features.HOME.resolve("sdk"),
+                directory);
+        String bnd = Path.of(System.getProperty("quoin.containers"), "biz.aQute.bnd.jar")
+                .toString();
+        try (Server etcd = SystemEtcd.start(directory.resolve("etcd"));
+                Stream<Path> files = Files.walk(Path.of(System.getProperty("quoin.examples"), "bndrun"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Path copy = example.resolve(
+                        Path.of(System.getProperty("quoin.examples"), "bndrun").relativize(file));
+                Files.createDirectories(copy.getParent());
+                Files.writeString(copy, Files.readString(file).replace("http://127.0.0.1:2379", etcd.endpoint()));
+            }
+            Program.output(java(example, "-jar", bnd, "resolve", "resolve", "--write", "singleton.bndrun"));
+            assertThat(example.resolve("singleton.bndrun"))
+                    .content()
+                    .contains("dev.quoin.client;")
+                    .doesNotContain("dev.quoin.server");
+            Program.output(java(example, "-jar", bnd, "package", "--output", "singleton.jar", "singleton.bndrun"));
+            try (Program run = Program.start(java(example, "-jar", "singleton.jar"), directory.resolve("log"))) {
+                run.awaitLine("leading the singleton group");
+                assertThat(etcd.print("get", "--prefix", "/quoin/singleton/")).contains("/quoin/singleton/jobs/");
+            }
+        }
+    }
+}

@@ -1,0 +1,228 @@
+package dev.quoin.itests.osgi;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.exam.QuoinContainer;
+import dev.quoin.exam.QuoinOption;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.SystemEtcd;
+import dev.quoin.itests.support.TcpRelay;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.osgi.framework.BundleContext;
+
+/** The features {@code singleton} and {@code cluster-config} in frameworks that reach etcd by a configured client. */
+@SuppressWarnings("try") // a framework is observed through the journal, not through its variable
+final class ClusterApplicationTest {
+    private static final String SINGLETON = "dev.quoin.singleton";
+    private static final String CONFIG = "dev.quoin.config";
+    private static final String REMOTE = "(quoin.role=remote)";
+    private static final String KEY = "/quoin/config/app";
+    private static final String UP = "up \\d+";
+
+    @TempDir
+    Path directory;
+
+    private ApplicationBundle application;
+    private Server etcd;
+
+    @BeforeEach
+    void start() throws IOException {
+        SystemEtcd.assumeInstalled();
+        application = new ApplicationBundle(directory);
+        etcd = SystemEtcd.start(
+                directory.resolve("etcd"), "--heartbeat-interval=10", "--election-timeout=100", "--bcrypt-cost=4");
+    }
+
+    @AfterEach
+    void stop() {
+        etcd.close();
+    }
+
+    private static QuoinOption framework(String endpoint, Path bundle, String... features) {
+        return QuoinOption.quoin()
+                .distribution(Features.HOME)
+                .features(features)
+                .bundles(bundle)
+                .setting("dev.quoin.client", "endpoints", endpoint);
+    }
+
+    private QuoinContainer candidate(String node, String endpoint) throws IOException {
+        return framework(endpoint, application.singleton(node), "singleton")
+                .setting(SINGLETON, "groups", "jobs")
+                .setting(SINGLETON, "ttl", "5")
+                .setting(SINGLETON, "client.target", REMOTE)
+                .start();
+    }
+
+    private QuoinOption follower(String node, String endpoint, String... features) throws IOException {
+        return framework(endpoint, application.configured(node), "cluster-config")
+                .features(features)
+                .setting(
+                        CONFIG, "state-file", directory.resolve(node + ".state").toString())
+                .setting(CONFIG, "client.target", REMOTE);
+    }
+
+    private List<String> candidates() throws IOException {
+        return etcd.print("get", "--prefix", "--keys-only", "--sort-by=CREATE", "/quoin/singleton/jobs/")
+                .lines()
+                .filter(line -> !line.isEmpty())
+                .toList();
+    }
+
+    @Test
+    void aSingletonStepsDownBeforeAnotherLeads() throws Exception {
+        try (TcpRelay relay = new TcpRelay(etcd.clientPort());
+                QuoinContainer unusedA = candidate("a", relay.url())) {
+            application.await("a", UP);
+            try (QuoinContainer b = candidate("b", etcd.endpoint())) {
+                Await.until("two candidates", () -> candidates().size() == 2);
+                relay.hang();
+                application.await("b", UP);
+                relay.restore();
+                Await.until("a is a candidate again", () -> candidates().size() == 2);
+                b.configure(SINGLETON, Map.of("groups", "other", "client.target", REMOTE));
+                application.await("a", UP, "down", UP);
+            }
+            etcd.print("del", "--prefix", "/quoin/singleton/jobs/");
+            application.await("a", UP, "down", UP, "down", UP);
+        }
+        List<String> journal = application.journal();
+        assertThat(journal.stream().map(line -> line.replaceAll(" \\d+", "")))
+                .containsExactly("a up", "a down", "b up", "b down", "a up", "a down", "a up", "a down");
+        assertThat(journal.stream()
+                        .filter(line -> line.contains("up"))
+                        .map(line -> Long.valueOf(line.substring("a up ".length())))
+                        .toList())
+                .isSorted()
+                .doesNotHaveDuplicates();
+        assertThat(candidates()).isEmpty();
+        Await.until(
+                "no thread is left",
+                () -> Thread.getAllStackTraces().keySet().stream()
+                        .noneMatch(thread -> thread.getName().matches("quoin-singleton|etcd-client-mirror")));
+    }
+
+    @Test
+    void configurationsReachBothFrameworksAndOutlastAnOutage() throws Exception {
+        etcd.print("put", KEY, "{\"value\": 1}");
+        try (TcpRelay relay = new TcpRelay(etcd.clientPort());
+                QuoinContainer unusedA = follower("a", etcd.endpoint()).start()) {
+            application.await("a", "up 1");
+            try (QuoinContainer unusedB = follower("b", relay.url()).start()) {
+                application.await("b", "up 1");
+                relay.cut();
+                etcd.print("put", KEY, "{\"value\": 2}");
+                application.await("a", "up 1", "down", "up 2");
+            }
+            try (QuoinContainer unusedB = follower("b", relay.url()).start()) {
+                application.await("b", "up 1", "down", "up 1");
+                relay.restore();
+                application.await("b", "up 1", "down", "up 1", "down", "up 2");
+            }
+            etcd.print("put", KEY, "{\"value:Integer\": \"invalid\"}");
+            etcd.print("put", KEY, etcd.print("get", "--rev=2", "--print-value-only", KEY));
+            application.await("a", "up 1", "down", "up 2", "down", "up 1");
+            etcd.print("del", KEY);
+            application.await("a", ".*up 1", "down");
+            etcd.print("put", KEY + "~x", "{\"value\": 3}");
+            application.await("a", ".*up 1", "down", "up 3");
+            etcd.print("del", KEY + "~x");
+            application.await("a", ".*up 3", "down");
+        }
+    }
+
+    @Test
+    void logsInAndKeepsALocalConfigurationUnlessForced() throws Exception {
+        etcd.print("put", KEY, "{\"value\": 1}");
+        etcd.print("put", KEY + "z", "{}");
+        etcd.print("user", "add", "root:secret");
+        etcd.print("user", "grant-role", "root", "root");
+        etcd.print("auth", "enable");
+        try (QuoinContainer a = follower("a", etcd.endpoint())
+                .setting("app", "value", "local")
+                .setting("dev.quoin.client", "user", "root")
+                .setting("dev.quoin.client", "password", "secret")
+                .start()) {
+            Await.until("the first listing", () -> Files.exists(directory.resolve("a.state")));
+            etcd.print("--user=root:secret", "put", KEY, "{\"value\": 2, \":configurator:policy\": \"force\"}");
+            application.await("a", "up local", "down", "up 2");
+            BundleContext context = a.bundleContext();
+            assertThat(context.getAllServiceReferences("dev.quoin.client.Client", REMOTE))
+                    .hasSize(1);
+            assertThat(context.getAllServiceReferences(null, "(password=*)")).isNull();
+        }
+    }
+
+    /** {@code bin/etcd} with a directory of {@code .cfg} files, and a bundle in its data directory. */
+    private Server member(Path bundle, String feature, Map<String, String> files) throws IOException {
+        Path etc = Files.createDirectories(directory.resolve("etc"));
+        for (Map.Entry<String, String> file : files.entrySet()) {
+            Files.writeString(etc.resolve(file.getKey() + ".cfg"), file.getValue());
+        }
+        Server member = Server.of(Server.Kind.QUOIN, directory.resolve("member"))
+                .variable("QUOIN_FEATURES", "quoin," + feature)
+                .variable("QUOIN_CONFIG_DIR", etc.toString())
+                .start();
+        try {
+            member.quoin("bundle", "install", bundle.toString());
+            return member;
+        } catch (IOException e) {
+            member.close();
+            throw e;
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aKilledMemberThatLedOnAnotherClusterIsReplaced() throws Exception {
+        Map<String, String> files = Map.of(
+                "dev.quoin.client~east",
+                "\uFEFFname = east \r\nendpoints = " + etcd.endpoint() + " \r\n",
+                SINGLETON,
+                "groups = jobs, no/slash\nttl = 5\nclient.target = (quoin.client.name=east)");
+        try (Server a = member(application.singleton("a"), "singleton", files)) {
+            application.await("a", UP);
+            try (QuoinContainer unusedB = candidate("b", etcd.endpoint())) {
+                Await.until("two candidates", () -> candidates().size() == 2);
+                assertThat(a.log()).contains("no/slash");
+                assertThat(a.print("get", "--prefix", "/quoin/")).isEmpty();
+                assertThat(application.journal()).hasSize(1);
+                a.kill();
+                application.await("b", UP);
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aMemberThatRestartsWithoutAQuorumHasItsLastGoodConfiguration() throws Exception {
+        try (Server a = member(application.configured("a"), "cluster-config", Map.of(CONFIG, ""))) {
+            a.print("put", KEY, "{\"value\": 1}");
+            application.await("a", "up 1");
+            a.print("put", KEY, "{\"value:Integer\": \"hunter2\"}");
+            a.print("put", "/quoin/config/dev.quoin.log", "{}");
+            a.awaitLine("denied-pids has dev.quoin.*");
+            assertThat(a.lines(Pattern.compile("(refused.*keeping the last good one.*)")))
+                    .singleElement()
+                    .asString()
+                    .contains(KEY, "value:Integer");
+            assertThat(a.log()).doesNotContain("hunter2");
+            a.print("member", "add", "absent", "--peer-urls=http://127.0.0.1:" + Ports.free());
+            a.kill();
+            a.launch();
+            application.await("a", "up 1", "up 1");
+        }
+    }
+}
