@@ -1,5 +1,5 @@
 // The Access page: users, roles, and what a user may do with a key.
-import { roleOf, rolesOf, session, v3 } from "./api.js";
+import { session, v3 } from "./api.js";
 import { END, fromText, parseKey, prefixEnd, range, rangeOf, show } from "./bytes.js";
 import {
   action,
@@ -20,6 +20,8 @@ import {
   select,
   table,
 } from "./dom.js";
+import { roleOf, rolesOf } from "./permissions.js";
+import { changedHref, currentView, go } from "./routes.js";
 
 const PAGE = 200;
 const named = (name) => show(fromText(name));
@@ -158,16 +160,28 @@ function role(name, changeList) {
   });
 }
 
-const folders = (names, content, empty) =>
+/** A folder that the URL's parameter `kind` opens, and that sets it when it is opened. */
+function linkedFolder(kind, name, content) {
+  const element = folder(named(name), () => content(name));
+  Object.assign(element.dataset, { kind, name });
+  element.open = currentView().parameters[kind] === name;
+  element.firstChild.addEventListener("click", (event) => {
+    event.preventDefault();
+    go(changedHref({ [kind]: element.open ? "" : name }));
+  });
+  return element;
+}
+
+const folders = (kind, names, content, empty) =>
   paged(
     (start = 0) => ({
-      items: names.slice(start, start + PAGE).map((name) => folder(named(name), () => content(name))),
+      items: names.slice(start, start + PAGE).map((name) => linkedFolder(kind, name, content)),
       next: start + PAGE < names.length ? start + PAGE : undefined,
     }),
     empty,
   );
 
-export function access(main) {
+export function accessPage(main) {
   const [who, key, verdict] = [
     input("who", { required: true, value: session.user }),
     input("key", { required: true }),
@@ -180,7 +194,7 @@ export function access(main) {
       input("new-password", { type: "password", required: true, autocomplete: "new-password" }),
     ];
     return [
-      h("div", { class: "list" }, await folders(names, (each) => user(each, change), "There are no users.")),
+      h("div", { class: "list" }, await folders("user", names, (each) => user(each, change), "There are no users.")),
       session.root
         ? form(
             "Add user",
@@ -198,7 +212,7 @@ export function access(main) {
       (await (session.root ? v3("auth/role/list") : v3("auth/user/get", { name: session.user }))).roles || [];
     const name = input("new-role", { required: true });
     return [
-      h("div", { class: "list" }, await folders(names, (each) => role(each, change), "There are no roles.")),
+      h("div", { class: "list" }, await folders("role", names, (each) => role(each, change), "There are no roles.")),
       session.root && form("Add role", outcome, () => change("role/add", { name: name.value }), field("Name", name)),
       outcome,
     ];
@@ -207,9 +221,21 @@ export function access(main) {
     main,
     card(
       "May this user read this key?",
-      form("Check", verdict, () => check(who.value, parseKey(key.value)), field("User", who), field("Key", key)),
+      form(
+        "Check",
+        verdict,
+        () => !go(changedHref({ who: who.value, key: key.value })) && check(who.value, parseKey(key.value)),
+        field("User", who),
+        field("Key", key),
+      ),
       verdict,
     ),
     h("div", { class: "columns" }, card("Users", users), card("Roles", roles)),
   );
+  return (view) => {
+    for (const each of main.querySelectorAll("details")) each.open = view[each.dataset.kind] === each.dataset.name;
+    if (!view.who || !view.key) return fill(verdict);
+    [who.value, key.value] = [view.who, view.key];
+    load(verdict, () => check(view.who, parseKey(view.key)));
+  };
 }

@@ -1,12 +1,12 @@
 // Calls to the member: the JSON gateway, and the console's own routes.
-import { prefixEnd, rangeOf, toArray } from "./bytes.js";
+import { toArray } from "./bytes.js";
 import { failure, field, fill, h, input, muted } from "./dom.js";
 
-const LOGIN_NEEDED = /user name is empty|invalid auth token|revision of auth store is old/;
+export const LOGIN_NEEDED = /user name is empty|invalid auth token|revision of auth store is old/;
 const TIMEOUT_MILLIS = 20000;
 
-/** `readable` lists the ranges that a user without the root role may read; null if that is everything, or unknown. */
-export const session = { auth: false, root: false, user: "", readable: null };
+/** The ranges that a user without the root role may read and write are null if that is everything, or unknown. */
+export const session = { auth: false, root: false, user: "", readable: null, writable: null };
 
 export const sleep = (millis) => new Promise((resolve) => setTimeout(resolve, millis));
 
@@ -82,7 +82,7 @@ export async function send(url, options) {
   throw Object.assign(new Error(message), { status: response.status, body: json });
 }
 
-async function authorized(url, options) {
+export async function authorized(url, options) {
   for (;;) {
     await loggingIn;
     const token = sessionStorage.getItem("token");
@@ -95,8 +95,16 @@ async function authorized(url, options) {
   }
 }
 
+/** An array is sent as several messages of a stream. */
 const post = (path, body, options) =>
-  authorized(`../v3/${path}`, { method: "POST", body: JSON.stringify(body || {}), ...options });
+  authorized(`../v3/${path}`, {
+    method: "POST",
+    body: [body || {}]
+      .flat()
+      .map((message) => JSON.stringify(message))
+      .join("\n"),
+    ...options,
+  });
 export const v3 = async (path, body, options) => (await post(path, body, options)).json();
 export const own = async (path, method) => (await authorized(`api/${path}`, { method })).json();
 export const kubernetesJson = async (bytes) =>
@@ -120,81 +128,4 @@ export async function* stream(path, body, signal) {
   } finally {
     reader.cancel().catch(() => {});
   }
-}
-
-/** Watches until the signal or a refusal ends it; after a disconnection, resumes behind the last event. */
-export async function watch(request, signal, onEvent, onState) {
-  let start = request.start_revision;
-  while (!signal.aborted) {
-    try {
-      for await (const result of stream("watch", { create_request: { ...request, start_revision: start } }, signal)) {
-        if (result.canceled && LOGIN_NEEDED.test(result.cancel_reason)) {
-          await own("session");
-          break;
-        }
-        if (result.canceled) return onState("ended", result.cancel_reason || "its revision has been compacted");
-        if (result.created) {
-          start = start || Number(result.header.revision) + 1;
-          onState("live");
-        }
-        for (const event of result.events || []) {
-          start = Number(event.kv.mod_revision) + 1;
-          onEvent(event);
-        }
-      }
-    } catch (error) {
-      if (error.status === 403) return onState("ended", error.message);
-    }
-    if (!signal.aborted) onState("reconnecting");
-    await sleep(1000);
-  }
-}
-
-export async function metrics() {
-  const text = await (await send("../metrics")).text();
-  return text
-    .split("\n")
-    .map((line) => /^(\w+)(\{.*\})? (\S+)$/.exec(line))
-    .filter(Boolean)
-    .map(([, name, labels, value]) => ({ name, labels: labels || "", value: Number(value) }));
-}
-
-export const total = (samples, name) =>
-  samples.reduce((sum, sample) => (sample.name === name ? sum + sample.value : sum), 0);
-
-/** The roles of a user, each with its permissions. */
-export async function rolesOf(name) {
-  const { roles = [] } = await v3("auth/user/get", { name });
-  return Promise.all(roles.map(roleOf));
-}
-
-export async function roleOf(role) {
-  return { role, permissions: role === "root" ? [] : (await v3("auth/role/get", { role })).perm || [] };
-}
-
-export async function openSession() {
-  Object.assign(session, await own("session"), { readable: null });
-  if (session.root) return;
-  session.user = sessionStorage.getItem("user") || session.user;
-  const roles = await rolesOf(session.user).catch(() => null);
-  if (!roles) return;
-  const ranges = roles
-    .flatMap((role) => role.permissions)
-    .filter((permission) => permission.permType !== "WRITE")
-    .map(rangeOf);
-  session.readable = [];
-  for (const [from, to] of ranges.sort((a, b) => (a[0] < b[0] ? -1 : 1))) {
-    const last = session.readable[session.readable.length - 1];
-    if (!last || last[1] < from) session.readable.push([from, to]);
-    else if (last[1] < to) last[1] = to;
-  }
-}
-
-/** The parts of a prefix that the user may read. If there are none, the whole prefix, so that the member refuses it. */
-export function readableRanges(prefix) {
-  const end = prefixEnd(prefix);
-  const parts = (session.readable || [])
-    .map(([from, to]) => [from > prefix ? from : prefix, to < end ? to : end])
-    .filter(([from, to]) => from < to);
-  return parts.length ? parts : [[prefix, end]];
 }

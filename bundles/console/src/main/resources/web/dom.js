@@ -44,36 +44,39 @@ export function failure(error) {
   );
 }
 
-export function table(headings, rows, empty) {
+export function duration(seconds) {
+  const [hours, minutes] = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60];
+  if (hours) return `${count(hours)} h ${minutes} min`;
+  return `${minutes ? `${minutes} min ` : ""}${Math.floor(seconds % 60)} s`;
+}
+
+/** On a phone, each row of a table of the style "stack" becomes a block, with its headings beside the cells. */
+export function table(headings, rows, empty, style = headings.length > 3 && "stack") {
   if (!rows.length) return muted(empty);
+  const head = headings.map((heading) => h("th", { scope: "col" }, heading));
+  const cell = (content, column) => h("td", { "data-label": headings[column] }, content);
+  const body = rows.map((cells) => h("tr", {}, cells.map(cell)));
   return h(
     "div",
     { class: "scroll" },
-    h(
-      "table",
-      {},
-      h(
-        "thead",
-        {},
-        h(
-          "tr",
-          {},
-          headings.map((heading) => h("th", { scope: "col" }, heading)),
-        ),
-      ),
-      h(
-        "tbody",
-        {},
-        rows.map((cells) =>
-          h(
-            "tr",
-            {},
-            cells.map((cell) => h("td", {}, cell)),
-          ),
-        ),
-      ),
-    ),
+    h("table", { class: style }, h("thead", {}, h("tr", {}, head)), h("tbody", {}, body)),
   );
+}
+
+function patch(old, next) {
+  if (old.isEqualNode(next)) return;
+  const [olds, nexts] = [[...old.childNodes], [...next.childNodes]];
+  const alike =
+    olds.length === nexts.length && old.nodeName !== "BUTTON" && old.cloneNode().isEqualNode(next.cloneNode());
+  if (alike) olds.forEach((child, i) => patch(child, nexts[i]));
+  else old.replaceWith(next);
+}
+
+/** As `fill`, but what is unchanged is left alone, so that it stays selected and is not announced again. */
+export function update(element, ...children) {
+  const next = h("div", {}, children);
+  if (element.firstChild) patch(element.firstChild, next);
+  else element.append(next);
 }
 
 /** Shows "Loading…" in an element, then what `produce` returns or why it failed. The latest call wins. */

@@ -12,8 +12,11 @@ import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.rpc.etcdserverpb.MemberListRequest;
 import dev.quoin.rpc.etcdserverpb.MemberListResponse;
+import dev.quoin.rpc.etcdserverpb.StatusRequest;
+import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -35,12 +38,14 @@ final class Console implements AutoCloseable {
 
     private static final int THREADS = 4;
     private static final int WAITING_MAX = 256;
-    private static final Pattern FILE = Pattern.compile("(?:uplot/)?[A-Za-z0-9]+(?:\\.[a-z]+)?\\.(html|js|css|svg)");
+    private static final Pattern FILE = Pattern.compile("(?:[a-z]+/)?[A-Za-z0-9]+(?:\\.[a-z]+)?\\.(html|js|css|svg)");
     private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "js", "text/javascript", "css", "text/css", "svg", "image/svg+xml");
-    private static final Set<String> ACTIONS = Set.of("api/backend", "api/defragment", "api/kubernetes");
+    private static final Set<String> ACTIONS = Set.of("api/backend", "api/defragment", "api/kubernetes", "api/leader");
 
     private final MemberProbe probe;
+    private final LeaderTransfer transfer;
+    private final History history;
     private final KubernetesValues kubernetes = new KubernetesValues();
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
             THREADS, THREADS, 30, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), task -> {
@@ -49,8 +54,11 @@ final class Console implements AutoCloseable {
                 return thread;
             });
 
-    Console(Supplier<@Nullable ClientTls> tls) {
-        probe = new MemberProbe(tls);
+    Console(Supplier<@Nullable ClientTls> tls, History history) {
+        MemberCalls calls = new MemberCalls(tls);
+        this.probe = new MemberProbe(calls);
+        this.transfer = new LeaderTransfer(calls);
+        this.history = history;
         threads.allowCoreThreadTimeOut(true);
     }
 
@@ -96,18 +104,47 @@ final class Console implements AutoCloseable {
         // Any user may list the members.
         Consumer<Consumer<MemberListResponse>> asUser =
                 next -> member.cluster().list(caller, MemberListRequest.getDefaultInstance(), reply(responder, next));
+        Consumer<Consumer<StatusResponse>> withStatus =
+                next -> member.maintenance().status(caller, StatusRequest.getDefaultInstance(), reply(responder, next));
         switch (name) {
             case "api/session" -> session(member, caller, responder);
             case "api/members" -> asUser.accept(list -> later(responder, () -> probe.members(list)));
+            case "api/status" ->
+                asUser.accept(list -> withStatus.accept(status -> status(status).send(responder)));
+            case "api/history" -> asUser.accept(list -> later(responder, () -> Response.json(200, history.points())));
+            case "api/leader" ->
+                member.auth().requireRoot(caller, PATH + name, reply(responder, user -> {
+                    var move = new LeaderTransfer.Request(
+                            caller, responder.secure(), !user.isEmpty(), request.parameter("id"));
+                    asUser.accept(list -> withStatus.accept(
+                            status -> later(responder, () -> transfer.forward(move, status.getLeader(), list))));
+                }));
             case "api/kubernetes" ->
                 asUser.accept(
                         list -> later(responder, () -> kubernetes.decode(request.body(), responder.memory()::tryAdd)));
-            case "api/parts" -> asRoot.accept(user -> Parts.state(operations, user));
+            case "api/parts" -> asRoot.accept(user -> Bundles.state(operations, user));
             case "api/backend" ->
-                asRoot.accept(user -> Parts.switchBackend(operations, user, request.parameter("name")));
-            case "api/defragment" -> asRoot.accept(user -> Parts.defragment(operations));
+                asRoot.accept(user -> Bundles.switchBackend(operations, user, request.parameter("name")));
+            case "api/defragment" -> asRoot.accept(user -> Bundles.defragment(operations));
             default -> Response.error(404, "not found").send(responder);
         }
+    }
+
+    /** The gateway has this too, but not while {@code v3} is stopped. */
+    private static Response status(StatusResponse status) {
+        return Response.json(
+                200,
+                Map.<String, Object>of(
+                        "id", Long.toHexString(status.getHeader().getMemberId()),
+                        "leader", status.getLeader() == 0 ? "" : Long.toHexString(status.getLeader()),
+                        "version", status.getVersion(),
+                        "revision", status.getHeader().getRevision(),
+                        "term", status.getRaftTerm(),
+                        "committed", status.getRaftIndex(),
+                        "applied", status.getRaftAppliedIndex(),
+                        "size", status.getDbSize(),
+                        "sizeInUse", status.getDbSizeInUse(),
+                        "errors", List.copyOf(status.getErrorsList())));
     }
 
     /** Tells the page which controls to offer. Each call is still authorized by itself. */

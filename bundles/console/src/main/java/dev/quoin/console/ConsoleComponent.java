@@ -42,16 +42,30 @@ public final class ConsoleComponent implements HttpHandler {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable ClientTls tls;
 
-    private final Console console = new Console(() -> tls);
+    @Reference(
+            target = "(" + HttpHandler.PATHS + "=/metrics)",
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policyOption = ReferencePolicyOption.GREEDY)
+    private volatile @Nullable HttpHandler metrics;
+
+    private final History history = new History();
+    private final Sampler sampler = new Sampler(history, () -> metrics);
+    private final Console console = new Console(() -> tls, history);
 
     @Activate
     @Modified
     void configure(Config config) {
         enabled = config.enable$_$console();
+        if (enabled) {
+            sampler.start();
+        } else {
+            sampler.stop();
+        }
     }
 
     @Deactivate
     void deactivate() {
+        sampler.stop();
         console.close();
     }
 

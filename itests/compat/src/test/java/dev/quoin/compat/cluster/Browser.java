@@ -41,7 +41,7 @@ final class Browser implements AutoCloseable {
             Matcher port = patiently().until(() -> PORT.matcher(Files.readString(log)), Matcher::find);
             url = "http://127.0.0.1:" + port.group(1) + "/session";
             Map<String, ?> capabilities = Map.of(
-                    "goog:loggingPrefs", Map.of("browser", "SEVERE"),
+                    "acceptInsecureCerts", true, "goog:loggingPrefs", Map.of("browser", "SEVERE"),
                     "goog:chromeOptions", options(directory));
             JsonElement session = call("", Map.of("capabilities", Map.of("alwaysMatch", capabilities)));
             url += "/" + session.getAsJsonObject().get("sessionId").getAsString();
@@ -109,6 +109,24 @@ final class Browser implements AutoCloseable {
             call(element + "/clear", Map.of());
             call(element + "/value", Map.of("text", keys));
         });
+    }
+
+    /** Clicks the first element that a CSS selector finds. */
+    void clickOn(String selector) {
+        patiently().ignoreExceptions().until(() -> call(find("css selector", selector) + "/click", Map.of()) != null);
+    }
+
+    /** Chooses a file in the field with this name. */
+    void upload(String name, Path file) throws Exception {
+        call(find("css selector", "[name='" + name + "']") + "/value", Map.of("text", file.toString()));
+    }
+
+    void back() throws Exception {
+        call("/back", Map.of());
+    }
+
+    void reload() throws Exception {
+        call("/refresh", Map.of());
     }
 
     void emulate(int width, int height, String colorScheme) throws Exception {

@@ -2,6 +2,7 @@ package dev.quoin.compat.cluster;
 
 import static dev.quoin.compat.cluster.Browser.ENTER;
 import static dev.quoin.compat.cluster.Browser.patiently;
+import static dev.quoin.compat.cluster.ConsoleData.base64;
 import static dev.quoin.itests.support.Server.Kind.QUOIN;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -46,7 +47,7 @@ class ConsoleTest {
     private Cluster cluster;
     private Browser browser;
     private Server member;
-    private String token = "";
+    private ConsoleData data;
     private String user = "";
     private HttpResponse<String> switchWithoutAuth;
 
@@ -69,19 +70,10 @@ class ConsoleTest {
                 .orElseThrow();
         cluster.awaitClientUrls(member);
         switchWithoutAuth = send("POST", "/console/api/backend?name=mvstore", "");
-        for (String name : List.of("root", "reader")) {
-            v3("auth/user/add", Map.of("name", name, "password", "secret"));
-            v3("auth/role/add", Map.of("name", name));
-            v3("auth/user/grant", Map.of("user", name, "role", name));
-        }
-        v3(
-                "auth/role/grant",
-                Map.<String, Object>of(
-                        "name", "reader", "perm", Map.of("key", base64("/app/"), "range_end", base64("/app0"))));
-        v3("auth/enable", Map.of());
-        token = tokenOf("root");
-        put("/app/config", "{\"replicas\":3,\"id\":12345678901234567890}");
-        put("/private/key", "hidden");
+        data = new ConsoleData(member);
+        data.enableAuth();
+        data.put("/app/config", "{\"replicas\":3,\"id\":12345678901234567890}");
+        data.put("/private/key", "hidden");
     }
 
     @AfterEach
@@ -109,41 +101,39 @@ class ConsoleTest {
         browser.awaitText("main", "Healthy.", "m1", "m2", "m3", "leader", "WAL fsync");
         patiently().untilAsserted(() -> assertThat(browser.text("#members")).doesNotContain("Unknown"));
         patiently().untilAsserted(() -> {
-            put("/load", "x");
-            assertThat(browser.text(".columns section:last-child .u-legend")).containsPattern("\\d\\.\\d");
+            data.put("/load", "x");
+            assertThat(browser.text(".charts section:nth-child(3) .u-legend")).containsPattern("p99\\W+\\d");
         });
-        browser.screenshot("cluster");
     }
 
     @Test
     void editsAKeyUnlessSomeoneElseChangedIt() throws Exception {
-        put("/edit", "first");
+        data.put("/edit", "first");
         openKey("root", "/edit");
         browser.click("Edit");
         browser.type("value", "second");
         browser.click("Save");
         browser.awaitText("#detail", "Saved.", "version 2");
-        assertThat(get("/edit")).isEqualTo("second");
+        assertThat(data.get("/edit")).isEqualTo("second");
 
         browser.click("Edit");
         browser.type("value", "mine");
-        put("/edit", "theirs");
+        data.put("/edit", "theirs");
         browser.awaitText("#value", "theirs");
         browser.click("Save");
         browser.awaitText("#detail", "someone else has changed this key");
-        assertThat(get("/edit")).isEqualTo("theirs");
+        assertThat(data.get("/edit")).isEqualTo("theirs");
 
         browser.click("History");
         browser.awaitText("#detail", "version 1 (created)");
         browser.click(browser.text("#detail summary"));
         browser.awaitText("#detail del", "- second");
         browser.awaitText("#detail ins", "+ theirs");
-        browser.screenshot("history");
 
         browser.click("Delete");
         browser.awaitText("dialog", "This removes /edit");
         browser.click("Cancel");
-        assertThat(get("/edit")).isEqualTo("theirs");
+        assertThat(data.get("/edit")).isEqualTo("theirs");
         browser.click("Delete");
         browser.click("Delete key");
         browser.awaitText("#detail", "This key does not exist.");
@@ -154,7 +144,7 @@ class ConsoleTest {
         visit("root", "Keys");
         browser.type("watch", "/markup/" + ENTER);
         browser.awaitText("main", "Watching.");
-        put("/markup/<i>key", MARKUP);
+        data.put("/markup/<i>key", MARKUP);
         browser.awaitText("#events", "/markup/<i>key", MARKUP);
         browser.type("prefix", "/markup/" + ENTER);
         browser.click("<i>key");
@@ -166,9 +156,9 @@ class ConsoleTest {
 
     @Test
     void decodesValuesAndKeepsBinaryOnesWhole() throws Exception {
-        put("/pod", pod("Pod", "web:1"));
-        put("/pod", pod("Pod", "web:2"));
-        put("/unknown", pod("Widget", "web:1"));
+        data.put("/pod", pod("Pod", "web:1"));
+        data.put("/pod", pod("Pod", "web:2"));
+        data.put("/unknown", pod("Widget", "web:1"));
         openKey("root", "/unknown");
         browser.awaitText("#value", "Not decoded: unknown kind \"Widget\"", "6b 38 73 00");
         openKey("root", "/pod");
@@ -181,12 +171,12 @@ class ConsoleTest {
         browser.click("Hex");
         browser.awaitText("#value", "6b 38 73 00");
 
-        put("/binary\u00ff", "\u00ff\r\n\0");
+        data.put("/binary\u00ff", "\u00ff\r\n\0");
         openKey("root", "/binary\\xff");
         browser.click("Edit");
         browser.click("Save");
         browser.awaitText("#detail", "version 2");
-        assertThat(get("/binary\u00ff")).isEqualTo("\u00ff\r\n\0");
+        assertThat(data.get("/binary\u00ff")).isEqualTo("\u00ff\r\n\0");
 
         openKey("root", "/app/config");
         browser.awaitText("#value", "\"id\": 12345678901234567890");
@@ -223,9 +213,9 @@ class ConsoleTest {
             List<?> puts = IntStream.range(first, first + 100)
                     .mapToObj(i -> Map.of("request_put", Map.of("key", base64("/many/a/" + i))))
                     .toList();
-            v3("kv/txn", Map.of("success", puts));
+            data.v3("kv/txn", Map.of("success", puts));
         }
-        put("/many/b/last", "x".repeat(1000));
+        data.put("/many/b/last", "x".repeat(1000));
         visit("root", "Keys");
         browser.click("/many/");
         browser.awaitText("#tree", "a/", "b/");
@@ -238,15 +228,14 @@ class ConsoleTest {
         visit("root", "Space");
         browser.click("Measure");
         browser.awaitText("main", "Measured");
-        browser.screenshot("space");
         browser.click("/many/");
         browser.awaitText("main", "Measured 301 keys", "/many/a/", "3.5 KiB", "/many/b/", "1012 B");
     }
 
     @Test
     void compactsDefragmentsAndDownloadsASnapshot() throws Exception {
-        put("/compacted", "1");
-        put("/compacted", "2");
+        data.put("/compacted", "1");
+        data.put("/compacted", "2");
         visit("root", "Space");
         browser.click("Compact");
         browser.click("Compact history");
@@ -268,8 +257,8 @@ class ConsoleTest {
 
     @Test
     void revokesALeaseAndExplainsAccess() throws Exception {
-        v3("lease/grant", Map.of("ID", 0xabc, "TTL", 3600));
-        v3("kv/put", Map.of("key", base64("/leased"), "lease", 0xabc));
+        data.v3("lease/grant", Map.of("ID", 0xabc, "TTL", 3600));
+        data.v3("kv/put", Map.of("key", base64("/leased"), "lease", 0xabc));
         visit("root", "Leases");
         browser.click("abc");
         browser.click("Revoke");
@@ -285,7 +274,6 @@ class ConsoleTest {
         browser.click("ops");
         browser.type("role-key", "/ops/" + ENTER);
         browser.awaitText("main", "the prefix /ops/");
-        browser.screenshot("access");
         browser.click("Revoke permission");
         browser.click("Revoke permission");
         browser.awaitText("main", "No permissions.");
@@ -293,20 +281,19 @@ class ConsoleTest {
 
     @Test
     void switchesTheBackend() throws Exception {
-        visit("root", "Parts");
-        browser.awaitText("main", "dev.quoin.console", "running");
+        visit("root", "Bundles");
+        browser.awaitText("main", "console", "running");
         browser.click("Switch to mvstore");
         browser.click("Switch backend");
         browser.awaitText("main", "Done.", "Switch to xodus");
-        browser.screenshot("parts");
-        assertThat(get("/private/key")).isEqualTo("hidden");
+        assertThat(data.get("/private/key")).isEqualTo("hidden");
     }
 
     @Test
     void fitsAPhoneInTheDark() throws Exception {
         browser.emulate(375, 700, "dark");
         try {
-            for (String page : List.of("Cluster", "Space", "Leases", "Access", "Parts", "Keys")) {
+            for (String page : List.of("Cluster", "Space", "Leases", "Access", "Bundles", "Keys")) {
                 visit("root", page);
                 patiently().untilAsserted(() -> assertThat(browser.text("main")).doesNotContain("Loading"));
                 assertThat(browser.script("return document.documentElement.scrollWidth")
@@ -315,7 +302,6 @@ class ConsoleTest {
                         .isLessThanOrEqualTo(375);
             }
             openKey("root", "/app/config");
-            browser.screenshot("phone");
         } finally {
             browser.emulate(1100, 620, "light");
         }
@@ -323,13 +309,17 @@ class ConsoleTest {
 
     @Test
     void guardsItsRoutes() throws Exception {
+        String token = data.tokenOf("root");
         assertThat(switchWithoutAuth.statusCode()).isEqualTo(403);
         assertThat(switchWithoutAuth.body()).contains("read-only while authentication is off");
         assertThat(send("GET", "/console/", "").headers().firstValue("Content-Security-Policy"))
                 .hasValueSatisfying(policy -> assertThat(policy).contains("default-src 'none'"));
-        assertThat(status("GET", "api/members")).isEqualTo(401);
+        for (String route : List.of("api/members", "api/status", "api/history")) {
+            assertThat(status("GET", route)).as(route).isEqualTo(401);
+        }
+        assertThat(status("POST", "api/leader?id=none", "Authorization", token)).isEqualTo(400);
         assertThat(status("POST", "api/kubernetes")).isEqualTo(401);
-        assertThat(status("POST", "api/kubernetes", "Authorization", tokenOf("reader")))
+        assertThat(status("POST", "api/kubernetes", "Authorization", data.tokenOf("reader")))
                 .isEqualTo(422);
         assertThat(status("GET", "api/parts", "Authorization", token)).isEqualTo(200);
         assertThat(status("GET", "api/parts", "Authorization", token, "Origin", "http://127.0.0.1"))
@@ -337,9 +327,9 @@ class ConsoleTest {
         assertThat(status("GET", "main.js", "Sec-Fetch-Site", "cross-site")).isEqualTo(403);
         assertThat(status("GET", "api/defragment", "Authorization", token)).isEqualTo(405);
         assertThat(status("GET", "%2e%2e/META-INF/MANIFEST.MF")).isIn(301, 400, 404);
-        for (String action : List.of("api/defragment", "api/backend?name=memory")) {
+        for (String action : List.of("api/defragment", "api/backend?name=memory", "api/leader?id=1")) {
             assertThat(status("POST", action)).isEqualTo(401);
-            assertThat(status("POST", action, "Authorization", tokenOf("reader")))
+            assertThat(status("POST", action, "Authorization", data.tokenOf("reader")))
                     .isEqualTo(403);
         }
     }
@@ -354,7 +344,7 @@ class ConsoleTest {
             String output = new String(command.getInputStream().readAllBytes(), ISO_8859_1);
             assertThat(command.waitFor()).as(output).isZero();
             assertThat(status("GET", "") == 200).as("served after %s", verb).isEqualTo(verb.equals("start"));
-            assertThat(get("/private/key")).isEqualTo("hidden");
+            assertThat(data.get("/private/key")).isEqualTo("hidden");
         }
     }
 
@@ -375,12 +365,11 @@ class ConsoleTest {
         browser.click("/app/");
         browser.click("config");
         assertThat(browser.text("#tree")).doesNotContain("private");
-        browser.click("Edit");
-        browser.click("Save");
-        browser.awaitText("#detail", "Refused: etcdserver: permission denied");
+        browser.awaitText("#detail", "You may only read this key.");
+        assertThat(browser.text("main")).doesNotContain("Edit", "Delete", "Copy", "New key", "Import");
         browser.type("prefix", "/private/" + ENTER);
         browser.awaitText("#tree", "Refused");
-        visit("reader", "Parts");
+        visit("reader", "Bundles");
         browser.awaitText("main", "Refused");
         visit("reader", "Cluster");
         browser.awaitText("main", "Healthy.");
@@ -391,8 +380,8 @@ class ConsoleTest {
         openKey("root", "/draft");
         browser.click("Create");
         browser.type("value", "kept");
-        v3("auth/user/changepw", Map.of("name", "root", "password", "secret"));
-        token = tokenOf("root");
+        data.v3("auth/user/changepw", Map.of("name", "root", "password", "secret"));
+        data.logIn();
         browser.click("Save");
         browser.awaitText("dialog", "Your session has ended.");
         browser.type("password", "secret" + ENTER);
@@ -403,8 +392,8 @@ class ConsoleTest {
     @Order(Integer.MAX_VALUE)
     void reportsAnAlarmAndTheLossOfTheLeaderTheQuorumAndItsMember() throws Exception {
         visit("root", "Cluster");
-        String id = v3("maintenance/status", Map.of()).get("leader").getAsString();
-        v3("maintenance/alarm", Map.of("action", "ACTIVATE", "alarm", "NOSPACE", "memberID", id));
+        String id = data.v3("maintenance/status", Map.of()).get("leader").getAsString();
+        data.v3("maintenance/alarm", Map.of("action", "ACTIVATE", "alarm", "NOSPACE", "memberID", id));
         browser.awaitText("#health", "Alarm NOSPACE on m", "compact");
         visit("root", "Space");
         browser.click("Disarm alarms");
@@ -413,7 +402,7 @@ class ConsoleTest {
 
         visit("root", "Cluster");
         browser.awaitText("#members", "leader");
-        String name = browser.text("#members tr:has(strong) td").replace(" (this)", "");
+        String name = browser.text("#members tr:has(strong) td div").replace(" (this)", "");
         List<Server> others =
                 cluster.members().stream().filter(each -> !each.equals(member)).toList();
         Server first = others.get(others.get(1).name().equals(name) ? 1 : 0);
@@ -461,34 +450,6 @@ class ConsoleTest {
     /** A length-delimited protobuf field of less than 128 bytes. */
     private static String field(int number, String bytes) {
         return "" + (char) (number * 8 + 2) + (char) bytes.length() + bytes;
-    }
-
-    private static String base64(String bytes) {
-        return Base64.getEncoder().encodeToString(bytes.getBytes(ISO_8859_1));
-    }
-
-    private void put(String key, String value) throws Exception {
-        v3("kv/put", Map.of("key", base64(key), "value", base64(value)));
-    }
-
-    private String get(String key) throws Exception {
-        JsonObject found = v3("kv/range", Map.of("key", base64(key)))
-                .getAsJsonArray("kvs")
-                .get(0)
-                .getAsJsonObject();
-        return new String(Base64.getDecoder().decode(found.get("value").getAsString()), ISO_8859_1);
-    }
-
-    private String tokenOf(String name) throws Exception {
-        return v3("auth/authenticate", Map.of("name", name, "password", "secret"))
-                .get("token")
-                .getAsString();
-    }
-
-    private JsonObject v3(String path, Map<String, ?> body) throws Exception {
-        HttpResponse<String> response = send("POST", "/v3/" + path, new Gson().toJson(body), "Authorization", token);
-        assertThat(response.statusCode()).as(response::body).isEqualTo(200);
-        return JsonParser.parseString(response.body()).getAsJsonObject();
     }
 
     private int status(String method, String path, String... headers) throws Exception {

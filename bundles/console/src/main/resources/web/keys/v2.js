@@ -1,8 +1,8 @@
 // The v2 tree and its values.
-import { send } from "./api.js";
-import { fromText, show } from "./bytes.js";
-import { action, ask, button, DANGER, field, fill, folder, good, h, LINK, muted, paged, row } from "./dom.js";
-import { viewer } from "./value.js";
+import { send } from "../api.js";
+import { fromText, show } from "../bytes.js";
+import { action, ask, button, DANGER, field, fill, folder, good, h, LINK, muted, paged, row } from "../dom.js";
+import { valueView } from "./viewer.js";
 
 const PAGE = 200;
 const COMPARE_FAILED = 101;
@@ -53,12 +53,14 @@ function detail(node, notice) {
     all,
     h("h2", {}, name),
     muted(`v2 · modified at index ${node.modifiedIndex}`, node.ttl && ` · expires in ${node.ttl} s`),
-    viewer(fromText(node.value || "")),
+    valueView(node.key, fromText(node.value || "")),
     row(button("Edit", edit), action("Delete", work, remove, DANGER)),
     work,
   );
   return all;
 }
+
+export const v2Key = async (path) => detail(await read(path));
 
 export async function v2Tree(path, open) {
   const directory = await read(path).catch((error) => {
@@ -68,9 +70,7 @@ export async function v2Tree(path, open) {
   const nodes = directory.nodes || [];
   const item = (node) => {
     const name = show(fromText(node.key.split("/").pop()));
-    return node.dir
-      ? folder(`${name}/`, () => v2Tree(node.key, open))
-      : button(name, () => open(async () => detail(await read(node.key))), LINK);
+    return node.dir ? folder(`${name}/`, () => v2Tree(node.key, open)) : button(name, () => open(node.key), LINK);
   };
   return paged(
     (start = 0) => ({

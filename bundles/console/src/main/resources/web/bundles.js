@@ -1,9 +1,9 @@
-// The Parts page: storage backends and bundles.
+// The Bundles page: storage backends and bundles.
 import { own, sleep } from "./api.js";
 import { action, ask, bad, card, count, fill, good, h, load, muted, progress, size, table } from "./dom.js";
 
 /** Shows an operation's progress in an element, and returns its result. */
-export async function follow(step, element, signal) {
+export async function followOperation(step, element, signal) {
   while (step.outcome === "UNDER_WAY" && !signal.aborted) {
     const amount = step.keysTotal
       ? ` (${count(step.keys)} of ${count(step.keysTotal)} keys)`
@@ -24,10 +24,10 @@ export async function follow(step, element, signal) {
     : bad(`${step.operation}: ${step.text}. ${step.advice}`);
 }
 
-export function parts(main, signal) {
+export function bundlesPage(main, signal) {
   const [content, outcome] = [h("div", { class: "split" }), h("div")];
   const finish = async (step) => {
-    const result = await follow(step, outcome, signal);
+    const result = await followOperation(step, outcome, signal);
     if (!signal.aborted) await draw();
     return result;
   };
@@ -56,7 +56,7 @@ export function parts(main, signal) {
           : action(`Switch to ${backend.name}`, outcome, () => switchTo(backend), { disabled: !writable }),
       ];
       const bundleRow = (bundle) => [
-        bundle.name,
+        bundle.name.replace(/^dev\.quoin\./, ""),
         bundle.version + (bundle.updated ? " (updated)" : ""),
         [
           h("span", { class: bundle.state === "RUNNING" ? "good" : "bad" }, bundle.state.toLowerCase()),

@@ -8,9 +8,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Bundles, backends and long operations, for callers that passed the root check. The user is empty while auth is off. */
-final class Parts {
+final class Bundles {
 
-    private Parts() {}
+    private Bundles() {}
 
     static Response state(@Nullable Operations operations, String user) {
         if (operations == null) {
@@ -43,7 +43,8 @@ final class Parts {
 
     static Response switchBackend(@Nullable Operations operations, String user, String backend) {
         if (user.isEmpty()) {
-            return Response.error(403, "parts are read-only while authentication is off; use bin/quoin backend switch");
+            return Response.error(
+                    403, "bundles are read-only while authentication is off; use bin/quoin backend switch");
         }
         try {
             return operations == null

@@ -1,0 +1,75 @@
+package dev.quoin.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.quoin.api.endpoint.HttpHandler;
+import dev.quoin.api.endpoint.HttpRequest;
+import dev.quoin.api.endpoint.HttpResponder;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Fills the history from the handler of {@code /metrics}, which it calls in the process. It has a thread while it runs. */
+final class Sampler {
+
+    private static final HttpRequest REQUEST =
+            new HttpRequest("GET", "/metrics", Map.of(), Map.of(), new byte[0], "metrics", "", "");
+
+    private final History history;
+    private final Supplier<@Nullable HttpHandler> metrics;
+    private @Nullable ScheduledExecutorService timer;
+
+    Sampler(History history, Supplier<@Nullable HttpHandler> metrics) {
+        this.history = history;
+        this.metrics = metrics;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // sample() catches its failures, and the task ends with the timer
+    synchronized void start() {
+        if (timer == null) {
+            timer = Executors.newSingleThreadScheduledExecutor(task -> {
+                Thread thread = new Thread(task, "console-sampler");
+                thread.setDaemon(true);
+                return thread;
+            });
+            timer.scheduleWithFixedDelay(
+                    this::sample, History.INTERVAL_SECONDS, History.INTERVAL_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    synchronized void stop() {
+        if (timer != null) {
+            timer.shutdown();
+            timer = null;
+            history.clear();
+        }
+    }
+
+    void sample() {
+        HttpHandler handler = metrics.get();
+        try {
+            if (handler != null) {
+                handler.handle(REQUEST, new Recorder());
+                return;
+            }
+        } catch (RuntimeException | LinkageError e) {
+            System.getLogger(Sampler.class.getName()).log(System.Logger.Level.DEBUG, "could not read the metrics", e);
+        }
+        history.add(System.currentTimeMillis(), "");
+    }
+
+    private final class Recorder implements HttpResponder {
+        @Override
+        public void respond(int status, Map<String, String> headers, byte[] body) {
+            history.add(System.currentTimeMillis(), status == 200 ? new String(body, UTF_8) : "");
+        }
+
+        @Override
+        public HttpBody stream(int status, Map<String, String> headers) {
+            throw new UnsupportedOperationException("the console reads the metrics in one piece");
+        }
+    }
+}

@@ -1,0 +1,67 @@
+// The Cluster page: problems first, then members and charts.
+import { own, session, sleep } from "../api.js";
+import { bad, card, count, failure, fill, good, h, muted, update } from "../dom.js";
+import { metrics } from "../metrics.js";
+import { archivePanel } from "./archive.js";
+import { charts } from "./charts.js";
+import { describeMembers, memberTable } from "./members.js";
+import { addMemberForm, memberControls } from "./membership.js";
+import { problems } from "./problems.js";
+
+const POLL_MILLIS = 2000;
+
+function verdict(members, status, samples) {
+  const found = problems(members, status, samples).map(([what, advice]) => bad(h("strong", {}, what), " ", advice));
+  const ready = document.getElementById("unready").hidden;
+  return [
+    found,
+    !found.length && ready && good(h("strong", {}, "Healthy."), " The cluster has a leader and no alarms."),
+    !samples.length &&
+      bad(
+        "This member serves no metrics, so the charts stand still and some problems go unseen. Start the bundle with ",
+        h("code", {}, "bin/quoin bundle start metrics"),
+        ".",
+      ),
+  ];
+}
+
+export function clusterPage(main, signal) {
+  const health = h("div", { id: "health" });
+  const list = h("div", { id: "members" }, muted("Loading…"));
+  const [outcome, plots, archive] = [
+    h("div", { id: "outcome" }),
+    h("div", { class: "charts" }),
+    h("div", { id: "archive" }),
+  ];
+  let members = [];
+  const latest = () => members;
+  fill(main, health, card("Members", list, session.root && addMemberForm(latest, outcome), outcome), plots, archive);
+  const plot = charts(plots, signal);
+  const refresh = async () => {
+    const [listed, status, samples] = await Promise.all([
+      own("members"),
+      own("status"),
+      metrics(),
+      own("history").then(plot),
+    ]);
+    members = describeMembers(listed, status, samples);
+    update(health, verdict(members, status, samples));
+    update(
+      list,
+      memberTable(members, (member) => session.root && memberControls(member, latest, outcome)),
+      muted(`Revision ${count(status.revision)} · term ${count(status.term)}`),
+    );
+    update(archive, archivePanel(members));
+  };
+  const showFailure = (error) => {
+    update(health, failure(error));
+    if (!members.length) update(list, muted("Unknown while this member does not serve."));
+  };
+  const poll = async () => {
+    while (!signal.aborted) {
+      await refresh().catch(showFailure);
+      await sleep(POLL_MILLIS);
+    }
+  };
+  poll();
+}

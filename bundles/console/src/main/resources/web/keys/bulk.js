@@ -1,0 +1,130 @@
+// Deletes, exports and imports a prefix. The file has the form of `etcdctl get --prefix -w json`.
+import { v3 } from "../api.js";
+import { decode, prefixEnd, range, show } from "../bytes.js";
+import { ask, bad, count, field, fill, good, h, muted, plural, progress, select, size } from "../dom.js";
+import { mayWrite, readableRanges } from "../permissions.js";
+import { rangePages } from "../ranges.js";
+
+const KEYS_MAX = 10000;
+const FILE_BYTES_MAX = 32 << 20;
+// Below the defaults of --max-txn-ops and --max-request-bytes.
+const BATCH_KEYS_MAX = 50;
+const BATCH_BYTES_MAX = 512 << 10;
+const SAMPLE_KEYS = 8;
+const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/;
+
+const tooLarge = (what, advice) =>
+  new Error(`${what}: the console's limit is ${count(KEYS_MAX)} keys and a file of ${size(FILE_BYTES_MAX)}. ${advice}`);
+
+function sample(kvs, all) {
+  const names = kvs.slice(0, SAMPLE_KEYS).map((kv) => show(decode(kv.key)));
+  return h("pre", {}, names.join("\n"), all > names.length && `\n… and ${count(all - names.length)} more`);
+}
+
+export async function deletePrefix(prefix) {
+  const keys = range(prefix, prefixEnd(prefix));
+  const found = await v3("kv/range", { ...keys, keys_only: true, limit: SAMPLE_KEYS });
+  const all = Number(found.count || 0);
+  if (!all) return muted("No keys with this prefix.");
+  if (all > KEYS_MAX) throw tooLarge(`${count(all)} keys are not deleted`, "Use etcdctl del --prefix.");
+  const consequence = `This removes every key that begins with ${show(prefix)}.`;
+  if (!(await ask(`Delete ${plural(all, "key")}`, consequence, sample(found.kvs, all)))) return;
+  const compare = [{ ...keys, target: "CREATE", result: "LESS", create_revision: Number(found.header.revision) + 1 }];
+  const { succeeded, responses } = await v3("kv/txn", { compare, success: [{ request_delete_range: keys }] });
+  if (!succeeded) throw new Error("Not applied: keys have been added since they were counted. Try again.");
+  return good(`Deleted ${plural(responses[0].response_delete_range.deleted, "key")}.`);
+}
+
+export async function exportPrefix(prefix, signal) {
+  const [from, to] = readableRanges(prefix)[0];
+  const { revision } = (await v3("kv/range", { ...range(from, to), count_only: true })).header;
+  const lines = [];
+  let bytes = 100;
+  for await (const page of rangePages(prefix, { revision }, signal)) {
+    const all = lines.length + Number(page.count || 0);
+    for (const { key, value = "" } of page.kvs) {
+      lines.push(JSON.stringify({ key, value }));
+      bytes += lines[lines.length - 1].length + 2;
+    }
+    if (all > KEYS_MAX || bytes > FILE_BYTES_MAX) throw tooLarge("Not exported", "Choose a longer prefix.");
+  }
+  const file = new Blob([`{"header":{"revision":${revision}},"kvs":[\n${lines.join(",\n")}\n]}\n`]);
+  const link = h("a", { href: URL.createObjectURL(file), download: "keys.json" }, "keys.json");
+  signal.addEventListener("abort", () => setTimeout(() => URL.revokeObjectURL(link.href), 60000));
+  link.click();
+  return good(`Exported ${plural(lines.length, "key")} at revision ${revision} to `, link, ".");
+}
+
+/** The checked entries of a file. */
+function parseFile(text, prefix) {
+  const refusal = (reason) => new Error(`Nothing is imported: ${reason}.`);
+  let kvs;
+  try {
+    ({ kvs } = JSON.parse(text));
+  } catch (error) {
+    throw refusal(`the file is not a JSON object (${error.message})`);
+  }
+  if (!Array.isArray(kvs) || !kvs.length) throw refusal('the file has no keys in a list "kvs"');
+  if (kvs.length > KEYS_MAX) throw tooLarge("Nothing is imported", "Split the file.");
+  const isBase64 = (part) => typeof part === "string" && part.length % 4 === 0 && BASE64.test(part);
+  const seen = new Set();
+  return kvs.map((kv, i) => {
+    const { key, value = "" } = kv || {};
+    if (!key || !isBase64(key) || !isBase64(value)) throw refusal(`entry ${i + 1} needs a key and a value in base64`);
+    const name = decode(key);
+    if (!name.startsWith(prefix)) throw refusal(`${show(name)} is outside the prefix ${show(prefix)}`);
+    if (!mayWrite(name)) throw refusal(`you may not write ${show(name)}`);
+    if (seen.has(name)) throw refusal(`${show(name)} is in the file twice`);
+    seen.add(name);
+    return { key, value };
+  });
+}
+
+function* batches(kvs) {
+  let [batch, bytes] = [[], 0];
+  for (const kv of kvs) {
+    const length = kv.key.length + kv.value.length;
+    if (batch.length === BATCH_KEYS_MAX || (batch.length && bytes + length > BATCH_BYTES_MAX)) {
+      yield batch;
+      [batch, bytes] = [[], 0];
+    }
+    batch.push(kv);
+    bytes += length;
+  }
+  yield batch;
+}
+
+/** Returns the number of keys that were written. */
+async function writeBatch(batch, overwrite) {
+  const isNew = ({ key }) => [{ key, target: "CREATE", result: "EQUAL", create_revision: 0 }];
+  const put = (kv) => ({ request_txn: { compare: overwrite ? [] : isNew(kv), success: [{ request_put: kv }] } });
+  const { responses } = await v3("kv/txn", { success: batch.map(put) });
+  return responses.filter((response) => response.response_txn.succeeded).length;
+}
+
+export async function importFile(file, prefix, outcome) {
+  if (file.size > FILE_BYTES_MAX) throw tooLarge("Nothing is imported", "Split the file.");
+  const kvs = parseFile(await file.text(), prefix);
+  const existing = select("existing", ["keep them", "overwrite them, and detach their leases"]);
+  const caution = "The keys are written in several transactions. If one fails, the earlier ones stay.";
+  if (
+    !(await ask(
+      `Import ${plural(kvs.length, "key")}`,
+      sample(kvs, kvs.length),
+      field("Keys that exist", existing),
+      caution,
+    ))
+  )
+    return;
+  let [done, written] = [0, 0];
+  for (const batch of batches(kvs)) {
+    fill(outcome, progress(`Imported ${count(done)} of ${count(kvs.length)} keys`, done, kvs.length));
+    try {
+      written += await writeBatch(batch, existing.selectedIndex === 1);
+    } catch (error) {
+      return bad(`The import stopped after ${count(done)} of ${plural(kvs.length, "key")}: ${error.message}`);
+    }
+    done += batch.length;
+  }
+  return good(`Imported ${plural(written, "key")}, and kept ${count(done - written)} that existed.`);
+}

@@ -1,0 +1,37 @@
+// The URL of a view is `#page?name=value`. Keys are written as `show` writes them.
+import { show } from "./bytes.js";
+import { h } from "./dom.js";
+
+export function href(page, parameters) {
+  const given = Object.entries(parameters || {}).filter(([, value]) => value);
+  const query = new URLSearchParams(given).toString().replace(/%2F/g, "/");
+  return `#${page}${query && "?"}${query}`;
+}
+
+export function currentView() {
+  const [, page, query] = /^#?([^?]*)\??(.*)$/.exec(location.hash);
+  return { page, parameters: Object.fromEntries(new URLSearchParams(query)) };
+}
+
+/** The URL of the current view with some parameters changed. */
+export function changedHref(changes) {
+  const { page, parameters } = currentView();
+  return href(page, { ...parameters, ...changes });
+}
+
+/** Goes to a view. Returns false if it is the current one. */
+export function go(target) {
+  const before = location.hash;
+  location.hash = target;
+  return location.hash !== before;
+}
+
+export const keyLink = (key) => h("a", { href: href("keys", { key: show(key) }) }, show(key));
+
+/** A controller that also aborts with its page. */
+export function within(signal) {
+  const controller = new AbortController();
+  if (signal.aborted) controller.abort();
+  signal.addEventListener("abort", () => controller.abort(), { signal: controller.signal });
+  return controller;
+}

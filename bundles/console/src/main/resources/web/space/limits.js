@@ -1,0 +1,39 @@
+// Each prefix's use against its limit, where the member has the bundle `limits`.
+import { authorized, session } from "../api.js";
+import { decode, fromText, show } from "../bytes.js";
+import { card, count, failure, h, progress, size, table } from "../dom.js";
+import { href } from "../routes.js";
+
+function meter(used, max, format) {
+  if (!max) return `${format(used)}, no limit`;
+  return h("div", { class: used >= max && "bad" }, progress(`${format(used)} of ${format(max)}`, used, max));
+}
+
+function prefixRow(limit) {
+  const prefix = show(decode(limit.prefix));
+  return [
+    h("a", { href: href("keys", { prefix }) }, prefix || "(all keys)"),
+    meter(limit.keys, limit.maxKeys, count),
+    meter(limit.bytes, limit.maxBytes, size),
+  ];
+}
+
+const userRow = ({ user, requestsPerSecond, watchers }) => [
+  show(fromText(user)),
+  ...[requestsPerSecond, watchers].map((max) => (max ? count(max) : "no limit")),
+];
+
+export async function limitsPanel() {
+  if (!session.root) return null;
+  try {
+    const { prefixes = [], users = [] } = await (await authorized("../quoin/limits")).json();
+    const hint = "No prefix has a limit. Set one with quoin limit set --prefix P --keys N --bytes N.";
+    return card(
+      "Limits",
+      table(["Prefix", "Keys", "Size"], prefixes.map(prefixRow), hint, "stack"),
+      users.length > 0 && table(["User", "Requests per second", "Watchers"], users.map(userRow)),
+    );
+  } catch (error) {
+    return error.status === 404 ? null : card("Limits", failure(error));
+  }
+}

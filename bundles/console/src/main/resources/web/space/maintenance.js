@@ -1,0 +1,75 @@
+// Compaction, defragmentation, snapshots and alarms.
+import { own, sleep, stream, v3 } from "../api.js";
+import { followOperation } from "../bundles.js";
+import { decode, hexId, toArray } from "../bytes.js";
+import { ask, fill, good, h, plural, progress, size } from "../dom.js";
+import { metrics, total } from "../metrics.js";
+
+export async function compact(outcome) {
+  const { revision } = (await v3("maintenance/status")).header;
+  if (
+    !(await ask(
+      "Compact history",
+      `This removes, on all members, every overwritten or deleted version up to revision ${revision}.`,
+      "Current values stay. Reads and watches at earlier revisions will fail. This cannot be undone.",
+    ))
+  )
+    return "";
+  const began = Date.now();
+  const counter = async () => total(await metrics(), "etcd_debugging_mvcc_db_compaction_keys_total");
+  const before = await counter();
+  const compaction = v3("kv/compaction", { revision, physical: true }, { signal: null }).then(() => true);
+  let removed = 0;
+  for (let done = false; !done; removed = (await counter()) - before) {
+    const seconds = Math.round((Date.now() - began) / 1000);
+    fill(
+      outcome,
+      progress(`Compacting to revision ${revision}: ${plural(removed, "version")} removed in ${seconds} s`),
+    );
+    done = await Promise.race([compaction, sleep(1000)]);
+  }
+  return good(
+    `Compacted to revision ${revision}, and removed ${plural(removed, "version")}. Defragment to return the space to the disk.`,
+  );
+}
+
+export async function defragment(outcome, signal) {
+  const agreed = await ask(
+    "Defragment member",
+    "This rewrites this member's database while it serves. It removes only free space, and needs disk space for a copy.",
+  );
+  return agreed && followOperation(await own("defragment", "POST"), outcome, signal);
+}
+
+export async function snapshot(outcome, signal) {
+  const parts = [];
+  let received = 0;
+  let remaining = 1;
+  fill(outcome, progress("Preparing the snapshot…"));
+  for await (const message of stream("maintenance/snapshot", {}, signal)) {
+    const part = new Blob([toArray(decode(message.blob))]);
+    parts.push(part);
+    received += part.size;
+    remaining = Number(message.remaining_bytes || 0);
+    fill(
+      outcome,
+      progress(`Received ${size(received)} of ${size(received + remaining)}`, received, received + remaining),
+    );
+  }
+  // A whole snapshot is pages of the database, followed by their SHA-256.
+  if (remaining || received % 512 !== 32) throw new Error("The snapshot is incomplete and was not saved. Try again.");
+  const href = URL.createObjectURL(new Blob(parts));
+  signal.addEventListener("abort", () => setTimeout(() => URL.revokeObjectURL(href), 60000));
+  const link = h("a", { href, download: "snapshot.db" }, "snapshot.db");
+  link.click();
+  return good("Downloaded ", link, ` (${size(received)}).`);
+}
+
+export async function disarm() {
+  const { alarms = [] } = await v3("maintenance/alarm", { action: "GET" });
+  if (!alarms.length) return good("There are no alarms.");
+  const names = alarms.map(({ alarm, memberID }) => `${alarm} on ${hexId(memberID)}`).join(", ");
+  if (!(await ask("Disarm", `This removes the alarms ${names}. Fix their cause first.`))) return "";
+  for (const alarm of alarms) await v3("maintenance/alarm", { ...alarm, action: "DEACTIVATE" });
+  return good("The alarms are disarmed.");
+}

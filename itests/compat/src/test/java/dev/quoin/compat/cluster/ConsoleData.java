@@ -1,0 +1,92 @@
+package dev.quoin.compat.cluster;
+
+import static dev.quoin.itests.support.Server.Kind.QUOIN;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import com.google.gson.Gson;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Distribution;
+import dev.quoin.itests.support.Http;
+import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.SharedServers;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Prepares and checks the console's data through a member's JSON gateway. Strings have one character for each byte. */
+final class ConsoleData {
+
+    private final Server member;
+    private String token = "";
+
+    ConsoleData(Server member) {
+        this.member = member;
+    }
+
+    /** Adds root, and a reader of {@code /app/}. Both have the password "secret". */
+    void enableAuth() throws Exception {
+        for (String name : List.of("root", "reader")) {
+            v3("auth/user/add", Map.of("name", name, "password", "secret"));
+            v3("auth/role/add", Map.of("name", name));
+            v3("auth/user/grant", Map.of("user", name, "role", name));
+        }
+        v3(
+                "auth/role/grant",
+                Map.<String, Object>of(
+                        "name", "reader", "perm", Map.of("key", base64("/app/"), "range_end", base64("/app0"))));
+        v3("auth/enable", Map.of());
+        logIn();
+    }
+
+    void logIn() throws Exception {
+        token = tokenOf("root");
+    }
+
+    static String base64(String bytes) {
+        return Base64.getEncoder().encodeToString(bytes.getBytes(ISO_8859_1));
+    }
+
+    void put(String key, String value) throws Exception {
+        v3("kv/put", Map.of("key", base64(key), "value", base64(value)));
+    }
+
+    String get(String key) throws Exception {
+        JsonObject found = v3("kv/range", Map.of("key", base64(key)))
+                .getAsJsonArray("kvs")
+                .get(0)
+                .getAsJsonObject();
+        return new String(Base64.getDecoder().decode(found.get("value").getAsString()), ISO_8859_1);
+    }
+
+    String tokenOf(String name) throws Exception {
+        return v3("auth/authenticate", Map.of("name", name, "password", "secret"))
+                .get("token")
+                .getAsString();
+    }
+
+    JsonObject v3(String path, Map<String, ?> body) throws Exception {
+        HttpResponse<String> response = Http.send("POST", member.endpoint() + "/v3/" + path, new Gson().toJson(body), "Authorization", token);
+        assertThat(response.statusCode()).as(response::body).isEqualTo(200);
+        return JsonParser.parseString(response.body()).getAsJsonObject();
+    }
+
+}
