@@ -123,6 +123,8 @@
   <feature name="quoin-singleton" version="${project.version}" install="manual"
            description="Components that are active in one framework of a cluster">
     <feature>quoin-client</feature>
+    <!-- Karaf hides this package of its framework. -->
+    <bundle start-level="10">mvn:org.osgi/org.osgi.service.condition/1.0.0</bundle>
     <bundle start-level="30">mvn:dev.quoin/singleton/${project.version}</bundle>
   </feature>
 

@@ -58,11 +58,11 @@ record ApplicationBundle(Path directory) {
         String manifest = """
                 Manifest-Version: 1.0
                 Bundle-ManifestVersion: 2
-                Bundle-SymbolicName: application
+                Bundle-SymbolicName: application.%s
                 Export-Package: %s;version=1.0.0
                 Import-Package: org.osgi.service.condition
                 Service-Component: component.xml
-                """.formatted(Witness.class.getPackageName());
+                """.formatted(name, Witness.class.getPackageName());
         Path file = directory.resolve(name + ".jar");
         try (JarOutputStream jar = new JarOutputStream(
                 Files.newOutputStream(file), new Manifest(new ByteArrayInputStream(manifest.getBytes(UTF_8))))) {

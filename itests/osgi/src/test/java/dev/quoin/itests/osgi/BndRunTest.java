@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +27,7 @@ final class BndRunTest {
                 "-XX:TieredStopAtLevel=1",
                 "-Duser.home=" + directory);
         java.command().addAll(List.of(arguments));
+        java.environment().put("HOME", directory.toString());
         return java.directory(place.toFile());
     }
 
@@ -50,12 +53,12 @@ final class BndRunTest {
                 Files.createDirectories(copy.getParent());
                 Files.writeString(copy, Files.readString(file).replace("http://127.0.0.1:2379", etcd.endpoint()));
             }
-            Program.output(java(example, "-jar", bnd, "resolve", "resolve", "--write", "singleton.bndrun"));
-            assertThat(example.resolve("singleton.bndrun"))
-                    .content()
-                    .contains("dev.quoin.client;")
-                    .doesNotContain("dev.quoin.server");
             Program.output(java(example, "-jar", bnd, "package", "--output", "singleton.jar", "singleton.bndrun"));
+            try (ZipFile jar = new ZipFile(example.resolve("singleton.jar").toFile())) {
+                assertThat(jar.stream().map(ZipEntry::getName))
+                        .anyMatch(name -> name.contains("dev.quoin.client"))
+                        .noneMatch(name -> name.contains("dev.quoin.server"));
+            }
             try (Program run = Program.start(java(example, "-jar", "singleton.jar"), directory.resolve("log"))) {
                 run.awaitLine("leading the singleton group");
                 assertThat(etcd.print("get", "--prefix", "/quoin/singleton/")).contains("/quoin/singleton/jobs/");

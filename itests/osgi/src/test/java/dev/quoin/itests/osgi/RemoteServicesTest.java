@@ -75,6 +75,12 @@ final class RemoteServicesTest {
                                 .contains("port = 8181"));
                 quoin.print("del", "/quoin/config/app~x");
                 Await.until("its deletion", () -> caller.log().contains("deleted the configuration app~x"));
+
+                caller.write("dev.quoin.singleton", Map.of("client.target", REMOTE, "groups", "jobs", "ttl", "5"));
+                caller.deploy(application.singleton("leader"));
+                application.await("leader", "up \\d+");
+                quoin.pause();
+                application.await("leader", "up \\d+", "down");
             } finally {
                 for (KarafContainer karaf : List.of(exporter, caller)) {
                     Files.writeString(Path.of("target", "karaf-" + karaf.home().getFileName() + ".log"), karaf.log());
