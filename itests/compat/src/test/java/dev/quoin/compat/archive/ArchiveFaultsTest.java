@@ -15,12 +15,16 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One member's archive, with a gap in it: what the commands say of holes, damage and other clusters. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ArchiveFaultsTest {
 
     private Path directory;
@@ -40,7 +44,7 @@ class ArchiveFaultsTest {
         try (Program archiver = archive.start(member.endpoint());
                 Client client = new Client(member)) {
             archive.awaitHash(archiver, 1);
-            client.put("/a", "1");
+            client.put("/a", "1".repeat(200));
             between = Instant.now().toString();
             archive.awaitHash(archiver, 2);
             client.put("/b", "2");
@@ -112,6 +116,7 @@ class ArchiveFaultsTest {
                 "--revision=3",
                 segment.getFileName().toString().substring(0, 23) + "* is missing",
                 "before it is revision 2 at");
+        assertThat(copy.run("log").status()).isEqualTo(1);
     }
 
     @Test
@@ -125,6 +130,48 @@ class ArchiveFaultsTest {
     }
 
     @Test
+    void aClockThatWasAheadExpiresNothing() throws IOException {
+        Archive copy = archive.copy(directory.resolve("clock"));
+        Path manifest = copy.directory().resolve("archive.json");
+        Files.writeString(
+                manifest,
+                Files.readString(manifest).replaceFirst("\"completeUntil\":\\d+", "\"completeUntil\":9000000000000"));
+
+        try (Program archiver = copy.start(member.endpoint())) {
+            member.print("put", "/d", "4");
+            copy.awaitHash(archiver, 205);
+        }
+
+        assertThat(copy.files("base-")).hasSize(2);
+        assertThat(manifest).content().doesNotContain("9000000000000");
+    }
+
+    @Test
+    void restorePrefixNamesAKeyThatIsTooLargeAndGoesOn() throws IOException {
+        try (Server small = Server.of(Server.Kind.ETCD, directory.resolve("small"))
+                .flags("--max-request-bytes=100")
+                .start()) {
+            Output output =
+                    archive.run("restore-prefix", "--revision=3", "--prefix=/", "--endpoints=" + small.endpoint());
+
+            assertThat(output.text())
+                    .contains("/a is not restored: etcdserver: request is too large", "Restored 1 keys");
+            assertThat(output.status()).isEqualTo(1);
+            assertThat(small.print("get", "/b")).isEqualTo("/b\n2\n");
+        }
+    }
+
+    @Test
+    void logSaysWhatItCannotShow() throws IOException {
+        assertThat(archive.print("log", "--since=2001-01-01 00:00"))
+                .contains("the archive begins with revision 1", "gap: ");
+        assertThat(archive.print("log", "--since=2999-01-01 00:00"))
+                .contains("the archive ends with revision 204")
+                .doesNotContain("gap: ");
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE) // it replaces the member's data
     void refusesAnotherClusterAndItsOwnAfterARestore() throws IOException {
         try (Server other =
                 Server.of(Server.Kind.QUOIN, directory.resolve("other")).start()) {

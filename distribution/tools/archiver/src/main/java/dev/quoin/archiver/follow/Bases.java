@@ -3,9 +3,7 @@ package dev.quoin.archiver.follow;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.quoin.archiver.store.ArchiveFile;
-import dev.quoin.archiver.store.ArchiveFile.Kind;
 import dev.quoin.archiver.store.ArchiveStore;
-import dev.quoin.archiver.store.Catalog;
 import dev.quoin.archiver.store.Point;
 import dev.quoin.archiver.store.Snapshots;
 import dev.quoin.client.Client;
@@ -38,13 +36,18 @@ final class Bases implements AutoCloseable {
     private static final long RETRY_NANOS = Duration.ofSeconds(5).toNanos();
     private static final long PRUNE_NANOS = Duration.ofMinutes(1).toNanos();
     private static final int DOWNLOAD_HOURS_MAX = 6;
+    private static final long STALL_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final Destination destination;
     private final Archiver.Settings settings;
     private final Consumer<String> log;
     private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> new Thread(task, "archive-base"));
     private @Nullable ArchiveFile newest;
+    private long newestAt = System.nanoTime();
     private @Nullable Future<Download> download;
+    private @Nullable Client source;
+    private Context.CancellableContext call = Context.ROOT.withCancellation();
+    private volatile long pieceAt;
     private @Nullable Future<ArchiveFile> upload;
     private String problem = "";
     private long notBefore = System.nanoTime();
@@ -66,6 +69,7 @@ final class Bases implements AutoCloseable {
 
     void newest(@Nullable ArchiveFile base) {
         newest = base;
+        newestAt = System.nanoTime();
     }
 
     /**
@@ -78,12 +82,15 @@ final class Bases implements AutoCloseable {
             if (upload != null) {
                 if (upload.isDone()) {
                     ArchiveFile base = upload.get();
-                    newest = base.last() >= start ? base : newest;
+                    newest(base.last() >= start ? base : newest);
                     upload = null;
                     problem = "";
                     pruneAt = System.nanoTime();
                 }
             } else if (download != null) {
+                if (!member.equals(source) && System.nanoTime() - pieceAt > STALL_NANOS) {
+                    call.cancel(new IOException("the member has stopped answering"));
+                }
                 // A base that is ahead of the stored log would make the entries before it look lost.
                 if (download.isDone() && download.get().base().last() <= stored.index()) {
                     Download done = download.get();
@@ -91,7 +98,11 @@ final class Bases implements AutoCloseable {
                     upload = thread.submit(() -> upload(done));
                 }
             } else if (due(stored) && System.nanoTime() - notBefore >= 0) {
-                download = thread.submit(() -> download(member, clusterId));
+                source = member;
+                pieceAt = System.nanoTime();
+                call = Context.ROOT.withCancellation();
+                Context.CancellableContext context = call;
+                download = thread.submit(() -> download(member, clusterId, context));
             }
         } catch (ExecutionException e) {
             download = null;
@@ -109,17 +120,18 @@ final class Bases implements AutoCloseable {
     }
 
     private boolean due(Point stored) {
-        return newest == null
-                || (stored.index() > newest.last()
-                        && stored.time() - newest.time()
-                                >= settings.baseInterval().toMillis());
+        if (newest == null) {
+            return true;
+        }
+        // The second counts if the base's time is from a clock that was ahead.
+        long age = Math.max(stored.time() - newest.time(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - newestAt));
+        return stored.index() > newest.last() && age >= settings.baseInterval().toMillis();
     }
 
-    private Download download(Client member, long clusterId) throws IOException {
+    private Download download(Client member, long clusterId, Context.CancellableContext context) throws IOException {
         log.accept("taking a base snapshot");
         Path file = destination.newFile();
-        Context.CancellableContext call = Context.current().withCancellation();
-        Context outer = call.attach();
+        Context outer = context.attach();
         try {
             Iterator<SnapshotResponse> pieces = MaintenanceGrpc.newBlockingStub(member.channel())
                     .withDeadlineAfter(DOWNLOAD_HOURS_MAX, TimeUnit.HOURS)
@@ -129,6 +141,7 @@ final class Bases implements AutoCloseable {
                 pieces.next().getBlob().writeTo(out);
                 time = now(member, clusterId);
                 while (pieces.hasNext()) {
+                    pieceAt = System.nanoTime();
                     pieces.next().getBlob().writeTo(out);
                 }
             }
@@ -137,7 +150,7 @@ final class Bases implements AutoCloseable {
             Files.deleteIfExists(file);
             throw e;
         } finally {
-            call.detachAndCancel(outer, null);
+            context.detachAndCancel(outer, null);
         }
     }
 
@@ -162,36 +175,23 @@ final class Bases implements AutoCloseable {
     }
 
     /** Prunes after a new base, and when the retention has passed a base. */
-    void pruneIfDue(ArchiveStore store, long now) throws IOException {
-        if (System.nanoTime() - pruneAt >= 0 && newest != null) {
+    void pruneIfDue(long now) {
+        if (System.nanoTime() - pruneAt >= 0 && newest != null && download == null && upload == null) {
             pruneAt = System.nanoTime()
                     + Math.max(PRUNE_NANOS, settings.retention().toNanos() / 100);
-            int deleted = prune(store, now - settings.retention().toMillis());
-            if (deleted > 0) {
-                log.accept("deleted " + deleted + " expired files");
-            }
+            thread.execute(() -> prune(now - settings.retention().toMillis()));
         }
     }
 
-    /** Deletes what no point from a time on needs, and returns the number of files. */
-    static int prune(ArchiveStore store, long time) throws IOException {
-        Catalog catalog = Catalog.read(store);
-        long kept = catalog.files(Kind.BASE).stream()
-                .filter(base -> base.time() <= time)
-                .mapToLong(ArchiveFile::last)
-                .max()
-                .orElse(-1);
-        int deleted = 0;
-        // Bases first: a base without its segments would look damaged.
-        for (Kind kind : Kind.values()) {
-            for (ArchiveFile file : catalog.files(kind)) {
-                if (kind == Kind.BASE ? file.last() < kept : file.last() <= kept) {
-                    store.delete(file.name());
-                    deleted++;
-                }
+    private void prune(long time) {
+        try (ArchiveStore store = destination.open()) {
+            int deleted = Retention.prune(store, time, log);
+            if (deleted > 0) {
+                log.accept("deleted " + deleted + " expired files");
             }
+        } catch (IOException e) {
+            log.accept("cannot delete expired files: " + e);
         }
-        return deleted;
     }
 
     @Override

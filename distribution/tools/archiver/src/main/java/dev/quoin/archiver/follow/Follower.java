@@ -150,16 +150,19 @@ final class Follower {
         }
         segments.add(response.getBatch());
         received = response.getBatch().getLast();
-        receivedUntil = Math.max(receivedUntil, response.getCompleteUntil());
+        if (response.getCompleteUntil() > 0) {
+            receivedUntil = response.getCompleteUntil();
+        }
         if (hashed && hashIndex == 0 && response.getCompleteUntil() > 0) {
             hashIndex = response.getAppliedIndex();
         }
-        bases.advance(source.member(), clusterId, start, segments.stored());
+        Point end = stored();
+        bases.advance(source.member(), clusterId, start, end);
         ArchiveFile base = bases.newest();
         if (base != null) {
             hashes.askIfDue(source.member(), base, segments.stored().revision());
         }
-        bases.pruneIfDue(store, stored().time());
+        bases.pruneIfDue(stored().time());
         return received.getIndex() < response.getAppliedIndex()
                 || response.getBatch().getSerializedSize() >= BUSY_BYTES;
     }
@@ -203,7 +206,7 @@ final class Follower {
     }
 
     private void writeManifest() throws IOException {
-        long until = Math.max(storedUntil, receivedUntil);
+        long until = receivedUntil > 0 ? receivedUntil : storedUntil;
         new Manifest(
                         Manifest.FORMAT,
                         Long.toHexString(clusterId),
@@ -216,9 +219,12 @@ final class Follower {
         storedUntil = until;
     }
 
-    /** The end of the stored log. */
+    /** The end of the stored log. A member whose clock is or was ahead must neither expire the history nor hide the lag. */
     Point stored() {
-        return segments.stored().max(new Point(0, 0, storedUntil));
+        Point end = segments.stored();
+        long now = System.currentTimeMillis();
+        long time = end.time() > now ? storedUntil : Math.max(end.time(), storedUntil);
+        return new Point(end.index(), end.revision(), Math.min(time, now));
     }
 
     long gaps() {

@@ -3,6 +3,8 @@ package dev.quoin.archiver.follow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.hash.Hashing;
+import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
 import dev.quoin.archiver.store.ArchiveFile;
 import dev.quoin.archiver.store.ArchiveFile.Kind;
@@ -19,9 +21,12 @@ import dev.quoin.rpc.archive.LogSegment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -91,17 +96,32 @@ class StoredLogTest {
     @Test
     void pruningKeepsEveryPointFromTheTimeOn() throws IOException {
         for (long base : List.of(10L, 20L, 30L)) {
-            create(Kind.BASE, base, base);
+            base(base);
             create(Kind.LOG, base - 4, base + 5);
         }
         Files.createFile(directory.resolve("notes.txt"));
-        assertThat(Bases.prune(store(), 9)).isZero();
-        assertThat(Bases.prune(store(), 29)).isEqualTo(2);
+        assertThat(Retention.prune(store(), 9, Assertions::fail)).isZero();
+        assertThat(Retention.prune(store(), 29, Assertions::fail)).isEqualTo(2);
         assertThat(Catalog.read(store()).spans()).singleElement().satisfies(span -> {
             assertThat(span.start().index()).isEqualTo(20);
             assertThat(span.end().index()).isEqualTo(35);
         });
         assertThat(directory.resolve("notes.txt")).exists();
+    }
+
+    @Test
+    void pruningKeepsTheBaseBeforeADamagedOne() throws IOException {
+        base(10);
+        base(20);
+        Files.write(base(30), new byte[] {1}, StandardOpenOption.WRITE);
+        List<String> log = new ArrayList<>();
+
+        assertThat(Retention.prune(store(), 99, log::add)).isEqualTo(1);
+
+        assertThat(Catalog.read(store()).files(Kind.BASE))
+                .extracting(ArchiveFile::last)
+                .containsExactly(20L, 30L);
+        assertThat(log).singleElement().asString().contains("-r30-", "is damaged");
     }
 
     @Test
@@ -128,5 +148,12 @@ class StoredLogTest {
     /** An empty file, whose revision and time are its last index. */
     private void create(Kind kind, long first, long last) throws IOException {
         Files.createFile(directory.resolve(new ArchiveFile(kind, first, last, last, last).name()));
+    }
+
+    private Path base(long index) throws IOException {
+        byte[] content = new byte[100_000];
+        return Files.write(
+                directory.resolve(new ArchiveFile(Kind.BASE, index, index, index, index).name()),
+                Bytes.concat(content, Hashing.sha256().hashBytes(content).asBytes()));
     }
 }

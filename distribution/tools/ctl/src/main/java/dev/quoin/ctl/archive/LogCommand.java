@@ -53,7 +53,10 @@ final class LogCommand extends ReadingCommand {
             if (!isJson()) {
                 print(LINE.formatted("TIME", "REVISION", "USER", "ACTION", "KEY"), Map.of());
             }
-            for (Catalog.Span span : restorer.catalog().spans()) {
+            List<Catalog.Span> spans = restorer.catalog().spans();
+            warnIfOutside(spans.get(0).start(), spans.get(spans.size() - 1).end());
+            for (int i = 0; i < spans.size(); i++) {
+                Catalog.Span span = spans.get(i);
                 if (span.start().time() > until) {
                     break;
                 }
@@ -63,8 +66,10 @@ final class LogCommand extends ReadingCommand {
                     warn(Commands.message(e));
                     status = 1;
                 }
-                if (!span.hole().isEmpty() && span.end().time() < until) {
+                long resumes = i + 1 < spans.size() ? spans.get(i + 1).start().time() : Long.MAX_VALUE;
+                if (!span.hole().isEmpty() && span.end().time() < until && resumes >= since) {
                     warn("changes after " + span.end() + " are not shown: " + span.hole());
+                    status = span.damaged() ? 1 : status;
                 }
             }
         }
@@ -84,33 +89,68 @@ final class LogCommand extends ReadingCommand {
         }
     }
 
+    private void warnIfOutside(Point start, Point end) {
+        if ((since > 0 && since < start.time()) || until < start.time()) {
+            warn("the archive begins with " + start);
+        }
+        if (since > end.time()) {
+            warn("the archive ends with " + end + ", before --since");
+        }
+    }
+
     private void applied(Replica replica, InternalRaftRequest request, boolean wrote) throws IOException {
         if (!wrote || replica.point().time() < since) {
             return;
         }
         ByteString wanted = ByteString.copyFromUtf8(prefix);
-        List<ByteString> put = new ArrayList<>();
-        List<ByteString> deleted = new ArrayList<>();
+        Changes deleted = new Changes(replica.point(), request, "delete");
+        Changes put = new Changes(replica.point(), request, "put");
         replica.changes(change -> {
-            if (change.getKey().startsWith(wanted)) {
+            if (change.getKey().startsWith(wanted) && (change.getVersion() == 0 || !deletes)) {
                 (change.getVersion() == 0 ? deleted : put).add(change.getKey());
             }
         });
-        show(replica.point(), request, "delete", deleted);
-        show(replica.point(), request, "put", deletes ? List.of() : put);
+        deleted.end();
+        put.end();
     }
 
-    private void show(Point point, InternalRaftRequest request, String action, List<ByteString> keys) {
-        String user = request.getHeader().getUsername();
-        String lease = request.hasLeaseRevoke()
-                ? Long.toHexString(request.getLeaseRevoke().getID())
-                : "";
-        boolean summed = keys.size() > KEYS_LISTED_MAX && !isJson();
-        for (ByteString key : summed ? keys.subList(0, 1) : keys) {
-            String text = summed
-                    ? keys.size() + " keys, " + key.toStringUtf8() + " to "
-                            + keys.get(keys.size() - 1).toStringUtf8()
-                    : key.toStringUtf8();
+    /** The changes of one kind in one revision. It holds only the keys that it may list. */
+    private final class Changes {
+        private final Point point;
+        private final InternalRaftRequest request;
+        private final String action;
+        private final List<ByteString> first = new ArrayList<>();
+        private ByteString last = ByteString.EMPTY;
+        private long count;
+
+        Changes(Point point, InternalRaftRequest request, String action) {
+            this.point = point;
+            this.request = request;
+            this.action = action;
+        }
+
+        void add(ByteString key) {
+            if (isJson()) {
+                show(key, "");
+            } else if (++count <= KEYS_LISTED_MAX) {
+                first.add(key);
+            }
+            last = key;
+        }
+
+        void end() {
+            if (count > KEYS_LISTED_MAX) {
+                show(last, count + " keys, " + first.get(0).toStringUtf8() + " to " + last.toStringUtf8());
+            } else {
+                first.forEach(key -> show(key, key.toStringUtf8()));
+            }
+        }
+
+        private void show(ByteString key, String text) {
+            String user = request.getHeader().getUsername();
+            String lease = request.hasLeaseRevoke()
+                    ? Long.toHexString(request.getLeaseRevoke().getID())
+                    : "";
             Map<String, Object> fields = new HashMap<>(fields(point));
             fields.putAll(Map.of(
                     "user",

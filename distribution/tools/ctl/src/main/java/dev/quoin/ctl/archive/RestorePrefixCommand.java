@@ -14,6 +14,7 @@ import dev.quoin.client.Keys;
 import dev.quoin.ctl.Clients;
 import dev.quoin.ctl.ClusterOptions;
 import dev.quoin.ctl.CommandException;
+import dev.quoin.ctl.Commands;
 import dev.quoin.rpc.etcdserverpb.Compare;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
@@ -61,6 +62,7 @@ final class RestorePrefixCommand extends ReadingCommand {
     private long restored;
     private long existing;
     private long expired;
+    private long tooLarge;
 
     @Override
     int run(ArchiveStore store) throws IOException, CommandException {
@@ -89,6 +91,8 @@ final class RestorePrefixCommand extends ReadingCommand {
                                 existing,
                                 "leaseEnded",
                                 expired,
+                                "tooLarge",
+                                tooLarge,
                                 "from",
                                 fields(replica.point())));
             }
@@ -97,47 +101,62 @@ final class RestorePrefixCommand extends ReadingCommand {
         } catch (CompactedException | FutureRevisionException e) {
             throw new IllegalStateException("nothing else uses the replica", e);
         }
-        return 0;
+        return tooLarge == 0 ? 0 : 1;
     }
+
+    private record Put(ByteString key, CompletableFuture<Boolean> written) {}
 
     private void put(Client client, KeyRange keys) throws IOException, CompactedException {
         LongConsumer done = begin("Putting the keys", keys.count());
-        Deque<CompletableFuture<TxnResponse>> calls = new ArrayDeque<>();
+        Deque<Put> calls = new ArrayDeque<>();
         KeyRange.Cursor cursor = keys.cursor(RangeContent.KEYS_AND_VALUES);
         for (KeyValue pair = cursor.next(); pair != null; pair = cursor.next()) {
-            TxnRequest.Builder txn = TxnRequest.newBuilder()
-                    .addSuccess(RequestOp.newBuilder()
-                            .setRequestPut(PutRequest.newBuilder()
-                                    .setKey(pair.getKey())
-                                    .setValue(pair.getValue())
-                                    .setLease(pair.getLease())));
-            if (!overwrite) {
-                txn.addCompare(Compare.newBuilder()
-                        .setKey(pair.getKey())
-                        .setTarget(Compare.CompareTarget.CREATE)
-                        .setCreateRevision(0));
-            }
-            calls.add(client.txn(txn.build()));
+            calls.add(new Put(pair.getKey(), put(client, pair)));
             if (calls.size() == IN_FLIGHT_MAX) {
                 count(calls.remove());
-                done.accept(restored + existing + expired);
+                done.accept(restored + existing + expired + tooLarge);
             }
         }
         calls.forEach(this::count);
     }
 
-    private void count(CompletableFuture<TxnResponse> call) {
+    private CompletableFuture<Boolean> put(Client client, KeyValue pair) {
+        PutRequest put = PutRequest.newBuilder()
+                .setKey(pair.getKey())
+                .setValue(pair.getValue())
+                .setLease(pair.getLease())
+                .build();
+        if (overwrite) {
+            return client.put(put).thenApply(response -> true);
+        }
+        return client.txn(TxnRequest.newBuilder()
+                        .addCompare(Compare.newBuilder()
+                                .setKey(pair.getKey())
+                                .setTarget(Compare.CompareTarget.CREATE)
+                                .setCreateRevision(0))
+                        .addSuccess(RequestOp.newBuilder().setRequestPut(put))
+                        .build())
+                .thenApply(TxnResponse::getSucceeded);
+    }
+
+    private void count(Put put) {
         try {
-            if (call.join().getSucceeded()) {
+            if (put.written().join()) {
                 restored++;
             } else {
                 existing++;
             }
         } catch (CompletionException e) {
-            if (Status.fromThrowable(e).getCode() != Status.Code.NOT_FOUND) {
+            String reason = Clients.reason(e);
+            if (Status.fromThrowable(e).getCode() == Status.Code.NOT_FOUND) {
+                expired++;
+            } else if (reason.contains("request is too large") || reason.contains("larger than max")) {
+                tooLarge++;
+                warn(Commands.printable(put.key().toStringUtf8()) + " is not restored: " + reason
+                        + "; raise the members' --max-request-bytes");
+            } else {
                 throw e;
             }
-            expired++;
         }
     }
 }

@@ -40,6 +40,10 @@ final class ContinuousRun implements AutoCloseable {
                 message -> LOG.atInfo().addKeyValue("backup", name).log(message));
         thread = new Thread(this::run, "archive-" + name);
         thread.setDaemon(true);
+        thread.setUncaughtExceptionHandler((ended, error) -> {
+            failure = error.toString();
+            LOG.atError().addKeyValue("backup", name).setCause(error).log("the archiver has ended");
+        });
         thread.start();
     }
 

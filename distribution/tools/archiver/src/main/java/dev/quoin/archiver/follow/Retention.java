@@ -1,0 +1,54 @@
+package dev.quoin.archiver.follow;
+
+import dev.quoin.archiver.store.ArchiveFile;
+import dev.quoin.archiver.store.ArchiveFile.Kind;
+import dev.quoin.archiver.store.ArchiveStore;
+import dev.quoin.archiver.store.Catalog;
+import dev.quoin.archiver.store.Snapshots;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Deletes the files that have expired. */
+final class Retention {
+    private Retention() {}
+
+    /** Deletes what no point from a time on needs, and returns the number of files. */
+    static int prune(ArchiveStore store, long time, Consumer<String> log) throws IOException {
+        Catalog catalog = Catalog.read(store);
+        long kept = firstKept(store, catalog.files(Kind.BASE), time, log);
+        int deleted = 0;
+        // Bases first: a base without its segments would look damaged.
+        for (Kind kind : Kind.values()) {
+            for (ArchiveFile file : catalog.files(kind)) {
+                if (kind == Kind.BASE ? file.last() < kept : file.last() <= kept) {
+                    store.delete(file.name());
+                    deleted++;
+                }
+            }
+        }
+        return deleted;
+    }
+
+    /** The index of the last intact base up to a time, or -1. The oldest is not read, since nothing can stand in for it. */
+    private static long firstKept(ArchiveStore store, List<ArchiveFile> bases, long time, Consumer<String> log)
+            throws IOException {
+        for (int i = bases.size() - 1; i >= 0; i--) {
+            ArchiveFile base = bases.get(i);
+            if (base.time() <= time) {
+                if (i == 0 || intact(store, base)) {
+                    return base.last();
+                }
+                log.accept(base.name() + " is damaged; keeping the base before it");
+            }
+        }
+        return -1;
+    }
+
+    private static boolean intact(ArchiveStore store, ArchiveFile base) throws IOException {
+        try (InputStream content = store.get(base.name())) {
+            return Snapshots.endsWithItsDigest(content);
+        }
+    }
+}

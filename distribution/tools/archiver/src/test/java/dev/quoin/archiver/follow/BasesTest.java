@@ -1,0 +1,51 @@
+package dev.quoin.archiver.follow;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.archiver.store.ArchiveStore;
+import dev.quoin.archiver.store.DirectoryStore;
+import dev.quoin.archiver.store.Point;
+import dev.quoin.client.Client;
+import dev.quoin.itests.support.Await;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BasesTest {
+    @Test
+    void aDownloadFromASilentMemberEndsWithTheFailover(@TempDir Path directory) throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
+                Client first = Client.builder()
+                        .endpoints("127.0.0.1:" + silent.getLocalPort())
+                        .build();
+                Client second = first.forEndpoint(first.endpoints().get(0));
+                Bases bases = new Bases(
+                        new Directory(new DirectoryStore(directory)), Archiver.Settings.DEFAULTS, line -> {})) {
+            Point stored = new Point(1, 1, 1);
+            bases.advance(first, 7, 1, stored);
+
+            Await.until("the download ends", () -> {
+                bases.advance(second, 7, 1, stored);
+                return !bases.problem().isEmpty();
+            });
+
+            assertThat(bases.problem()).contains("the member has stopped answering");
+            assertThat(directory).isEmptyDirectory();
+        }
+    }
+
+    private record Directory(DirectoryStore store) implements Destination {
+        @Override
+        public ArchiveStore open() {
+            return store;
+        }
+
+        @Override
+        public Path newFile() throws IOException {
+            return store.newFile();
+        }
+    }
+}
