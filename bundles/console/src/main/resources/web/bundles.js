@@ -71,7 +71,7 @@ export function bundlesPage(main, signal) {
           !writable && muted("Read-only while authentication is off. Use bin/quoin on the member's machine."),
           table(["Name", "Stored in", "State"], backends.map(backendRow), "No backend is installed."),
         ),
-        card("Bundles", table(["Name", "Version", "State"], bundles.map(bundleRow), "No bundles.")),
+        card("Bundles", table(["Name", "Version", "State"], bundles.map(bundleRow), "No bundles.", "stack")),
       ];
     });
   fill(main, outcome, content);

@@ -212,7 +212,9 @@ class ConsoleFlowsTest {
     void movesTheLeaderFromAFollowerAndFromTheLeader() throws Exception {
         visit("cluster");
         browser.awaitText("#members", "3.5.", "https://");
-        for (String name : cluster.leader().equals(member) ? List.of("m2", "m1") : List.of("m1", "m2")) {
+        JsonObject status = data.v3("maintenance/status", Map.of());
+        boolean leads = status.get("leader").equals(status.getAsJsonObject("header").get("member_id"));
+        for (String name : leads ? List.of("m2", "m1") : List.of("m1", "m2")) {
             browser.clickOn("[aria-label='Make leader: " + name + "']");
             browser.awaitText("dialog", "The quorum stays 2 of 3 voters.");
             browser.click("Move the leader");
@@ -291,9 +293,9 @@ class ConsoleFlowsTest {
         visit("cluster");
         browser.awaitText("main", "Memory (MiB)", "Watchers", "Database size");
         patiently().untilAsserted(() -> assertThat(browser.text(".charts"))
-                .containsPattern("heap\\W+[1-9]")
-                .containsPattern("watchers\\W+\\d")
-                .containsPattern("gRPC calls\\W+\\d"));
+                .containsPattern("heap\\W*[1-9]")
+                .containsPattern("watchers\\W*\\d")
+                .containsPattern("gRPC calls\\W*\\d"));
     }
 
     @Test

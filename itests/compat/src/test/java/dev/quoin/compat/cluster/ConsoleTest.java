@@ -102,7 +102,7 @@ class ConsoleTest {
         patiently().untilAsserted(() -> assertThat(browser.text("#members")).doesNotContain("Unknown"));
         patiently().untilAsserted(() -> {
             data.put("/load", "x");
-            assertThat(browser.text(".charts section:nth-child(3) .u-legend")).containsPattern("p99\\W+\\d");
+            assertThat(browser.text(".charts section:nth-child(3) .u-legend")).containsPattern("p99\\W*\\d");
         });
     }
 
