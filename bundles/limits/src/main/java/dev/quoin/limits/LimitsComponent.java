@@ -6,7 +6,7 @@ import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.filter.RequestFilter;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.metrics.RelayedMeters;
-import dev.quoin.api.server.Ready;
+import dev.quoin.api.server.Member;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,7 +29,7 @@ public final class LimitsComponent implements HttpHandler {
     private final BundleContext context;
     private final RelayedMeters meters = new RelayedMeters();
     private final Refusals refusals = new Refusals(meters);
-    private final Map<Ready, MemberLimits> members = new ConcurrentHashMap<>();
+    private final Map<Member, MemberLimits> members = new ConcurrentHashMap<>();
 
     @Activate
     public LimitsComponent(BundleContext context) {
@@ -42,20 +42,21 @@ public final class LimitsComponent implements HttpHandler {
         meters.gauge(
                 "quoin_limits_highest_usage_ratio",
                 "The size of the fullest prefix, divided by its limit.",
-                () -> serving().map(limits -> limits.highestUsage(measure)).orElse(0.0),
+                () -> current().map(limits -> limits.highestUsage(measure)).orElse(0.0),
                 "limit",
                 limit);
     }
 
+    /** Not {@code Ready}, which comes after the first requests. */
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
-    void bindReady(Ready ready) {
-        MemberLimits limits = new MemberLimits(ready.member(), refusals, this::register);
-        members.put(ready, limits);
+    void bindMember(Member member) {
+        MemberLimits limits = new MemberLimits(member, refusals, this::register);
+        members.put(member, limits);
         limits.start();
     }
 
-    void unbindReady(Ready ready) {
-        MemberLimits limits = members.remove(ready);
+    void unbindMember(Member member) {
+        MemberLimits limits = members.remove(member);
         if (limits != null) {
             limits.close();
         }
@@ -76,12 +77,12 @@ public final class LimitsComponent implements HttpHandler {
         return context.registerService(RequestFilter.class, filter, FrameworkUtil.asDictionary(properties))::unregister;
     }
 
-    private Optional<MemberLimits> serving() {
+    private Optional<MemberLimits> current() {
         return members.values().stream().findAny();
     }
 
     @Override
     public void handle(HttpRequest request, HttpResponder responder) {
-        LimitsPage.answer(request, responder, serving().orElse(null));
+        LimitsPage.answer(request, responder, current().orElse(null));
     }
 }

@@ -1,6 +1,7 @@
 package dev.quoin.limits;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.api.filter.FilteredRequest;
 import dev.quoin.api.filter.RequestFilter;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
@@ -11,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -21,14 +24,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the filter of one serving member in line with the stored limits, and registers it while there are any.
+ * Keeps the filter of one member in line with the stored limits. It is registered unless there are known to be none: the limits
+ * can only be read once the member serves, and the requests that have waited for the member come at that very moment.
  *
  * <p>The limits are polled, because a learner has no watchers, and because a store without any watcher applies faster. Prefixes
  * are counted on a second thread, so that a large one delays no change of the limits.
  */
-final class MemberLimits implements AutoCloseable {
+final class MemberLimits implements RequestFilter, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberLimits.class);
     private static final long POLL_MILLIS = 250;
+
+    /** Well below the second that a filter may take. */
+    private static final long FIRST_COUNT_MILLIS_MAX = 600;
+
+    private static final long UNREAD = -1;
     private static final long CLOSE_SECONDS_MAX = 2;
 
     /** Registers a filter, and returns what unregisters it. */
@@ -50,12 +59,17 @@ final class MemberLimits implements AutoCloseable {
     private final Map<ByteString, PrefixUsage> usages = new ConcurrentHashMap<>();
     private final AtomicBoolean countPending = new AtomicBoolean();
 
+    /** Open once the limits were read and their prefixes counted, or a request has waited for that in vain. */
+    private final CountDownLatch firstCount = new CountDownLatch(1);
+
     /** Of the counting thread: those that may have a watcher. */
     private final Set<PrefixUsage> followed = new HashSet<>();
 
     // Of the polling thread.
     private List<KeyValue> stored = List.of();
-    private long readRevision;
+    private long readRevision = UNREAD;
+
+    /** Guarded by this. */
     private @Nullable Runnable unregister;
 
     MemberLimits(Member member, Refusals refusals, Registry registry) {
@@ -79,13 +93,53 @@ final class MemberLimits implements AutoCloseable {
     }
 
     void start() {
+        setRegistered(true);
         var unused = polling.scheduleWithFixedDelay(() -> attempt(this::poll), 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
+    @Override
+    public void check(FilteredRequest request) throws MemberException {
+        if (firstCount.getCount() > 0) {
+            awaitFirstCount();
+        }
+        filter.check(request);
+    }
+
+    private void awaitFirstCount() {
+        try {
+            polling.execute(() -> attempt(this::poll));
+            if (!firstCount.await(FIRST_COUNT_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
+                // A large prefix must not hold up the member's clients.
+                firstCount.countDown();
+            }
+        } catch (RejectedExecutionException e) {
+            LOG.trace("the limits were stopped", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     private void poll() throws MemberException {
+        if (!member().serving()) {
+            // It may come back with other data at the same revision.
+            readRevision = UNREAD;
+            return;
+        }
         readLimits();
-        if (!usages.isEmpty() && !closed && countPending.compareAndSet(false, true)) {
+        if (usages.isEmpty()) {
+            firstCount.countDown();
+        } else if (!closed && countPending.compareAndSet(false, true)) {
             counting.execute(this::count);
+        }
+        setRegistered(!filter.prefixes().isEmpty() || !filter.users().isEmpty());
+    }
+
+    private synchronized void setRegistered(boolean wanted) {
+        if (wanted && unregister == null) {
+            unregister = registry.register(this);
+        } else if (!wanted && unregister != null) {
+            unregister.run();
+            unregister = null;
         }
     }
 
@@ -94,7 +148,11 @@ final class MemberLimits implements AutoCloseable {
             return;
         }
         List<KeyValue> now = new ArrayList<>();
-        readRevision = keys.scan(StoredLimits.KEYS, 2L * StoredLimits.COUNT_MAX, () -> closed, now::add);
+        readRevision = keys.scan(
+                StoredLimits.KEYS,
+                2L * StoredLimits.COUNT_MAX,
+                () -> closed,
+                limit -> now.add(StoredLimits.shortened(limit)));
         if (!now.equals(stored)) {
             stored = now;
             enforce(StoredLimits.of(
@@ -105,12 +163,6 @@ final class MemberLimits implements AutoCloseable {
     private void enforce(StoredLimits limits) {
         boolean removed = usages.keySet().retainAll(limits.prefixes().keySet());
         filter.enforce(limits, prefix -> usages.computeIfAbsent(prefix, key -> new PrefixUsage(keys, key))::size);
-        if (!limits.isEmpty() && unregister == null) {
-            unregister = registry.register(filter);
-        } else if (limits.isEmpty() && unregister != null) {
-            unregister.run();
-            unregister = null;
-        }
         if (removed) {
             counting.execute(this::count);
         }
@@ -125,6 +177,7 @@ final class MemberLimits implements AutoCloseable {
         for (PrefixUsage usage : wanted) {
             attempt(() -> usage.refresh(() -> closed));
         }
+        firstCount.countDown();
     }
 
     /** What fails is tried again at the next poll. */
@@ -145,7 +198,11 @@ final class MemberLimits implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        polling.execute(() -> enforce(StoredLimits.NONE));
+        firstCount.countDown();
+        polling.execute(() -> {
+            enforce(StoredLimits.NONE);
+            setRegistered(false);
+        });
         end(polling);
         end(counting);
     }

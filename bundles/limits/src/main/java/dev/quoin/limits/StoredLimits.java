@@ -20,9 +20,25 @@ record StoredLimits(Map<ByteString, Size> prefixes, Map<String, OfUser> users) {
 
     private static final ByteString PREFIXES = KEYS.concat(ByteString.copyFromUtf8("prefixes/"));
     private static final ByteString USERS = KEYS.concat(ByteString.copyFromUtf8("users/"));
-    private static final int VALUE_BYTES_MAX = 1_024;
+
+    /** Of a limit's key, and of its value. */
+    private static final int BYTES_MAX = 1_024;
 
     record OfUser(long requestsPerSecond, long watchers) {}
+
+    /** As much of a stored key and its value as {@link #of} needs, because all of them are held in memory. */
+    static KeyValue shortened(KeyValue limit) {
+        return KeyValue.newBuilder()
+                .setKey(start(limit.getKey()))
+                .setValue(start(limit.getValue()))
+                .build();
+    }
+
+    /** A copy: a substring would keep the whole. */
+    private static ByteString start(ByteString whole) {
+        return ByteString.copyFrom(
+                whole.substring(0, Math.min(whole.size(), BYTES_MAX + 1)).toByteArray());
+    }
 
     /** @param ignored is told of each key that is no valid limit, and why */
     static StoredLimits of(List<KeyValue> stored, Consumer<String> ignored) {
@@ -33,6 +49,8 @@ record StoredLimits(Map<ByteString, Size> prefixes, Map<String, OfUser> users) {
             try {
                 if (prefixes.size() + users.size() == COUNT_MAX) {
                     throw new IllegalArgumentException("there are more than " + COUNT_MAX + " limits");
+                } else if (key.size() > BYTES_MAX) {
+                    throw new IllegalArgumentException("the key is longer than " + BYTES_MAX + " bytes");
                 } else if (key.startsWith(PREFIXES) && key.size() > PREFIXES.size()) {
                     JsonObject json = parse(limit.getValue(), Set.of("keys", "bytes"));
                     prefixes.put(key.substring(PREFIXES.size()), new Size(number(json, "keys"), number(json, "bytes")));
@@ -55,7 +73,7 @@ record StoredLimits(Map<ByteString, Size> prefixes, Map<String, OfUser> users) {
         String expected = "the value must be a JSON object with "
                 + String.join(" or ", names.stream().sorted().toList());
         try {
-            if (value.size() <= VALUE_BYTES_MAX
+            if (value.size() <= BYTES_MAX
                     && JsonParser.parseString(value.toStringUtf8()) instanceof JsonObject json
                     && names.containsAll(json.keySet())) {
                 return json;
@@ -72,9 +90,5 @@ record StoredLimits(Map<ByteString, Size> prefixes, Map<String, OfUser> users) {
             throw new IllegalArgumentException(name + " must be a whole number that is not negative");
         }
         return Long.parseLong(text);
-    }
-
-    boolean isEmpty() {
-        return prefixes.isEmpty() && users.isEmpty();
     }
 }

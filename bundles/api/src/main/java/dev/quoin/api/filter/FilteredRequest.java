@@ -10,7 +10,8 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface FilteredRequest {
     /**
      * The RPC's name without its service, such as {@code Put}, {@code Txn} or {@code UserAdd}. It is {@code Watch} for each watcher
-     * that is created, and {@code LeaseKeepAlive} for each renewal.
+     * that is created, and {@code LeaseKeepAlive} for each renewal. Keys are read by {@code Range}, {@code RangeStream},
+     * {@code Txn} and {@code Watch}, and as the previous values of writes.
      */
     String method();
 

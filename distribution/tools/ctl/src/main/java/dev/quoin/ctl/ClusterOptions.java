@@ -15,28 +15,20 @@ public final class ClusterOptions {
             description = "Default: ETCDCTL_ENDPOINTS, else 127.0.0.1:2379.")
     private String endpoints = "";
 
-    @Option(
-            names = "--cacert",
-            paramLabel = "FILE",
-            defaultValue = "${env:ETCDCTL_CACERT}",
-            description = "The CA bundle.")
-    private @Nullable Path authority;
+    @Option(names = "--cacert", paramLabel = "FILE", description = "The CA bundle (default: ETCDCTL_CACERT).")
+    private @Nullable Path authority = file("ETCDCTL_CACERT");
 
-    @Option(
-            names = "--cert",
-            paramLabel = "FILE",
-            defaultValue = "${env:ETCDCTL_CERT}",
-            description = "The client certificate.")
-    private @Nullable Path certificate;
+    @Option(names = "--cert", paramLabel = "FILE", description = "The client certificate (default: ETCDCTL_CERT).")
+    private @Nullable Path certificate = file("ETCDCTL_CERT");
 
-    @Option(names = "--key", paramLabel = "FILE", defaultValue = "${env:ETCDCTL_KEY}", description = "Its private key.")
-    private @Nullable Path key;
+    @Option(names = "--key", paramLabel = "FILE", description = "Its private key (default: ETCDCTL_KEY).")
+    private @Nullable Path key = file("ETCDCTL_KEY");
 
     @Option(
             names = "--user",
             paramLabel = "NAME:PASSWORD",
             description = "A user with the root role (default: ETCDCTL_USER).")
-    private String user = System.getenv().getOrDefault("ETCDCTL_USER", "");
+    private String user = variable("ETCDCTL_USER", "");
 
     /** Whether {@code --endpoints} was given. */
     public boolean hasEndpoints() {
@@ -44,12 +36,23 @@ public final class ClusterOptions {
     }
 
     public String endpoints() {
-        return hasEndpoints() ? endpoints : System.getenv().getOrDefault("ETCDCTL_ENDPOINTS", "127.0.0.1:2379");
+        return hasEndpoints() ? endpoints : variable("ETCDCTL_ENDPOINTS", "127.0.0.1:2379");
     }
 
     public Client connect() throws IOException, CommandException {
         String password = System.getenv("ETCDCTL_PASSWORD");
         String credentials = password == null || user.isEmpty() || user.contains(":") ? user : user + ":" + password;
         return Clients.connect(endpoints(), new Clients.Security(authority, certificate, key, false, credentials));
+    }
+
+    private static @Nullable Path file(String variable) {
+        String name = variable(variable, "");
+        return name.isEmpty() ? null : Path.of(name);
+    }
+
+    /** As for etcdctl, an empty variable is not set. */
+    private static String variable(String name, String otherwise) {
+        String value = System.getenv(name);
+        return value == null || value.isEmpty() ? otherwise : value;
     }
 }

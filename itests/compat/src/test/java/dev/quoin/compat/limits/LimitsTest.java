@@ -28,8 +28,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -95,14 +97,10 @@ class LimitsTest {
         assertThatThrownBy(() -> put("alice", "/p/2", "v".repeat(17))).hasMessageEndingWith("30 bytes");
         assertThatThrownBy(() -> txn("alice", "success { request_txn { success { request_put { key: '/p/3' } } } }"))
                 .hasMessageEndingWith("2 keys");
-        assertThat(Http.send(
-                                "POST",
-                                server.endpoint() + "/v3/kv/put",
-                                "{\"key\":\"L3AvMw==\"}",
-                                "Authorization",
-                                token("alice"))
-                        .body())
-                .contains("2 keys");
+        assertThat(post("/v3/kv/put", "{\"key\":\"L3AvMw==\"}")).contains("2 keys");
+        for (String service : List.of("/v3/lock/lock", "/v3/election/campaign")) {
+            assertThat(post(service, "{\"name\":\"L3A=\"}")).contains("2 keys");
+        }
         assertThat(server.etcdctl("--user=alice:secret", "lock", "/p", "true").text())
                 .contains("2 keys");
         assertThat(server.page("/metrics"))
@@ -116,6 +114,30 @@ class LimitsTest {
         awaitPage("\"prefixes\":[]");
         put("alice", "/p/4", "v");
         Await.until("no watcher is left", () -> server.page("/metrics").contains("mvcc_watcher_total 0\n"));
+    }
+
+    @Test
+    void concurrentWritersOvershootByLessThanTheirNumber() throws Exception {
+        int writers = 16;
+        put("root", "/c/first", "");
+        put("root", SETTINGS + "prefixes//c/", "{\"keys\":100}");
+        awaitPage("\"keys\":1,\"bytes\":8,\"maxKeys\":100");
+        Await.until("it is followed", () -> server.page("/metrics").contains("mvcc_watcher_total 1\n"));
+
+        AtomicInteger keys = new AtomicInteger(1);
+        List<CompletableFuture<Void>> writing = IntStream.range(0, writers)
+                .mapToObj(writer -> CompletableFuture.runAsync(
+                        () -> {
+                            for (int i = 0; i < 200; i++) {
+                                put("alice", "/c/" + writer + "/" + i, "");
+                                keys.incrementAndGet();
+                            }
+                        },
+                        task -> new Thread(task).start()))
+                .toList();
+
+        writing.forEach(writer -> assertThatThrownBy(writer::join).hasMessageEndingWith("100 keys"));
+        assertThat(keys.get()).isBetween(100, 100 + writers - 1);
     }
 
     @Test
@@ -198,6 +220,11 @@ class LimitsTest {
                 Stream.of(Stream.of("limit"), Stream.of(arguments), Stream.of("--endpoints", server.endpoint(), ROOT))
                         .flatMap(words -> words)
                         .toArray(String[]::new));
+    }
+
+    private String post(String path, String json) throws IOException {
+        return Http.send("POST", server.endpoint() + path, json, "Authorization", token("alice"))
+                .body();
     }
 
     private void awaitPage(String text) {

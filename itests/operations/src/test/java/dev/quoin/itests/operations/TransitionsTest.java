@@ -88,6 +88,35 @@ final class TransitionsTest {
         assertThat(put("forgotten", member).text()).isEqualTo("OK\n");
     }
 
+    @Test
+    void aFilterThatThrowsOrHangsRefusesItsCallsAndCanBeRemoved(LiveMember member) throws IOException {
+        String component = """
+                <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.4.0" name="broken">
+                  <implementation class="com.example.broken.BrokenFilter"/>
+                  <service><provide interface="dev.quoin.api.filter.RequestFilter"/></service>
+                </scr:component>
+                """;
+        Path jar = ThirdParty.pack(
+                directory,
+                "com.example.broken",
+                "1.0.0",
+                Map.of("Import-Package", "dev.quoin.api.filter", "Service-Component", "OSGI-INF/broken.xml"),
+                Map.of("OSGI-INF/broken.xml", component));
+        member.done("bundle", "install", jar.toString());
+        try {
+            assertThat(put("k", member).text()).contains("code = Internal", "BrokenFilter failed");
+            assertThat(send(member, "/v3/kv/range", "{\"key\":\"aw==\"}").join())
+                    .contains("BrokenFilter did not answer in time");
+            assertThat(get(member, "/readyz")).startsWith("200 ");
+            member.done("status");
+        } finally {
+            member.done("bundle", "uninstall", "com.example.broken");
+        }
+        assertThat(put("k", member).text()).isEqualTo("OK\n");
+        Await.that("the filter's threads end")
+                .until(() -> member.threads().stream().noneMatch(name -> name.startsWith("quoin-filter")));
+    }
+
     /** With Go's client, which spreads its calls over the endpoints that are ready. */
     private static Output put(String key, LiveMember... members) throws IOException {
         List<String> endpoints = List.of(members).stream()

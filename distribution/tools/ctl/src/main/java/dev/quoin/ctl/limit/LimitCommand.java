@@ -1,6 +1,7 @@
 package dev.quoin.ctl.limit;
 
 import dev.quoin.client.Client;
+import dev.quoin.ctl.ClusterOptions;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.shell.commands.QuoinCommand;
 import java.io.IOException;
@@ -29,9 +30,6 @@ public final class LimitCommand {
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
-
-    @Mixin
-    private RemoteOptions remote = new RemoteOptions();
 
     /** What a limit is for. */
     static final class Subject {
@@ -72,7 +70,8 @@ public final class LimitCommand {
             name = "set",
             description = "Sets limits. 0 means none; one that is not given stays as it is.",
             mixinStandardHelpOptions = true)
-    void set(@Mixin Subject subject, @Mixin Maxima given) throws IOException, CommandException {
+    void set(@Mixin Subject subject, @Mixin Maxima given, @Mixin ClusterOptions cluster)
+            throws IOException, CommandException {
         CommandSpec set = subcommand("set");
         String key = subject.key(set);
         Map<String, Long> ofPrefix = given("keys", given.keys, "bytes", given.bytes);
@@ -86,7 +85,7 @@ public final class LimitCommand {
         if (maxima.values().stream().anyMatch(max -> max < 0 || max > MAXIMUM_MAX)) {
             throw new ParameterException(set.commandLine(), "a limit must be between 0, for none, and " + MAXIMUM_MAX);
         }
-        try (Client client = remote.connect()) {
+        try (Client client = cluster.connect()) {
             new LimitKeys(client).set(key, maxima);
         }
         print(isJson() ? "{}\n" : "OK\n");
@@ -96,9 +95,9 @@ public final class LimitCommand {
             name = "remove",
             description = "Removes the limits of a prefix or a user.",
             mixinStandardHelpOptions = true)
-    void remove(@Mixin Subject subject) throws IOException, CommandException {
+    void remove(@Mixin Subject subject, @Mixin ClusterOptions cluster) throws IOException, CommandException {
         String key = subject.key(subcommand("remove"));
-        try (Client client = remote.connect()) {
+        try (Client client = cluster.connect()) {
             if (!new LimitKeys(client).remove(key)) {
                 throw new CommandException("there is no such limit; see 'quoin limit list'");
             }
@@ -107,9 +106,9 @@ public final class LimitCommand {
     }
 
     @Command(name = "list", description = "Lists the limits.", mixinStandardHelpOptions = true)
-    void list() throws IOException, CommandException {
+    void list(@Mixin ClusterOptions cluster) throws IOException, CommandException {
         LimitList list = new LimitList(spec.commandLine().getErr()::println);
-        try (Client client = remote.connect()) {
+        try (Client client = cluster.connect()) {
             new LimitKeys(client).list(LimitKeys.PREFIXES).forEach(list::addPrefix);
             new LimitKeys(client).list(LimitKeys.USERS).forEach(list::addUser);
         }

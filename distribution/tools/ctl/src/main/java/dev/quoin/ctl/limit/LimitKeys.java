@@ -28,10 +28,17 @@ record LimitKeys(Client client) {
     static final String USERS = ALL + "users/";
 
     private static final int COUNT_MAX = 1_000;
+
+    /** Of a limit's key, and of its value. */
+    private static final int BYTES_MAX = 1_024;
+
     private static final int ATTEMPTS_MAX = 10;
 
     /** Changes the given maxima of a limit, and keeps its others. */
     void set(String key, Map<String, Long> maxima) throws CommandException {
+        if (Keys.of(key).size() > BYTES_MAX) {
+            throw new CommandException("the name is too long: a limit's key has at most " + BYTES_MAX + " bytes");
+        }
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             KeyValue old = await(client.get(key)).orElse(KeyValue.getDefaultInstance());
             if (old.getVersion() == 0 && count() >= COUNT_MAX) {
@@ -72,6 +79,9 @@ record LimitKeys(Client client) {
 
     /** Null for a value that members ignore. */
     static @Nullable JsonObject parse(KeyValue limit) {
+        if (limit.getKey().size() > BYTES_MAX || limit.getValue().size() > BYTES_MAX) {
+            return null;
+        }
         Set<String> names = limit.getKey().startsWith(Keys.of(PREFIXES))
                 ? Set.of("keys", "bytes")
                 : Set.of("requestsPerSecond", "watchers");

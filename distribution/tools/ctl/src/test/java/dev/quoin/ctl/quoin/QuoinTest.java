@@ -40,6 +40,13 @@ final class QuoinTest {
         assertThat(err.toString()).contains("stop, start, update or revert");
     }
 
+    @Test
+    void aLimitThatMembersWouldIgnoreIsNotStored() {
+        assertThat(run("limit", "set", "--endpoints=127.0.0.1:1", "--keys=1", "--prefix=" + "p".repeat(1_000)))
+                .isEqualTo(1);
+        assertThat(err.toString()).contains("the name is too long");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"--data-dir=DIR status", "status --data-dir=DIR", "backend --data-dir=DIR list"})
     void aDirectoryWithoutAMemberIsRefusedWithAdvice(String line) {
