@@ -216,7 +216,7 @@ public final class Client implements AutoCloseable {
      *
      * @param listener receives all of them, in key order, at first and after changes. It runs on the mirror's own thread and
      *     may block; changes made meanwhile arrive as one. If it throws, the keys are listed again.
-     * @param failures is told once each time the mirror falls out of step. It must not throw.
+     * @param failures is told when the mirror falls out of step, and when the status code changes. It must not throw.
      */
     public Mirror mirror(ByteString prefix, Consumer<List<KeyValue>> listener, Consumer<Status> failures) {
         Mirror mirror = new Mirror(this, prefix, Mirror.CHECK_INTERVAL, listener, failures);

@@ -33,6 +33,7 @@ public final class Mirror implements AutoCloseable {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
     private static final long PAUSE_MILLIS_MIN = 50;
     private static final long PAUSE_MILLIS_MAX = 1000;
+    private static final long EXHAUSTED_PAUSE_MILLIS_MAX = 30_000;
     private static final long CLOSE_MILLIS_MAX = 5000;
 
     private final Client client;
@@ -48,6 +49,8 @@ public final class Mirror implements AutoCloseable {
 
     /** Zero while the mirror is in step. */
     private long pauseMillis;
+
+    private Status.Code lastFailure = Status.Code.OK;
 
     Mirror(
             Client client,
@@ -73,10 +76,12 @@ public final class Mirror implements AutoCloseable {
                 try {
                     follow();
                 } catch (RuntimeException e) {
-                    if (pauseMillis == 0 && !closed.isDone()) {
-                        failures.accept(Status.fromThrowable(e));
+                    Status status = Status.fromThrowable(e);
+                    if ((pauseMillis == 0 || status.getCode() != lastFailure) && !closed.isDone()) {
+                        failures.accept(status);
                     }
-                    pauseMillis = Math.min(PAUSE_MILLIS_MAX, Math.max(PAUSE_MILLIS_MIN, 2 * pauseMillis));
+                    lastFailure = status.getCode();
+                    pauseMillis = nextPauseMillis(pauseMillis, lastFailure);
                     wakeUp.drainPermits();
                     await(closed.isDone() ? 0 : TimeUnit.MILLISECONDS.toNanos(pauseMillis));
                 }
@@ -84,6 +89,12 @@ public final class Mirror implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Each attempt on a prefix that is too large makes a member read all of it. */
+    static long nextPauseMillis(long last, Status.Code failure) {
+        long most = failure == Status.Code.RESOURCE_EXHAUSTED ? EXHAUSTED_PAUSE_MILLIS_MAX : PAUSE_MILLIS_MAX;
+        return Math.min(most, Math.max(PAUSE_MILLIS_MIN, 2 * last));
     }
 
     /** Returns when the mirror is closed, and throws when it has to list again. */

@@ -121,6 +121,29 @@ final class MirrorTest {
     }
 
     @Test
+    void reportsANewReasonForBeingOutOfStep() throws Exception {
+        AtomicReference<Status> reason = new AtomicReference<>(Status.UNAVAILABLE);
+        direct.put("e/1", "").join();
+        try (Client client = connect(etcd.endpoint())) {
+            client.mirror(
+                    Keys.of("e/"),
+                    entries -> {
+                        throw reason.getAndSet(Status.PERMISSION_DENIED).asRuntimeException();
+                    },
+                    failures::add);
+            assertThat(failures.take().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+            assertThat(failures.take().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
+        }
+    }
+
+    @Test
+    void listsAPrefixThatStaysTooLargeSeldom() {
+        assertThat(Mirror.nextPauseMillis(20_000, Status.Code.RESOURCE_EXHAUSTED))
+                .isEqualTo(30_000);
+        assertThat(Mirror.nextPauseMillis(20_000, Status.Code.UNAVAILABLE)).isEqualTo(1000);
+    }
+
+    @Test
     void reportsAPrefixThatIsTooLargeAndRecovers() throws Exception {
         PutRequest.Builder put = PutRequest.newBuilder().setValue(ByteString.copyFrom(new byte[1 << 20]));
         try (Client client = connect(etcd.endpoint())) {

@@ -6,7 +6,9 @@ import dev.quoin.client.Mirror;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.cm.ConfigurationAdmin;
+import org.osgi.service.cm.ConfigurationListener;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -30,6 +32,7 @@ public final class ConfigComponent {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigComponent.class);
     private static final String STATE_FILE = "quoin.config";
 
+    private final ServiceRegistration<ConfigurationListener> listener;
     private final @Nullable Mirror mirror;
 
     @Activate
@@ -43,11 +46,13 @@ public final class ConfigComponent {
             @Reference(name = "admin") ConfigurationAdmin admin,
             BundleContext context,
             ClusterConfig config) {
+        LocalConfigurations local = new LocalConfigurations(admin);
         Synchronizer synchronizer = new Synchronizer(
                 Keys.of(config.prefix()),
                 new PidRules(config.denied$_$pids()),
                 new StateFile(stateFile(context, config), config.prefix()),
-                new LocalConfigurations(admin)::replaceAll);
+                local::replaceAll);
+        listener = context.registerService(ConfigurationListener.class, local, null);
         synchronizer.restore();
         if (client == null) {
             LOG.info("cluster configurations wait for a client that matches {}", config.client_target());
@@ -74,6 +79,7 @@ public final class ConfigComponent {
 
     @Deactivate
     void stop() {
+        listener.unregister();
         if (mirror != null) {
             mirror.close();
         }

@@ -2,14 +2,17 @@ package dev.quoin.config;
 
 import dev.quoin.client.Keys;
 import jakarta.json.Json;
+import jakarta.json.JsonNumber;
 import jakarta.json.JsonObject;
-import jakarta.json.JsonReader;
 import jakarta.json.JsonValue;
+import jakarta.json.stream.JsonParser;
 import jakarta.json.stream.JsonParsingException;
 import java.io.IOException;
 import java.io.StringReader;
+import java.math.BigDecimal;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.apache.felix.cm.json.io.Configurations;
 
 /**
@@ -23,6 +26,10 @@ record JsonConfiguration(String text, Map<String, Object> properties, boolean fo
 
     /** File Install and Karaf would write the configuration to the file that it names. */
     private static final String FILE_NAME = "felix.fileinstall.filename";
+
+    /** An unclosed one takes the rest of the text, so that nothing is scanned twice. */
+    private static final Pattern STRING_OR_COMMENT =
+            Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"?|//[^\r\n]*+|/\\*.*?(?:\\*/|\\z)", Pattern.DOTALL);
 
     static JsonConfiguration parse(String text) throws InvalidConfigurationException {
         if (text.length() > CHARACTERS_MAX) {
@@ -51,15 +58,27 @@ record JsonConfiguration(String text, Map<String, Object> properties, boolean fo
     }
 
     private static JsonObject object(String text) throws InvalidConfigurationException {
-        StringReader source = new StringReader(text.startsWith("\uFEFF") ? text.substring(1) : text);
-        try (JsonReader reader = Json.createReader(Configurations.jsonCommentAwareReader(source))) {
-            return reader.readObject();
+        String json = withoutComments(text.startsWith("\uFEFF") ? text.substring(1) : text);
+        try (JsonParser parser = Json.createParser(new StringReader(json))) {
+            parser.next();
+            JsonObject object = parser.getObject();
+            // Throws if there is more text, as after a stray brace.
+            parser.hasNext();
+            return object;
         } catch (JsonParsingException e) {
             throw new InvalidConfigurationException(
                     "it is not a JSON object; see line " + e.getLocation().getLineNumber());
-        } catch (IOException | RuntimeException e) {
+        } catch (RuntimeException e) {
             throw new InvalidConfigurationException("it is not a JSON object, or is nested too deeply");
         }
+    }
+
+    /** Keeps the line numbers. The library's own reader fails on long comments, and on strings that end in a backslash. */
+    private static String withoutComments(String text) {
+        return STRING_OR_COMMENT
+                .matcher(text)
+                .replaceAll(
+                        found -> found.group().startsWith("/") ? found.group().replaceAll("[^\n]", " ") : "$0");
     }
 
     /** One property at a time, to name the one at fault: the library's messages hold values. */
@@ -75,7 +94,17 @@ record JsonConfiguration(String text, Map<String, Object> properties, boolean fo
         if (converted == null) {
             throw invalid(name, "is null");
         }
+        if (value instanceof JsonNumber number && converted.values().stream().anyMatch(to -> isCut(number, to))) {
+            throw invalid(name, "has a number that does not fit its type");
+        }
         return converted;
+    }
+
+    /** The library drops fractions and high bits. */
+    private static boolean isCut(JsonNumber number, Object converted) {
+        return converted instanceof Number whole
+                && !(whole instanceof Double || whole instanceof Float)
+                && number.bigDecimalValue().compareTo(BigDecimal.valueOf(whole.longValue())) != 0;
     }
 
     private static InvalidConfigurationException invalid(String name, String reason) {

@@ -9,11 +9,13 @@ import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
+import org.osgi.service.cm.ConfigurationEvent;
+import org.osgi.service.cm.ConfigurationListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Writes the cluster's configurations to Config Admin. A private property tells them from those that were made locally. */
-final class LocalConfigurations {
+final class LocalConfigurations implements ConfigurationListener {
     private static final Logger LOG = LoggerFactory.getLogger(LocalConfigurations.class);
     private static final String MARK = ".quoin.config";
     private static final String ANY_LOCATION = "?";
@@ -26,22 +28,9 @@ final class LocalConfigurations {
     }
 
     /** Afterwards the marked configurations are these. One that fails is logged, and tried again at the next call. */
-    void replaceAll(Map<String, JsonConfiguration> wanted) {
+    synchronized void replaceAll(Map<String, JsonConfiguration> wanted) {
         handled.keySet().retainAll(wanted.keySet());
-        wanted.forEach((pid, configuration) -> {
-            try {
-                if (!configuration.equals(handled.get(pid))) {
-                    write(pid, configuration);
-                    handled.put(pid, configuration);
-                }
-            } catch (IOException | RuntimeException e) {
-                // Its message may hold a value.
-                LOG.error(
-                        "Config Admin does not take the configuration {}: {}",
-                        pid,
-                        e.getClass().getName());
-            }
-        });
+        wanted.forEach(this::apply);
         try {
             Configuration[] marked = admin.listConfigurations("(" + MARK + "=*)");
             for (Configuration configuration : marked == null ? new Configuration[0] : marked) {
@@ -53,6 +42,32 @@ final class LocalConfigurations {
             }
         } catch (IOException | InvalidSyntaxException | RuntimeException e) {
             LOG.error("cannot delete the configurations that the cluster no longer has: {}", e.toString());
+        }
+    }
+
+    /** The cluster's configuration takes the place of one that is deleted locally. */
+    @Override
+    public synchronized void configurationEvent(ConfigurationEvent event) {
+        if (event.getType() == ConfigurationEvent.CM_DELETED) {
+            JsonConfiguration wanted = handled.remove(event.getPid());
+            if (wanted != null) {
+                apply(event.getPid(), wanted);
+            }
+        }
+    }
+
+    private void apply(String pid, JsonConfiguration configuration) {
+        try {
+            if (!configuration.equals(handled.get(pid))) {
+                write(pid, configuration);
+                handled.put(pid, configuration);
+            }
+        } catch (IOException | RuntimeException e) {
+            // Its message may hold a value.
+            LOG.error(
+                    "Config Admin does not take the configuration {}: {}",
+                    pid,
+                    e.getClass().getName());
         }
     }
 

@@ -17,6 +17,9 @@ import org.slf4j.LoggerFactory;
 final class Synchronizer {
     private static final Logger LOG = LoggerFactory.getLogger(Synchronizer.class);
 
+    /** Small properties take about thirty times their JSON on the heap, here and in Config Admin. */
+    private static final int BYTES_MAX = 2 << 20;
+
     private final ByteString prefix;
     private final PidRules rules;
     private final StateFile state;
@@ -27,6 +30,8 @@ final class Synchronizer {
 
     /** What was checked already, so that a bad value is logged once. */
     private Map<ByteString, KeyValue> seen = Map.of();
+
+    private boolean tooLarge;
 
     Synchronizer(ByteString prefix, PidRules rules, StateFile state, Consumer<Map<String, JsonConfiguration>> target) {
         this.prefix = prefix;
@@ -57,10 +62,13 @@ final class Synchronizer {
 
     /** @param entries all keys with the prefix */
     void update(List<KeyValue> entries) {
+        if (!fits(entries)) {
+            return;
+        }
         Map<String, JsonConfiguration> next = new TreeMap<>();
         Map<ByteString, KeyValue> checked = new HashMap<>();
         for (KeyValue entry : entries) {
-            String pid = entry.getKey().substring(prefix.size()).toStringUtf8();
+            String pid = pid(entry);
             JsonConfiguration last = good.get(pid);
             if (last != null) {
                 next.put(pid, last);
@@ -92,6 +100,30 @@ final class Synchronizer {
         seen = checked;
         save();
         target.accept(good);
+    }
+
+    private String pid(KeyValue entry) {
+        return entry.getKey().substring(prefix.size()).toStringUtf8();
+    }
+
+    private boolean fits(List<KeyValue> entries) {
+        long bytes = 0;
+        for (KeyValue entry : entries) {
+            // The last good value stays if this one is invalid.
+            JsonConfiguration last = good.get(pid(entry));
+            bytes += entry.getKey().size()
+                    + Math.max(
+                            entry.getValue().size(),
+                            last == null ? 0 : last.text().length());
+        }
+        if (bytes > BYTES_MAX && !tooLarge) {
+            LOG.error(
+                    "the prefix {} has more than {} MiB, keeping the last configurations; delete some keys",
+                    Keys.quoted(prefix),
+                    BYTES_MAX >> 20);
+        }
+        tooLarge = bytes > BYTES_MAX;
+        return !tooLarge;
     }
 
     private void save() {

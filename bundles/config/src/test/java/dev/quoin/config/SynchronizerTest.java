@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +53,30 @@ final class SynchronizerTest {
         assertThat(read.force()).isTrue();
     }
 
+    @Test
+    void tellsCommentsFromStringsOfAnyLength() throws Exception {
+        String json = """
+                {"dir": "C:\\\\", "url": "http://a", /* "%s */
+                 "quotes": "%s//$1", "ratio:Float": 0.1} // the end""".formatted("x\n".repeat(20_000), "a\\\"".repeat(50_000));
+        assertThat(JsonConfiguration.parse(json).properties())
+                .isEqualTo(Map.of(
+                        "dir", "C:\\", "url", "http://a", "quotes", "a\"".repeat(50_000) + "//$1", "ratio", 0.1f));
+        assertThatThrownBy(() -> JsonConfiguration.parse("{/*\n*/\n?}")).hasMessageContaining("line 3");
+    }
+
+    @Test
+    void keepsTheLastConfigurationsWhileThePrefixIsTooLarge() {
+        String large = "{}" + " ".repeat(250_000);
+        List<KeyValue> entries =
+                IntStream.range(0, 9).mapToObj(i -> entry("p" + i, large)).toList();
+        Synchronizer synchronizer = started("");
+        synchronizer.update(entries.subList(0, 1));
+        synchronizer.update(entries);
+        assertThat(applied).containsOnlyKeys("p0");
+        synchronizer.update(entries.subList(1, 9));
+        assertThat(applied).hasSize(8).doesNotContainKey("p0");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -62,6 +87,11 @@ final class SynchronizerTest {
                 "{\"a:Integer\": \"secret\"}",
                 "{\"a:Thing\": \"secret\"}",
                 "{\"a\": null}",
+                "{\"a\": 1}, \"b\": \"secret\"}",
+                "{\"a\": 1}{\"b\": \"secret\"}",
+                "{\"a:Integer\": 99999999999}",
+                "{\"a:short\": 1.5}",
+                "{\"a\": 99999999999999999999999}",
                 "{\"a\": \"secret\", \"A\": 1}",
                 "{\"\": \"secret\"}",
                 "{\"Felix.fileinstall.filename\": \"secret\"}"

@@ -41,7 +41,7 @@ final class Candidate {
     private final Thread thread = new Thread(this::run, "quoin-singleton");
     private final Semaphore wakeUp = new Semaphore(0);
     private volatile boolean stopped;
-    private boolean failing;
+    private Status.Code lastFailure = Status.Code.OK;
 
     /** @param activation begins to lead with a key, and returns what ends that */
     Candidate(
@@ -75,10 +75,11 @@ final class Candidate {
                 try {
                     campaign();
                 } catch (RuntimeException e) {
-                    if (!failing && !stopped) {
-                        warn(Status.fromThrowable(e));
+                    Status status = Status.fromThrowable(e);
+                    if (status.getCode() != lastFailure && !stopped) {
+                        warn(status);
                     }
-                    failing = true;
+                    lastFailure = status.getCode();
                 }
                 wakeUp.drainPermits();
                 pause(stopped ? 0 : TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
@@ -99,7 +100,7 @@ final class Candidate {
                     .setValue(Keys.of(framework))
                     .setLease(lease.id())
                     .build()));
-            failing = false;
+            lastFailure = Status.Code.OK;
             AtomicReference<Place> place = new AtomicReference<>(new Place(true, KeyValue.getDefaultInstance()));
             Mirror mirror = client.mirror(
                     prefix,

@@ -2,6 +2,8 @@ package dev.quoin.rsa.discovery;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.client.Keys;
+import jakarta.json.Json;
+import jakarta.json.JsonReader;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
@@ -41,10 +43,10 @@ final class EndpointJson {
         if (json.size() > BYTES_MAX) {
             throw new IOException("its description has more than " + BYTES_MAX + " bytes");
         }
-        try {
-            return new EndpointDescription(Configurations.buildReader()
-                    .build(new StringReader(json.toStringUtf8()))
-                    .readConfiguration());
+        // The library's own reader strips comments, and fails on a string that ends in a backslash.
+        try (JsonReader reader = Json.createReader(new StringReader(json.toStringUtf8()))) {
+            return new EndpointDescription(
+                    Configurations.buildReader().build(reader.readObject()).readConfiguration());
         } catch (IOException | RuntimeException e) {
             throw new IOException(
                     "it is not a JSON object with endpoint.id, objectClass and service.imported.configs", e);

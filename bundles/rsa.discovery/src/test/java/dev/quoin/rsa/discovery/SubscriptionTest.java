@@ -58,7 +58,8 @@ final class SubscriptionTest {
 
     @Test
     void propertiesKeepTheirTypes() throws IOException {
-        for (Object value : List.of(1, 2L, 1.5f, true, "é\"//", new int[] {1}, new String[] {"a"}, List.of(1, 2))) {
+        for (Object value :
+                List.of(1, 2L, 1.5f, true, "é\"//", new int[] {1}, new String[] {"C:\\", "tcp://a"}, List.of(1, 2))) {
             assertThat(EndpointJson.read(EndpointJson.write(endpoint("f", "n", value)))
                             .getProperties())
                     .containsEntry("n", value);

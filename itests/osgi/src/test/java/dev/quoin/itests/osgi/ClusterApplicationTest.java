@@ -1,6 +1,7 @@
 package dev.quoin.itests.osgi;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.exam.QuoinContainer;
 import dev.quoin.exam.QuoinOption;
@@ -10,17 +11,20 @@ import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
 import dev.quoin.itests.support.TcpRelay;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
 
 /** The features {@code singleton} and {@code cluster-config} in frameworks that reach etcd by a configured client. */
 @SuppressWarnings("try") // a framework is observed through the journal, not through its variable
@@ -132,7 +136,8 @@ final class ClusterApplicationTest {
                 application.await("b", "up 1", "down", "up 1", "down", "up 2");
             }
             etcd.print("put", KEY, "{\"value:Integer\": \"invalid\"}");
-            etcd.print("put", KEY, etcd.print("get", "--rev=2", "--print-value-only", KEY));
+            assertThatThrownBy(() -> rollBack(1)).hasMessageContaining(": no such key at that revision");
+            rollBack(2);
             application.await("a", "up 1", "down", "up 2", "down", "up 1");
             etcd.print("del", KEY);
             application.await("a", ".*up 1", "down");
@@ -141,6 +146,28 @@ final class ClusterApplicationTest {
             etcd.print("del", KEY + "~x");
             application.await("a", ".*up 3", "down");
         }
+    }
+
+    /** Runs the commands of the manual. */
+    private void rollBack(long revision) throws Exception {
+        String commands = Files.readString(Path.of(System.getProperty("quoin.docs"), "cluster-applications.md"))
+                .lines()
+                .dropWhile(line -> !line.startsWith("    key="))
+                .takeWhile(line -> !line.isEmpty())
+                .collect(Collectors.joining("\n"))
+                .replace("com.example.web", "app")
+                .replace("--rev=41", "--rev=" + revision);
+        new Shell(directory).run("ETCDCTL_ENDPOINTS=" + etcd.endpoint() + "\n" + commands);
+    }
+
+    @Test
+    @Tag("long")
+    void singletonsAndConfigurationsWorkOnQuoinToo() throws Exception {
+        etcd.close();
+        etcd = Server.of(Server.Kind.QUOIN, directory.resolve("quoin")).start();
+        configurationsReachBothFrameworksAndOutlastAnOutage();
+        Files.delete(directory.resolve("journal"));
+        aSingletonStepsDownBeforeAnotherLeads();
     }
 
     @Test
@@ -159,10 +186,20 @@ final class ClusterApplicationTest {
             etcd.print("--user=root:secret", "put", KEY, "{\"value\": 2, \":configurator:policy\": \"force\"}");
             application.await("a", "up local", "down", "up 2");
             BundleContext context = a.bundleContext();
+            delete(context, "app");
+            application.await("a", "up local", "down", "up 2", "down", "up 2");
             assertThat(context.getAllServiceReferences("dev.quoin.client.Client", REMOTE))
                     .hasSize(1);
             assertThat(context.getAllServiceReferences(null, "(password=*)")).isNull();
         }
+    }
+
+    /** By reflection, because Config Admin's classes are those of the framework. */
+    private static void delete(BundleContext context, String pid) throws Exception {
+        String name = "org.osgi.service.cm.ConfigurationAdmin";
+        ServiceReference<?> admin = context.getAllServiceReferences(name, null)[0];
+        Method get = admin.getBundle().loadClass(name).getMethod("getConfiguration", String.class, String.class);
+        get.getReturnType().getMethod("delete").invoke(get.invoke(context.getService(admin), pid, "?"));
     }
 
     /** {@code bin/etcd} with a directory of {@code .cfg} files, and a bundle in its data directory. */
@@ -201,6 +238,40 @@ final class ClusterApplicationTest {
                 assertThat(application.journal()).hasSize(1);
                 a.kill();
                 application.await("b", UP);
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aSingletonFollowsTheMemberOfItsFramework() throws Exception {
+        try (Server a = member(application.singleton("a"), "singleton", Map.of(SINGLETON, "groups = jobs\nttl = 5"))) {
+            application.await("a", UP);
+            a.quoin("bundle", "stop", "server");
+            application.await("a", UP, "down");
+            a.quoin("bundle", "start", "server");
+            application.await("a", UP, "down", UP);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aCandidateNamesARefusalThatFollowsAnOutage() throws Exception {
+        etcd.print("user", "add", "root:secret");
+        etcd.print("user", "grant-role", "root", "root");
+        etcd.print("auth", "enable");
+        try (TcpRelay relay = new TcpRelay(etcd.clientPort())) {
+            relay.cut();
+            Map<String, String> files = Map.of(
+                    "dev.quoin.client",
+                    "user = root\npassword = hunter2\nendpoints = " + relay.url(),
+                    SINGLETON,
+                    "groups = jobs\nclient.target = " + REMOTE);
+            try (Server a = member(application.singleton("a"), "singleton", files)) {
+                a.awaitLine("cannot reach the singleton group");
+                relay.restore();
+                a.awaitLine("invalid user ID or password");
+                assertThat(a.log()).doesNotContain("hunter2");
             }
         }
     }

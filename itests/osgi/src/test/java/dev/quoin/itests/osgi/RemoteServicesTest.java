@@ -6,6 +6,7 @@ import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.SystemEtcd;
 import dev.quoin.itests.support.TcpRelay;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,10 +15,11 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Aries RSA in two Karafs without members, which find each other through Quoin. */
+/** Aries RSA in two Karafs without members, which find each other through Quoin or etcd. */
 @Tag("long")
 final class RemoteServicesTest {
     private static final String REMOTE = "(quoin.role=remote)";
@@ -43,18 +45,19 @@ final class RemoteServicesTest {
                 + aries + " " + application.toUri());
     }
 
-    @Test
-    void aServiceIsCalledFromAnotherKarafAndDisappearsWithItsOwn() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void aServiceIsCalledFromAnotherKarafAndDisappearsWithItsOwn(Server.Kind kind) throws Exception {
+        SystemEtcd.assumeInstalled();
         ApplicationBundle application = new ApplicationBundle(directory);
         try (KarafContainer exporter = karaf("exporter");
                 KarafContainer caller = karaf("caller");
-                Server quoin =
-                        Server.of(Server.Kind.QUOIN, directory.resolve("quoin")).start();
-                TcpRelay relay = new TcpRelay(quoin.clientPort())) {
+                Server store = Server.of(kind, directory.resolve("store")).start();
+                TcpRelay relay = new TcpRelay(store.clientPort())) {
             try {
-                quoin.print("put", "/quoin/rsa/junk", "{}");
+                store.print("put", "/quoin/rsa/junk", "{}");
                 install(exporter, relay.url(), application.exporter(Ports.free()));
-                install(caller, quoin.endpoint(), application.caller("caller"));
+                install(caller, store.endpoint(), application.caller("caller"));
                 String called = "up hello caller from " + exporter.pid();
                 application.await("caller", called);
                 assertThat(caller.log()).contains("ignored the endpoint \"/quoin/rsa/junk\"");
@@ -68,18 +71,18 @@ final class RemoteServicesTest {
                 application.await("caller", called, "down", called, "down");
 
                 caller.write("dev.quoin.config", Map.of("client.target", REMOTE));
-                quoin.print("put", "/quoin/config/app~x", "{\"port:Integer\": 8181}");
+                store.print("put", "/quoin/config/app~x", "{\"port:Integer\": 8181}");
                 Await.until(
                         "the configuration",
                         () -> caller.shell("config:list '(service.factoryPid=app)'")
                                 .contains("port = 8181"));
-                quoin.print("del", "/quoin/config/app~x");
+                store.print("del", "/quoin/config/app~x");
                 Await.until("its deletion", () -> caller.log().contains("deleted the configuration app~x"));
 
                 caller.write("dev.quoin.singleton", Map.of("client.target", REMOTE, "groups", "jobs", "ttl", "5"));
                 caller.deploy(application.singleton("leader"));
                 application.await("leader", "up \\d+");
-                quoin.pause();
+                store.pause();
                 application.await("leader", "up \\d+", "down");
             } finally {
                 for (KarafContainer karaf : List.of(exporter, caller)) {
