@@ -41,8 +41,12 @@ final class Browser implements AutoCloseable {
             Matcher port = patiently().until(() -> PORT.matcher(Files.readString(log)), Matcher::find);
             url = "http://127.0.0.1:" + port.group(1) + "/session";
             Map<String, ?> capabilities = Map.of(
-                    "acceptInsecureCerts", true, "goog:loggingPrefs", Map.of("browser", "SEVERE"),
-                    "goog:chromeOptions", options(directory));
+                    "acceptInsecureCerts",
+                    true,
+                    "goog:loggingPrefs",
+                    Map.of("browser", "SEVERE"),
+                    "goog:chromeOptions",
+                    options(directory));
             JsonElement session = call("", Map.of("capabilities", Map.of("alwaysMatch", capabilities)));
             url += "/" + session.getAsJsonObject().get("sessionId").getAsString();
         } catch (Exception e) {

@@ -1,36 +1,17 @@
 package dev.quoin.compat.cluster;
 
-import static dev.quoin.itests.support.Server.Kind.QUOIN;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.quoin.itests.support.Cluster;
-import dev.quoin.itests.support.Distribution;
 import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Server;
-import dev.quoin.itests.support.SharedServers;
-import java.net.URI;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Prepares and checks the console's data through a member's JSON gateway. Strings have one character for each byte. */
 final class ConsoleData {
@@ -84,9 +65,9 @@ final class ConsoleData {
     }
 
     JsonObject v3(String path, Map<String, ?> body) throws Exception {
-        HttpResponse<String> response = Http.send("POST", member.endpoint() + "/v3/" + path, new Gson().toJson(body), "Authorization", token);
+        HttpResponse<String> response =
+                Http.send("POST", member.endpoint() + "/v3/" + path, new Gson().toJson(body), "Authorization", token);
         assertThat(response.statusCode()).as(response::body).isEqualTo(200);
         return JsonParser.parseString(response.body()).getAsJsonObject();
     }
-
 }

@@ -45,7 +45,8 @@ class ConsoleFlowsTest {
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
         directory = temporary;
-        cluster = Cluster.of(directory, List.of(QUOIN, QUOIN, QUOIN), this::configure).start();
+        cluster = Cluster.of(directory, List.of(QUOIN, QUOIN, QUOIN), this::configure)
+                .start();
         member = cluster.member(0);
         cluster.awaitClientUrls(member);
         data = new ConsoleData(member);
@@ -129,7 +130,8 @@ class ConsoleFlowsTest {
 
     @Test
     void asksBeforeBreakingJsonAndRestoresAVersion() throws Exception {
-        String first = IntStream.range(0, 20).mapToObj(i -> "\"f" + i + "\":" + i).collect(Collectors.joining(",", "{", "}"));
+        String first =
+                IntStream.range(0, 20).mapToObj(i -> "\"f" + i + "\":" + i).collect(Collectors.joining(",", "{", "}"));
         data.put("/json", first);
         data.put("/json", first.replace(":19", ":true"));
         visit("keys?key=/json&history=yes");
@@ -193,10 +195,14 @@ class ConsoleFlowsTest {
         visit("keys?prefix=/refused/");
         browser.awaitText("#tree", "No keys with this prefix.");
         Map<String, String> refusals = Map.of(
-                "[", "is not a JSON object",
-                "{\"kvs\":[{\"key\":\"/refused/a\"}]}", "entry 1 needs a key and a value in base64",
-                "{\"kvs\":[{\"key\":\"" + base64("/other") + "\"}]}", "/other is outside the prefix /refused/",
-                "{\"kvs\":[" + "{},".repeat(10_000) + "{}]}", "limit is 10,000 keys");
+                "[",
+                "is not a JSON object",
+                "{\"kvs\":[{\"key\":\"/refused/a\"}]}",
+                "entry 1 needs a key and a value in base64",
+                "{\"kvs\":[{\"key\":\"" + base64("/other") + "\"}]}",
+                "/other is outside the prefix /refused/",
+                "{\"kvs\":[" + "{},".repeat(10_000) + "{}]}",
+                "limit is 10,000 keys");
         for (var refusal : refusals.entrySet()) {
             browser.upload("import", Files.writeString(Files.createTempFile(directory, "", ".json"), refusal.getKey()));
             browser.awaitText("#outcome", "Nothing is imported", refusal.getValue());
@@ -213,7 +219,8 @@ class ConsoleFlowsTest {
         visit("cluster");
         browser.awaitText("#members", "3.5.", "https://");
         JsonObject status = data.v3("maintenance/status", Map.of());
-        boolean leads = status.get("leader").equals(status.getAsJsonObject("header").get("member_id"));
+        boolean leads =
+                status.get("leader").equals(status.getAsJsonObject("header").get("member_id"));
         for (String name : leads ? List.of("m2", "m1") : List.of("m1", "m2")) {
             browser.clickOn("[aria-label='Make leader: " + name + "']");
             browser.awaitText("dialog", "The quorum stays 2 of 3 voters.");
@@ -242,14 +249,17 @@ class ConsoleFlowsTest {
             browser.awaitText("dialog", "from 2 of 3 to 3 of 4 voters");
             browser.script("document.getElementById('outcome').replaceChildren()");
             browser.click("Promote learner");
-            return patiently().until(() -> browser.text("#outcome"), text -> !text.isEmpty()).equals("m4 is a voter.");
+            return patiently()
+                    .until(() -> browser.text("#outcome"), text -> !text.isEmpty())
+                    .equals("m4 is a voter.");
         });
         browser.awaitText("#members tr:nth-child(4)", "follower");
         browser.clickOn("[aria-label='Remove: m4']");
         browser.awaitText("dialog", "from 3 of 4 to 2 of 3 voters");
         browser.click("Remove member");
         browser.awaitText("#outcome", "m4 is removed.");
-        assertThat(data.v3("cluster/member/list", Map.of()).getAsJsonArray("members")).hasSize(3);
+        assertThat(data.v3("cluster/member/list", Map.of()).getAsJsonArray("members"))
+                .hasSize(3);
         cluster.forget(added);
     }
 
@@ -258,7 +268,8 @@ class ConsoleFlowsTest {
     void showsEveryPageAtBothWidths() throws Exception {
         JsonObject lease = data.v3("lease/grant", Map.of("TTL", 900));
         data.v3("kv/put", Map.of("key", base64("/app/instances/checkout-7d9f"), "lease", lease.get("ID")));
-        String config = "{\"replicas\":3,\"region\":\"eu-west-1\",\"canary\":false,\"limits\":{\"cpu\":2,\"memory\":\"1Gi\"}}";
+        String config =
+                "{\"replicas\":3,\"region\":\"eu-west-1\",\"canary\":false,\"limits\":{\"cpu\":2,\"memory\":\"1Gi\"}}";
         data.put("/app/checkout/config", config);
         data.put("/app/checkout/config", config.replace("false", "true"));
         Map<String, String> views = Map.of(
@@ -272,15 +283,17 @@ class ConsoleFlowsTest {
         for (var view : views.entrySet()) {
             visit(view.getKey());
             browser.awaitText("main", view.getValue());
-            String name = view.getKey().contains("new=") ? "new-key" : view.getKey().replaceFirst("\\?.*", "");
+            String name =
+                    view.getKey().contains("new=") ? "new-key" : view.getKey().replaceFirst("\\?.*", "");
             browser.screenshot(name + "-desktop");
             browser.emulate(375, 1100, "dark");
             try {
-                patiently().untilAsserted(() -> assertThat(browser.script(
-                                        "return [...document.querySelectorAll('html, .scroll')].some(e => e.scrollWidth > e.clientWidth)")
-                                .getAsBoolean())
-                        .as("%s scrolls sideways", name)
-                        .isFalse());
+                patiently()
+                        .untilAsserted(() -> assertThat(browser.script(
+                                                "return [...document.querySelectorAll('html, .scroll')].some(e => e.scrollWidth > e.clientWidth)")
+                                        .getAsBoolean())
+                                .as("%s scrolls sideways", name)
+                                .isFalse());
             } finally {
                 browser.screenshot(name + "-phone");
                 browser.emulate(1200, 800, "light");
@@ -292,10 +305,11 @@ class ConsoleFlowsTest {
     void opensWithTheMembersHistory() throws Exception {
         visit("cluster");
         browser.awaitText("main", "Memory (MiB)", "Watchers", "Database size");
-        patiently().untilAsserted(() -> assertThat(browser.text(".charts"))
-                .containsPattern("heap\\W*[1-9]")
-                .containsPattern("watchers\\W*\\d")
-                .containsPattern("gRPC calls\\W*\\d"));
+        patiently()
+                .untilAsserted(() -> assertThat(browser.text(".charts"))
+                        .containsPattern("heap\\W*[1-9]")
+                        .containsPattern("watchers\\W*\\d")
+                        .containsPattern("gRPC calls\\W*\\d"));
     }
 
     @Test
