@@ -176,6 +176,6 @@ final class RandomWrites {
     }
 
     private long lease() {
-        return 1 + random.nextInt(4);
+        return 1L + random.nextInt(4);
     }
 }
