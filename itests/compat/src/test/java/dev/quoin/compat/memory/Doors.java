@@ -119,6 +119,7 @@ final class Doors {
                             "/v2",
                             "/config/local/log",
                             "/console",
+                            "/quoin/limits",
                             "/debug/pprof/",
                             "/debug/vars"),
                     pages("client", "/version", "/health", "/livez", "/livez/", "/readyz", "/readyz/", "/metrics"),
