@@ -187,7 +187,8 @@ final class ClusterApplicationTest {
             application.await("a", "up local", "down", "up 2");
             BundleContext context = a.bundleContext();
             delete(context, "app");
-            application.await("a", "up local", "down", "up 2", "down", "up 2");
+            // The component restarts only if Declarative Services looks before the configuration is back.
+            Await.until("the configuration is back", () -> exists(context, "(&(service.pid=app)(value=2))"));
             assertThat(context.getAllServiceReferences("dev.quoin.client.Client", REMOTE))
                     .hasSize(1);
             assertThat(context.getAllServiceReferences(null, "(password=*)")).isNull();
@@ -200,6 +201,13 @@ final class ClusterApplicationTest {
         ServiceReference<?> admin = context.getAllServiceReferences(name, null)[0];
         Method get = admin.getBundle().loadClass(name).getMethod("getConfiguration", String.class, String.class);
         get.getReturnType().getMethod("delete").invoke(get.invoke(context.getService(admin), pid, "?"));
+    }
+
+    private static boolean exists(BundleContext context, String filter) throws Exception {
+        String name = "org.osgi.service.cm.ConfigurationAdmin";
+        ServiceReference<?> admin = context.getAllServiceReferences(name, null)[0];
+        Method list = admin.getBundle().loadClass(name).getMethod("listConfigurations", String.class);
+        return list.invoke(context.getService(admin), filter) != null;
     }
 
     /** {@code bin/etcd} with a directory of {@code .cfg} files, and a bundle in its data directory. */
