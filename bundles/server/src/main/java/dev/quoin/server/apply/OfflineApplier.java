@@ -51,6 +51,9 @@ public final class OfflineApplier implements AutoCloseable {
         alarms.load(store);
         v2 = new V2Applier(() -> tree, membership, 0);
         auth = auths.open(store, AuthOptions.DEFAULTS);
+        // The log does not tell the member's options. With these a restored member loses nothing: it drops a tombstone
+        // that
+        // was kept at its next compaction, and raises a lease to its own least TTL. No hash depends on them.
         keyValues = stores.open(store, new MvccOptions(COMPACTION_BATCH, 0, LEASE_TTL_SECONDS_MIN, true, false, true));
         Headers headers = new Headers(0, 0, () -> 0);
         TxnApplier txns =

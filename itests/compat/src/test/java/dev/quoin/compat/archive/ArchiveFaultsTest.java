@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -97,9 +98,7 @@ class ArchiveFaultsTest {
     void damagedSegmentIsNamed() throws IOException {
         Archive copy = archive.copy(directory.resolve("damaged"));
         Path segment = segmentOfRevision3(copy);
-        byte[] bytes = Files.readAllBytes(segment);
-        bytes[bytes.length / 2] ^= 1;
-        Files.write(segment, bytes);
+        damage(segment);
         assertExportFails(copy, "--revision=3", segment.getFileName() + " is damaged", "before it is revision 2 at");
         Output verified = copy.run("verify");
         assertThat(verified.text()).contains(segment.getFileName() + " is damaged", "revision 204 matches");
@@ -136,14 +135,88 @@ class ArchiveFaultsTest {
         Files.writeString(
                 manifest,
                 Files.readString(manifest).replaceFirst("\"completeUntil\":\\d+", "\"completeUntil\":9000000000000"));
+        String keptFrom = keptFrom(manifest);
 
-        try (Program archiver = copy.start(member.endpoint())) {
-            member.print("put", "/d", "4");
-            copy.awaitHash(archiver, 205);
+        try (Program archiver = copy.start(member.endpoint());
+                Client client = new Client(member)) {
+            client.put("/d", "4");
+            copy.awaitHash(archiver, client.revision());
         }
 
         assertThat(copy.files("base-")).hasSize(2);
         assertThat(manifest).content().doesNotContain("9000000000000");
+        // It is raised before anything is pruned.
+        assertThat(keptFrom(manifest)).isEqualTo(keptFrom);
+    }
+
+    private static String keptFrom(Path manifest) throws IOException {
+        return Pattern.compile("\"keptFrom\":[1-9]\\d*")
+                .matcher(Files.readString(manifest))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group();
+    }
+
+    @Test
+    void verifyNoticesTheLossOfTheOldestBase() throws IOException {
+        Archive copy = archive.copy(directory.resolve("no-oldest"));
+        Files.delete(copy.files("base-").get(0));
+        Output verified = copy.run("verify");
+        assertThat(verified.text()).contains("a base snapshot is missing", "begins with revision 203");
+        assertThat(verified.status()).isEqualTo(1);
+    }
+
+    @Test
+    void aBaseOfAnotherArchiveIsIgnored() throws IOException {
+        Archive copy = archive.copy(directory.resolve("mixed"));
+        Path base = copy.files("base-").get(0);
+        Files.move(base, base.resolveSibling(base.getFileName().toString().replaceFirst("-a\\w+", "-a00000000")));
+        assertExportFails(copy, "--revision=2", "ignoring 1 files of another archive", "begins with revision 203");
+    }
+
+    @Test
+    void aBaseThatIsDamagedOrDeletedIsReplaced() throws IOException {
+        Archive copy = archive.copy(directory.resolve("replaced"));
+        Path damaged = copy.files("base-").get(1);
+        damage(damaged);
+        try (Program archiver = copy.start(member.endpoint())) {
+            archiver.awaitLine(damaged.getFileName() + " is damaged");
+            archiver.await("a new base", () -> copy.files("base-").size() == 3);
+            Path deleted = copy.files("base-").get(2);
+            Files.delete(deleted);
+            archiver.awaitLine(deleted.getFileName() + " is missing");
+            archiver.await("a new base", () -> copy.files("base-").size() == 3);
+        }
+        assertThat(copy.print("export", "--latest", directory + "/replaced.db")).startsWith("Exported");
+    }
+
+    @Test
+    void aLaterBaseLeadsPastADamagedSegment() throws IOException {
+        Archive own = new Archive(directory.resolve("two-bases"));
+        long first;
+        try (Client client = new Client(member)) {
+            try (Program archiver = own.start(member.endpoint(), "--base-interval=1s")) {
+                archiver.awaitLine("stored a base snapshot");
+                client.put("/e/lost", "");
+                first = client.revision();
+                archiver.awaitLine("stored a base snapshot of revision " + first + " ");
+                client.put("/e/shown", "");
+                own.awaitHash(archiver, first + 1);
+            }
+        }
+        damage(own.files("log-").stream()
+                .filter(file -> file.toString().contains("-r" + first + "-"))
+                .findFirst()
+                .orElseThrow());
+
+        Output log = own.run("log");
+        assertThat(log.text())
+                .contains("is damaged", "going on from revision " + first, "/e/shown")
+                .doesNotContain("/e/lost");
+        assertThat(log.status()).isEqualTo(1);
+        assertThat(own.print("export", "--revision=" + first, directory + "/own.db"))
+                .contains("; using a base of revision " + first, "Exported revision " + first);
     }
 
     @Test
@@ -158,6 +231,9 @@ class ArchiveFaultsTest {
                     .contains("/a is not restored: etcdserver: request is too large", "Restored 1 keys");
             assertThat(output.status()).isEqualTo(1);
             assertThat(small.print("get", "/b")).isEqualTo("/b\n2\n");
+            assertThat(archive.print(
+                            "restore-prefix", "--revision=204", "--prefix=/c/", "--endpoints=" + small.endpoint()))
+                    .contains("no key had this prefix then", "Restored 0 keys");
         }
     }
 
@@ -197,6 +273,12 @@ class ArchiveFaultsTest {
             assertThat(archiver.log()).contains(reason);
         }
         assertThat(archive.files("")).isEqualTo(before);
+    }
+
+    private static void damage(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(file, bytes);
     }
 
     private static Path segmentOfRevision3(Archive archive) throws IOException {

@@ -14,7 +14,7 @@ import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.archive.ReadLogRequest;
 import dev.quoin.rpc.etcdserverpb.AuthUserAddRequest;
-import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.SnapshotRequest;
 import dev.quoin.rpc.etcdserverpb.SnapshotResponse;
 import dev.quoin.rpc.etcdserverpb.StatusRequest;
@@ -96,22 +96,23 @@ class ArchiveTest {
             writes.enableAuth();
             long revision = 1;
             for (int round = 0; round < 6; round++) {
-                writes.run(20 + random.nextInt(60), revision);
+                revision = writeAndSave(writes, client, reader(cluster), random, revision);
                 Server killed = round % 3 == 1 ? leader(cluster, client) : null;
                 if (killed != null) {
                     killed.kill();
                 } else if (round % 3 == 2) {
                     archiver.kill();
                 }
-                writes.run(20 + random.nextInt(60), revision);
+                revision = writeAndSave(writes, client, reader(cluster), random, revision);
                 if (killed != null) {
                     killed.start();
                 } else if (!archiver.isAlive()) {
                     archiver =
                             archive.start(cluster.endpoints(), ROOT, "--base-interval=" + (round == 2 ? "5s" : "1h"));
                 }
-                revision = mark(client);
             }
+            revision = client.put("/mark", "").join().getHeader().getRevision();
+            save(client.forEndpoint(reader(cluster)));
             archive.awaitHash(archiver, revision);
             assertOnlyRootReads(cluster, client);
         } finally {
@@ -131,17 +132,36 @@ class ArchiveTest {
         return cluster.member(0);
     }
 
-    /** Writes a revision, and saves the cluster's snapshot of it. */
-    private long mark(Client client) throws IOException {
-        Client member = client.forEndpoint(client.endpoints().get(0));
-        long revision = Await.answer(
-                        "the mark",
-                        () -> KVGrpc.newBlockingStub(member.channel())
-                                .put(PutRequest.newBuilder()
-                                        .setKey(Keys.of("/mark"))
-                                        .build()))
+    private static String reader(Cluster cluster) {
+        return cluster.members().stream()
+                .filter(Server::isAlive)
+                .findFirst()
+                .orElseThrow()
+                .endpoint();
+    }
+
+    /** A random number of requests, and then more until one makes a revision, whatever its kind. Saves that one, and returns it. */
+    private long writeAndSave(RandomWrites writes, Client client, String reader, Random random, long compactable)
+            throws IOException {
+        Client member = client.forEndpoint(reader);
+        writes.run(20 + random.nextInt(60), compactable);
+        for (long before = revision(member); revision(member) == before; ) {
+            writes.run(1, compactable);
+        }
+        return save(member);
+    }
+
+    private static long revision(Client member) {
+        RangeRequest read = RangeRequest.newBuilder().setKey(Keys.of("/mark")).build();
+        return Await.answer(
+                        "a read", () -> KVGrpc.newBlockingStub(member.channel()).range(read))
                 .getHeader()
                 .getRevision();
+    }
+
+    /** Saves the cluster's snapshot, and returns its revision. */
+    private long save(Client member) throws IOException {
+        long revision = revision(member);
         Path file = directory.resolve(revision + ".db");
         Iterator<SnapshotResponse> pieces =
                 MaintenanceGrpc.newBlockingStub(member.channel()).snapshot(SnapshotRequest.getDefaultInstance());

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -38,12 +39,15 @@ final class Bases implements AutoCloseable {
     private static final int DOWNLOAD_HOURS_MAX = 6;
     private static final long STALL_NANOS = Duration.ofSeconds(2).toNanos();
 
+    private static final long PROGRESS_NANOS = Duration.ofSeconds(10).toNanos();
+
     private final Destination destination;
     private final Archiver.Settings settings;
     private final Consumer<String> log;
     private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> new Thread(task, "archive-base"));
     private @Nullable ArchiveFile newest;
     private long newestAt = System.nanoTime();
+    private @Nullable Future<Boolean> intact;
     private @Nullable Future<Download> download;
     private @Nullable Client source;
     private Context.CancellableContext call = Context.ROOT.withCancellation();
@@ -70,6 +74,17 @@ final class Bases implements AutoCloseable {
     void newest(@Nullable ArchiveFile base) {
         newest = base;
         newestAt = System.nanoTime();
+        intact = null;
+    }
+
+    /** Goes on from a base of an earlier run, unless it turns out to be damaged. */
+    void resume(ArchiveFile base) {
+        newest(base);
+        intact = thread.submit(() -> {
+            try (ArchiveStore store = destination.open()) {
+                return Snapshots.intact(store, base);
+            }
+        });
     }
 
     /**
@@ -77,9 +92,13 @@ final class Bases implements AutoCloseable {
      *
      * @param start the index from which the stored log has no hole
      */
-    void advance(Client member, long clusterId, long start, Point stored) throws InterruptedException {
+    void advance(Client member, Owner owner, long start, Point stored) throws InterruptedException {
         try {
-            if (upload != null) {
+            if (intact != null) {
+                if (intact.isDone()) {
+                    endCheck(intact);
+                }
+            } else if (upload != null) {
                 if (upload.isDone()) {
                     ArchiveFile base = upload.get();
                     newest(base.last() >= start ? base : newest);
@@ -102,7 +121,7 @@ final class Bases implements AutoCloseable {
                 pieceAt = System.nanoTime();
                 call = Context.ROOT.withCancellation();
                 Context.CancellableContext context = call;
-                download = thread.submit(() -> download(member, clusterId, context));
+                download = thread.submit(() -> download(member, owner, context));
             }
         } catch (ExecutionException e) {
             download = null;
@@ -111,6 +130,20 @@ final class Bases implements AutoCloseable {
             Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
             problem = "cannot take a base snapshot: "
                     + (cause instanceof StatusRuntimeException status ? LogSource.reason(status) : cause.toString());
+        }
+    }
+
+    private void endCheck(Future<Boolean> ended) throws InterruptedException {
+        String name = Objects.requireNonNull(newest).name();
+        intact = null;
+        try {
+            if (!ended.get()) {
+                log.accept(name + " is damaged");
+                newest(null);
+            }
+        } catch (ExecutionException e) {
+            log.accept("cannot read " + name + ": " + e.getCause());
+            newest(null);
         }
     }
 
@@ -128,7 +161,7 @@ final class Bases implements AutoCloseable {
         return stored.index() > newest.last() && age >= settings.baseInterval().toMillis();
     }
 
-    private Download download(Client member, long clusterId, Context.CancellableContext context) throws IOException {
+    private Download download(Client member, Owner owner, Context.CancellableContext context) throws IOException {
         log.accept("taking a base snapshot");
         Path file = destination.newFile();
         Context outer = context.attach();
@@ -139,13 +172,20 @@ final class Bases implements AutoCloseable {
             long time;
             try (OutputStream out = Files.newOutputStream(file)) {
                 pieces.next().getBlob().writeTo(out);
-                time = now(member, clusterId);
+                time = now(member, owner.clusterId());
+                long reportedAt = System.nanoTime();
                 while (pieces.hasNext()) {
                     pieceAt = System.nanoTime();
-                    pieces.next().getBlob().writeTo(out);
+                    SnapshotResponse piece = pieces.next();
+                    piece.getBlob().writeTo(out);
+                    if (pieceAt - reportedAt >= PROGRESS_NANOS) {
+                        reportedAt = pieceAt;
+                        log.accept("base snapshot: " + (Files.size(file) >> 20) + " MiB read, "
+                                + (piece.getRemainingBytes() >> 20) + " MiB left");
+                    }
                 }
             }
-            return new Download(file, Snapshots.describe(file, time));
+            return new Download(file, Snapshots.describe(file, time, owner.archive()));
         } catch (IOException | RuntimeException e) {
             Files.deleteIfExists(file);
             throw e;
@@ -174,16 +214,21 @@ final class Bases implements AutoCloseable {
         }
     }
 
-    /** Prunes after a new base, and when the retention has passed a base. */
-    void pruneIfDue(long now) {
-        if (System.nanoTime() - pruneAt >= 0 && newest != null && download == null && upload == null) {
-            pruneAt = System.nanoTime()
-                    + Math.max(PRUNE_NANOS, settings.retention().toNanos() / 100);
-            thread.execute(() -> prune(now - settings.retention().toMillis()));
+    /** The time up to which points have expired, if pruning is due: after a new base, and when the retention has passed a base. */
+    OptionalLong expiryIfDue(long now) {
+        if (System.nanoTime() - pruneAt < 0 || newest == null || download != null || upload != null) {
+            return OptionalLong.empty();
         }
+        pruneAt = System.nanoTime() + Math.max(PRUNE_NANOS, settings.retention().toNanos() / 100);
+        return OptionalLong.of(now - settings.retention().toMillis());
     }
 
-    private void prune(long time) {
+    /** Deletes in the background what no point from a time on needs. */
+    void prune(long time) {
+        thread.execute(() -> delete(time));
+    }
+
+    private void delete(long time) {
         try (ArchiveStore store = destination.open()) {
             int deleted = Retention.prune(store, time, log);
             if (deleted > 0) {

@@ -17,12 +17,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /** An archiver's place in the log, and one step from it. Every step can be repeated after a failure. One thread. */
 final class Follower {
 
     private static final long FLUSH_NANOS = Duration.ofSeconds(2).toNanos();
+
+    private static final long CHECK_NANOS = Duration.ofSeconds(10).toNanos();
 
     /** A batch below this size is not followed by another request at once. */
     private static final int BUSY_BYTES = 256 << 10;
@@ -32,7 +35,7 @@ final class Follower {
     private final Bases bases;
     private final Hashes hashes;
     private final Consumer<String> log;
-    private final long clusterId;
+    private final Owner owner;
     private SegmentWriter segments;
 
     /** The stored log has no hole after this entry. */
@@ -41,7 +44,9 @@ final class Follower {
     private LogPoint received;
     private long receivedUntil;
     private long storedUntil;
+    private long keptFrom;
     private long flushAt = System.nanoTime();
+    private long checkAt = System.nanoTime() + CHECK_NANOS;
 
     /** The index that the stored log must reach for the hash that was answered; 0 while there is none. */
     private long hashIndex;
@@ -63,15 +68,17 @@ final class Follower {
                     + "; it can be restored, but not continued: use a new directory");
         }
         ReadLogResponse now = position();
-        clusterId =
-                manifest == null ? now.getHeader().getClusterId() : Long.parseUnsignedLong(manifest.clusterId(), 16);
+        owner = manifest == null
+                ? new Owner(Manifest.newArchive(), now.getHeader().getClusterId())
+                : new Owner(manifest.archive(), Long.parseUnsignedLong(manifest.clusterId(), 16));
+        keptFrom = manifest == null ? 0 : manifest.keptFrom();
         requireCluster(now);
         hashes = new Hashes(manifest == null ? null : manifest.hash());
         if (manifest == null || end.index() == 0) {
             received = now.getBatch().getLast();
             start = received.getIndex();
             segments = new SegmentWriter(
-                    store, clusterId, new Point(start, now.getBatch().getRevision(), 0));
+                    store, owner, new Point(start, now.getBatch().getRevision(), 0));
             writeManifest();
             return;
         }
@@ -79,7 +86,7 @@ final class Follower {
         received = manifest.index() == start
                 ? manifest.last()
                 : LogPoint.newBuilder().setIndex(start).build();
-        segments = new SegmentWriter(store, clusterId, new Point(start, end.revision(), end.time()));
+        segments = new SegmentWriter(store, owner, new Point(start, end.revision(), end.time()));
         storedUntil = manifest.completeUntil();
         resume(catalog);
     }
@@ -98,7 +105,7 @@ final class Follower {
         }
         for (Catalog.Span span : catalog.spans()) {
             if (span.end().index() == start) {
-                bases.newest(span.bases().get(span.bases().size() - 1));
+                bases.resume(span.bases().get(span.bases().size() - 1));
             } else if (span.damaged()) {
                 log.accept(span.hole());
             }
@@ -114,8 +121,8 @@ final class Follower {
     }
 
     private void requireCluster(ReadLogResponse response) throws RefusedException {
-        if (response.getHeader().getClusterId() != clusterId) {
-            throw new RefusedException("the archive is of cluster " + Long.toHexString(clusterId) + ", but "
+        if (response.getHeader().getClusterId() != owner.clusterId()) {
+            throw new RefusedException("the archive is of cluster " + Long.toHexString(owner.clusterId()) + ", but "
                     + source.endpoint() + " is in cluster "
                     + Long.toHexString(response.getHeader().getClusterId())
                     + "; give each cluster a directory of its own, also a restored one");
@@ -125,7 +132,8 @@ final class Follower {
     /** Returns whether there is more to read at once. */
     boolean advance() throws IOException, InterruptedException {
         if (segments.full() || System.nanoTime() - flushAt >= 0) {
-            flush();
+            flushAndPrune();
+            checkIfDue();
         }
         boolean hashed = hashes.answered();
         ReadLogResponse response = source.read(ReadLogRequest.newBuilder()
@@ -141,7 +149,7 @@ final class Follower {
         }
         if (!source.endpoint().equals(endpoint)) {
             endpoint = source.endpoint();
-            log.accept("following cluster " + Long.toHexString(clusterId) + " at " + endpoint + " after entry "
+            log.accept("following cluster " + Long.toHexString(owner.clusterId()) + " at " + endpoint + " after entry "
                     + received.getIndex());
         }
         if (response.getState() != ReadLogResponse.State.CONTINUES) {
@@ -157,14 +165,45 @@ final class Follower {
             hashIndex = response.getAppliedIndex();
         }
         Point end = stored();
-        bases.advance(source.member(), clusterId, start, end);
+        bases.advance(source.member(), owner, start, end);
         ArchiveFile base = bases.newest();
         if (base != null) {
             hashes.askIfDue(source.member(), base, segments.stored().revision());
         }
-        bases.pruneIfDue(stored().time());
+
         return received.getIndex() < response.getAppliedIndex()
                 || response.getBatch().getSerializedSize() >= BUSY_BYTES;
+    }
+
+    /** The manifest first, so that a base that has expired never looks lost. */
+    private void flushAndPrune() throws IOException {
+        OptionalLong expiry = bases.expiryIfDue(stored().time());
+        ArchiveFile base = bases.newest();
+        if (base != null) {
+            keptFrom = Math.max(keptFrom == 0 ? base.time() : keptFrom, expiry.orElse(0));
+        }
+        flush();
+        expiry.ifPresent(bases::prune);
+    }
+
+    /** Has a new base taken if somebody has deleted the newest, or a segment after it. */
+    private void checkIfDue() throws IOException {
+        ArchiveFile base = bases.newest();
+        if (base == null || System.nanoTime() - checkAt < 0) {
+            return;
+        }
+        checkAt = System.nanoTime() + CHECK_NANOS;
+        Optional<Catalog.Span> span = Catalog.read(store).spans().stream()
+                .filter(any -> any.bases().contains(base))
+                .findAny();
+        if (span.isEmpty() || span.get().damaged()) {
+            log.accept(span.map(Catalog.Span::hole).orElse(base.name() + " is missing")
+                    + "; going on from a new base snapshot");
+            start = received.getIndex();
+            bases.newest(null);
+            hashes.reset();
+            hashIndex = 0;
+        }
     }
 
     private void skipGap() throws IOException {
@@ -180,14 +219,15 @@ final class Follower {
                 received.getIndex() + 1,
                 next.getIndex(),
                 now.getBatch().getRevision(),
-                now.getCompleteUntil());
+                now.getCompleteUntil(),
+                owner.archive());
         store.put(gap.name(), InputStream.nullInputStream(), 0);
         log.accept("gap: the cluster no longer has entries " + gap.first() + " to " + gap.last()
                 + "; going on from a new base snapshot");
         gaps++;
         received = next;
         start = next.getIndex();
-        segments = new SegmentWriter(store, clusterId, segments.stored().max(gap.end()));
+        segments = new SegmentWriter(store, owner, segments.stored().max(gap.end()));
         bases.newest(null);
         hashes.reset();
         hashIndex = 0;
@@ -207,14 +247,7 @@ final class Follower {
 
     private void writeManifest() throws IOException {
         long until = receivedUntil > 0 ? receivedUntil : storedUntil;
-        new Manifest(
-                        Manifest.FORMAT,
-                        Long.toHexString(clusterId),
-                        received.getIndex(),
-                        received.getTerm(),
-                        received.getRequestId(),
-                        until,
-                        hashes.recorded())
+        Manifest.of(owner.archive(), owner.clusterId(), received, until, keptFrom, hashes.recorded())
                 .write(store);
         storedUntil = until;
     }

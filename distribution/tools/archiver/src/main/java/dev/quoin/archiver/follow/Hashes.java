@@ -21,6 +21,7 @@ final class Hashes {
     private static final int CALL_MINUTES_MAX = 30;
 
     private @Nullable CompletableFuture<Answer> call;
+    private @Nullable Client asked;
     private long callBase;
     private long notBefore = System.nanoTime();
     private Manifest.@Nullable Hash recorded;
@@ -42,11 +43,16 @@ final class Hashes {
     }
 
     void askIfDue(Client member, ArchiveFile base, long revision) {
+        if (call != null && !member.equals(asked) && call.cancel(true)) {
+            // The member that was asked has failed, and may never answer.
+            reset();
+        }
         boolean newBase = recorded == null || recorded.base() != base.last();
         if (call == null
                 && (newBase || Objects.requireNonNull(recorded).revision() < revision)
                 && System.nanoTime() - notBefore >= 0) {
             long began = System.nanoTime();
+            asked = member;
             callBase = base.last();
             CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(CALL_MINUTES_MAX, TimeUnit.MINUTES);
             call = member.call(MaintenanceGrpc.getHashKVMethod(), HashKVRequest.getDefaultInstance(), options)

@@ -6,7 +6,6 @@ import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Catalog;
 import dev.quoin.archiver.store.Snapshots;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -37,18 +36,12 @@ final class Retention {
         for (int i = bases.size() - 1; i >= 0; i--) {
             ArchiveFile base = bases.get(i);
             if (base.time() <= time) {
-                if (i == 0 || intact(store, base)) {
+                if (i == 0 || Snapshots.intact(store, base)) {
                     return base.last();
                 }
                 log.accept(base.name() + " is damaged; keeping the base before it");
             }
         }
         return -1;
-    }
-
-    private static boolean intact(ArchiveStore store, ArchiveFile base) throws IOException {
-        try (InputStream content = store.get(base.name())) {
-            return Snapshots.endsWithItsDigest(content);
-        }
     }
 }

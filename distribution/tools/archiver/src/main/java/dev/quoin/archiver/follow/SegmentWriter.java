@@ -22,6 +22,7 @@ final class SegmentWriter {
     static final int PARTS_MAX = 100;
 
     private final ArchiveStore store;
+    private final String archive;
     private final LogSegment.Builder pending = LogSegment.newBuilder();
     private long pendingBytes;
     private Point received;
@@ -34,9 +35,10 @@ final class SegmentWriter {
     private long mergedBytes;
 
     /** @param start the state before the first entry that will be added */
-    SegmentWriter(ArchiveStore store, long clusterId, Point start) {
+    SegmentWriter(ArchiveStore store, Owner owner, Point start) {
         this.store = store;
-        pending.setClusterId(clusterId);
+        archive = owner.archive();
+        pending.setClusterId(owner.clusterId());
         received = start;
         stored = start;
     }
@@ -93,8 +95,8 @@ final class SegmentWriter {
         mergedBytes = 0;
         if (small.size() > 1) {
             ArchiveFile last = small.get(small.size() - 1);
-            ArchiveFile whole =
-                    new ArchiveFile(last.kind(), small.get(0).first(), last.last(), last.revision(), last.time());
+            ArchiveFile whole = new ArchiveFile(
+                    last.kind(), small.get(0).first(), last.last(), last.revision(), last.time(), archive);
             store.put(whole.name(), content.newInput(), content.size());
             for (ArchiveFile part : small) {
                 store.delete(part.name());
@@ -103,6 +105,7 @@ final class SegmentWriter {
     }
 
     private ArchiveFile segment(long first) {
-        return new ArchiveFile(ArchiveFile.Kind.LOG, first, received.index(), received.revision(), received.time());
+        return new ArchiveFile(
+                ArchiveFile.Kind.LOG, first, received.index(), received.revision(), received.time(), archive);
     }
 }

@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongConsumer;
 
 /** Rebuilds points of an archive, which an archiver may be writing to. One thread, and one {@link Replica} at a time. */
@@ -47,17 +48,23 @@ public final class Restorer {
         this.store = store;
         this.scratch = scratch;
         this.steps = steps;
-        this.catalog = catalog(store);
+        this.catalog = catalog(store, steps);
     }
 
     /** Refuses an archive from which nothing can be restored. */
-    public static Catalog catalog(ArchiveStore store) throws IOException {
+    public static Catalog catalog(ArchiveStore store, Steps steps) throws IOException {
         Catalog catalog = Catalog.read(store);
+        List<ArchiveFile> foreign = catalog.foreign();
+        if (!foreign.isEmpty()) {
+            steps.warn("ignoring " + foreign.size() + " files of another archive, such as "
+                    + foreign.get(0).name());
+        }
         if (catalog.files(ArchiveFile.Kind.BASE).isEmpty()) {
-            throw new RefusedException(
-                    catalog.manifest().isPresent()
+            throw new RefusedException(catalog.manifest()
+                    .map(manifest -> manifest.keptFrom() == 0
                             ? "the archive has no base snapshot yet"
-                            : "there is no archive: no " + Manifest.NAME + " and no base snapshot");
+                            : "the archive has lost its base snapshots")
+                    .orElse("there is no archive: no " + Manifest.NAME + " and no base snapshot"));
         }
         return catalog;
     }
@@ -85,11 +92,20 @@ public final class Restorer {
         List<ArchiveFile> bases = span.bases().stream()
                 .filter(base -> target.compare(base.end()) < (target.kind() == Target.Kind.REVISION ? 0 : 1))
                 .toList();
-        return replay(
-                bases.isEmpty() ? span.bases().subList(0, 1) : bases,
-                span.end(),
-                target,
-                (replica, request, wrote) -> {});
+        Observer none = (replica, request, wrote) -> {};
+        try {
+            return replay(bases.isEmpty() ? span.bases().subList(0, 1) : bases, span.end(), target, none);
+        } catch (BrokenLogException | DamagedFileException e) {
+            List<ArchiveFile> own = span.bases().stream()
+                    .filter(base -> !bases.contains(base) && target.compare(base.end()) == 0)
+                    .toList();
+            if (own.isEmpty()) {
+                throw e;
+            }
+            steps.warn((e instanceof BrokenLogException ? Objects.requireNonNull(e.getCause()) : e).getMessage()
+                    + "; using a base of " + target + ", which may have later leases and users");
+            return replay(own, span.end(), target, none);
+        }
     }
 
     private Span spanWith(Target target) throws RefusedException {
@@ -160,7 +176,7 @@ public final class Restorer {
         steps.begin("Reading " + base.name(), 0);
         try (InputStream content = store.get(base.name())) {
             Files.copy(content, file, StandardCopyOption.REPLACE_EXISTING);
-            if (!Snapshots.describe(file, base.time()).equals(base)) {
+            if (!Snapshots.describe(file, base.time(), base.archive()).equals(base)) {
                 throw new DamagedFileException(base, "it holds another state than its name says");
             }
             return Snapshots.read(file);
@@ -204,7 +220,7 @@ public final class Restorer {
                 return read(point.index() + 1);
             }
         } catch (DamagedFileException | FileNotFoundException e) {
-            throw new IOException(e.getMessage() + "; the last point that can be restored before it is " + point, e);
+            throw new BrokenLogException(e, point);
         }
     }
 

@@ -49,6 +49,13 @@ public final class Verification {
     private void checkFiles(ArchiveStore store, Restorer restorer, Steps steps) throws IOException {
         Catalog catalog = restorer.catalog();
         catalog.spans().stream().filter(Span::damaged).map(Span::hole).forEach(problems::add);
+        // Read again: the archiver raises it before it prunes.
+        long keptFrom = Manifest.read(store).map(Manifest::keptFrom).orElse(0L);
+        Point first = catalog.spans().get(0).start();
+        if (keptFrom != 0 && first.time() > keptFrom) {
+            problems.add("a base snapshot is missing: the archive should reach back to " + Point.format(keptFrom)
+                    + ", but begins with " + first);
+        }
         for (Kind kind : List.of(Kind.BASE, Kind.LOG)) {
             List<ArchiveFile> files = catalog.files(kind);
             LongConsumer done = steps.begin("Checking the files", files.size());

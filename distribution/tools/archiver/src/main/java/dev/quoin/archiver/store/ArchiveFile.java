@@ -1,6 +1,7 @@
 package dev.quoin.archiver.store;
 
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -12,11 +13,12 @@ import java.util.regex.Pattern;
  * @param last the index of the last entry
  * @param revision the revision after it; a segment may give an earlier one
  * @param time in Unix milliseconds, by when all of it was applied
+ * @param archive the ID of its archive; empty in format 1
  */
-public record ArchiveFile(Kind kind, long first, long last, long revision, long time) {
+public record ArchiveFile(Kind kind, long first, long last, long revision, long time, String archive) {
 
-    private static final Pattern NAME =
-            Pattern.compile("(base|log|gap)-(\\d{18})-(\\d{18})-r(\\d{1,18})-t(\\d{1,15})(\\.db|\\.gz|)");
+    private static final Pattern NAME = Pattern.compile(
+            "(base|log|gap)-(\\d{18})-(\\d{18})-r(\\d{1,18})-t(\\d{1,15})(?:-a([0-9a-f]{8}))?(\\.db|\\.gz|)");
 
     /** What a file holds. */
     public enum Kind {
@@ -42,19 +44,21 @@ public record ArchiveFile(Kind kind, long first, long last, long revision, long 
                         Long.parseLong(parts.group(2)),
                         Long.parseLong(parts.group(3)),
                         Long.parseLong(parts.group(4)),
-                        Long.parseLong(parts.group(5))))
+                        Long.parseLong(parts.group(5)),
+                        Objects.requireNonNullElse(parts.group(6), "")))
                 .filter(file -> file.name().equals(name));
     }
 
     public String name() {
         return String.format(
                 Locale.ROOT,
-                "%s-%018d-%018d-r%d-t%d%s",
+                "%s-%018d-%018d-r%d-t%d%s%s",
                 kind.name().toLowerCase(Locale.ROOT),
                 first,
                 last,
                 revision,
                 time,
+                archive.isEmpty() ? "" : "-a" + archive,
                 kind.suffix);
     }
 

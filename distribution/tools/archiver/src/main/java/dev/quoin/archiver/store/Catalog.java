@@ -11,7 +11,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The files of an archive at one moment, and the points that they cover. */
@@ -19,6 +21,7 @@ public final class Catalog {
 
     private final @Nullable Manifest manifest;
     private final List<ArchiveFile> files;
+    private final List<ArchiveFile> foreign;
 
     /** By first index. After an interrupted merge several hold one entry. */
     private final NavigableMap<Long, ArchiveFile> segments = new TreeMap<>();
@@ -36,12 +39,24 @@ public final class Catalog {
         }
     }
 
-    Catalog(@Nullable Manifest manifest, List<String> names) {
+    private Catalog(@Nullable Manifest manifest, List<String> names) throws RefusedException {
         this.manifest = manifest;
-        files = names.stream()
+        List<ArchiveFile> all = names.stream()
                 .flatMap(name -> ArchiveFile.parse(name).stream())
-                .sorted(Comparator.comparingLong(ArchiveFile::first).thenComparingLong(file -> -file.last()))
+                .sorted(Comparator.comparingLong(ArchiveFile::first)
+                        .thenComparingLong(file -> -file.last())
+                        .thenComparingLong(ArchiveFile::time))
                 .toList();
+        Set<String> archives = manifest == null
+                ? all.stream().map(ArchiveFile::archive).collect(Collectors.toSet())
+                : Set.of(manifest.archive());
+        if (archives.size() > 1) {
+            throw new RefusedException("there are files of several archives, and no " + Manifest.NAME
+                    + "; move them apart by the ID at the end of their names");
+        }
+        files = all.stream().filter(file -> archives.contains(file.archive())).toList();
+        foreign =
+                all.stream().filter(file -> !archives.contains(file.archive())).toList();
         long covered = 0;
         for (ArchiveFile segment : files(Kind.LOG)) {
             if (segment.last() > covered) {
@@ -59,6 +74,11 @@ public final class Catalog {
 
     public Optional<Manifest> manifest() {
         return Optional.ofNullable(manifest);
+    }
+
+    /** The files of other archives. No other method counts them. */
+    public List<ArchiveFile> foreign() {
+        return foreign;
     }
 
     /** In the order of the log. */

@@ -35,7 +35,7 @@ public final class Snapshots {
     }
 
     /** Checks the SHA-256 at the end of a snapshot, and returns the name that it has as a base. */
-    public static ArchiveFile describe(Path file, long time) throws IOException {
+    public static ArchiveFile describe(Path file, long time, String archive) throws IOException {
         if (!IMAGES.verifyDigest(file)) {
             throw new DamagedImageException("the snapshot is truncated");
         }
@@ -46,12 +46,18 @@ public final class Snapshots {
                 revision = Math.max(revision, ByteBuffer.wrap(records.key()).getLong());
             }
             long index = number(database, "consistent_index");
-            return new ArchiveFile(ArchiveFile.Kind.BASE, index, index, revision, time);
+            return new ArchiveFile(ArchiveFile.Kind.BASE, index, index, revision, time, archive);
         }
     }
 
-    /** Whether the last bytes are the SHA-256 of those before them. It needs no local copy. */
-    public static boolean endsWithItsDigest(InputStream content) throws IOException {
+    /** Whether a base ends with the SHA-256 of the bytes before it. It needs no local copy. */
+    public static boolean intact(ArchiveStore store, ArchiveFile base) throws IOException {
+        try (InputStream content = store.get(base.name())) {
+            return endsWithItsDigest(content);
+        }
+    }
+
+    private static boolean endsWithItsDigest(InputStream content) throws IOException {
         Hasher hasher = Hashing.sha256().newHasher();
         byte[] buffer = new byte[DIGEST_BYTES + (1 << 16)];
         if (content.readNBytes(buffer, 0, DIGEST_BYTES) < DIGEST_BYTES) {

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class BasesTest {
+    private static final Owner OWNER = new Owner("", 7);
+
     @Test
     void aDownloadFromASilentMemberEndsWithTheFailover(@TempDir Path directory) throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
@@ -25,10 +27,10 @@ class BasesTest {
                 Bases bases = new Bases(
                         new Directory(new DirectoryStore(directory)), Archiver.Settings.DEFAULTS, line -> {})) {
             Point stored = new Point(1, 1, 1);
-            bases.advance(first, 7, 1, stored);
+            bases.advance(first, OWNER, 1, stored);
 
             Await.until("the download ends", () -> {
-                bases.advance(second, 7, 1, stored);
+                bases.advance(second, OWNER, 1, stored);
                 return !bases.problem().isEmpty();
             });
 

@@ -33,6 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Segments as they are written, merged, listed and pruned. */
 class StoredLogTest {
 
+    private static final String ARCHIVE = "0000000a";
+
     @TempDir
     Path directory;
 
@@ -87,7 +89,8 @@ class StoredLogTest {
     @Test
     void lostLastSegmentIsKnownFromTheManifest() throws IOException {
         create(Kind.BASE, 10, 10);
-        new Manifest(Manifest.FORMAT, "a", 12, 0, 0, 99, null).write(store());
+        Manifest.of(ARCHIVE, 7, LogPoint.newBuilder().setIndex(12).build(), 99, 0, null)
+                .write(store());
         Catalog.Span span = Catalog.read(store()).spans().get(0);
         assertThat(span.hole()).endsWith("is missing, with entries 11 to 12");
         assertThat(span.end().time()).isEqualTo(10);
@@ -125,13 +128,29 @@ class StoredLogTest {
     }
 
     @Test
+    void filesOfAnotherArchiveAreNeitherUsedNorPruned() throws IOException {
+        base(10);
+        base(20);
+        ArchiveFile other = new ArchiveFile(Kind.BASE, 5, 5, 5, 5, "0000000b");
+        Files.createFile(directory.resolve(other.name()));
+        assertThatThrownBy(() -> Catalog.read(store())).hasMessageContaining("several archives");
+
+        Manifest.of(ARCHIVE, 7, LogPoint.newBuilder().setIndex(20).build(), 20, 10, null)
+                .write(store());
+        assertThat(Retention.prune(store(), 99, Assertions::fail)).isEqualTo(1);
+        Catalog catalog = Catalog.read(store());
+        assertThat(catalog.files(Kind.BASE)).extracting(ArchiveFile::last).containsExactly(20L);
+        assertThat(catalog.foreign()).containsExactly(other);
+    }
+
+    @Test
     void laterFormatIsRefused() throws IOException {
-        Files.writeString(directory.resolve(Manifest.NAME), "{\"format\":2}");
-        assertThatThrownBy(() -> Catalog.read(store())).hasMessageContaining("format 2");
+        Files.writeString(directory.resolve(Manifest.NAME), "{\"format\":3}");
+        assertThatThrownBy(() -> Catalog.read(store())).hasMessageContaining("format 3");
     }
 
     private void write(long after, int segments) throws IOException {
-        SegmentWriter writer = new SegmentWriter(store(), 7, new Point(after, after, after));
+        SegmentWriter writer = new SegmentWriter(store(), new Owner(ARCHIVE, 7), new Point(after, after, after));
         for (int i = 1; i <= segments; i++) {
             writer.add(batch(after + i));
             writer.flush();
@@ -147,13 +166,13 @@ class StoredLogTest {
 
     /** An empty file, whose revision and time are its last index. */
     private void create(Kind kind, long first, long last) throws IOException {
-        Files.createFile(directory.resolve(new ArchiveFile(kind, first, last, last, last).name()));
+        Files.createFile(directory.resolve(new ArchiveFile(kind, first, last, last, last, ARCHIVE).name()));
     }
 
     private Path base(long index) throws IOException {
         byte[] content = new byte[100_000];
         return Files.write(
-                directory.resolve(new ArchiveFile(Kind.BASE, index, index, index, index).name()),
+                directory.resolve(new ArchiveFile(Kind.BASE, index, index, index, index, ARCHIVE).name()),
                 Bytes.concat(content, Hashing.sha256().hashBytes(content).asBytes()));
     }
 }

@@ -21,7 +21,7 @@ final class ListCommand extends ReadingCommand {
 
     @Override
     int run(ArchiveStore store) throws IOException {
-        Catalog catalog = Restorer.catalog(store);
+        Catalog catalog = Restorer.catalog(store, this);
         TextTable table = new TextTable("FROM", "TO", "REVISIONS", "BASES", "THEN");
         List<Map<String, ?>> spans = new ArrayList<>();
         for (Catalog.Span span : catalog.spans()) {

@@ -1,12 +1,15 @@
 package dev.quoin.ctl.archive;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.archiver.replay.BrokenLogException;
 import dev.quoin.archiver.replay.Replica;
 import dev.quoin.archiver.replay.Restorer;
 import dev.quoin.archiver.replay.Scratch;
 import dev.quoin.archiver.replay.Target;
+import dev.quoin.archiver.store.ArchiveFile;
 import dev.quoin.archiver.store.ArchiveStore;
 import dev.quoin.archiver.store.Catalog;
+import dev.quoin.archiver.store.DamagedFileException;
 import dev.quoin.archiver.store.Point;
 import dev.quoin.ctl.Commands;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
@@ -60,12 +63,7 @@ final class LogCommand extends ReadingCommand {
                 if (span.start().time() > until) {
                     break;
                 }
-                try {
-                    show(restorer, span);
-                } catch (IOException e) {
-                    warn(Commands.message(e));
-                    status = 1;
-                }
+                status = show(restorer, span) ? status : 1;
                 long resumes = i + 1 < spans.size() ? spans.get(i + 1).start().time() : Long.MAX_VALUE;
                 if (!span.hole().isEmpty() && span.end().time() < until && resumes >= since) {
                     warn("changes after " + span.end() + " are not shown: " + span.hole());
@@ -76,17 +74,33 @@ final class LogCommand extends ReadingCommand {
         return status;
     }
 
-    private void show(Restorer restorer, Catalog.Span span) throws IOException {
-        if (span.end().time() >= since) {
-            int before = (int)
-                    span.bases().stream().filter(base -> base.time() < since).count();
-            restorer.replay(
-                            span.bases().subList(0, Math.max(1, before)),
-                            span.end(),
-                            new Target(Target.Kind.TIME, until),
-                            this::applied)
-                    .close();
+    /** After a damaged file it goes on from the next base. Returns whether there was none. */
+    private boolean show(Restorer restorer, Catalog.Span span) {
+        List<ArchiveFile> all = span.bases();
+        int before = (int) all.stream().filter(base -> base.time() < since).count();
+        List<ArchiveFile> bases = span.end().time() < since ? List.of() : all.subList(0, Math.max(1, before));
+        boolean whole = true;
+        while (!bases.isEmpty()) {
+            try {
+                restorer.replay(bases, span.end(), new Target(Target.Kind.TIME, until), this::applied)
+                        .close();
+                break;
+            } catch (IOException e) {
+                warn(Commands.message(e));
+                whole = false;
+                long reached = e instanceof BrokenLogException broken
+                        ? broken.index()
+                        : e instanceof DamagedFileException
+                                ? bases.get(bases.size() - 1).last()
+                                : Long.MAX_VALUE;
+                bases = all.stream()
+                        .filter(base -> base.last() > reached && base.time() <= until)
+                        .limit(1)
+                        .toList();
+                bases.forEach(base -> warn("going on from " + base.end()));
+            }
         }
+        return whole;
     }
 
     private void warnIfOutside(Point start, Point end) {

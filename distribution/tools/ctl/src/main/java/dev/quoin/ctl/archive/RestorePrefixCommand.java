@@ -80,6 +80,10 @@ final class RestorePrefixCommand extends ReadingCommand {
                     .join();
             try (Replica replica = new Restorer(store, scratch, this).restore(point.target());
                     KeyRange keys = replica.keyValues().openRange(start, Keys.prefixEnd(start), 0)) {
+                if (keys.count() == 0) {
+                    warn(
+                            "no key had this prefix then; 'quoin archive log --deletes' shows the revision of a deletion: take the one before it");
+                }
                 put(client, keys);
                 print(
                         "Restored " + restored + " keys of " + replica.point() + "; skipped " + existing

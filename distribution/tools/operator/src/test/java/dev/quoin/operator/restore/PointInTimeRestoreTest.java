@@ -4,7 +4,6 @@ import static dev.quoin.operator.fixture.MockApiServer.NAMESPACE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.archiver.store.ArchiveFile;
-import dev.quoin.archiver.store.DirectoryStore;
 import dev.quoin.archiver.store.Manifest;
 import dev.quoin.archiver.store.Segments;
 import dev.quoin.archiver.store.Snapshots;
@@ -25,13 +24,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Restores from an archive whose base is the fixture's snapshot, at revision 2, and whose log writes revisions 3 to 5. */
+/** Restores from an archive of format 1 whose base is the fixture's snapshot, at revision 2, and whose log writes revisions 3 to 5. */
 final class PointInTimeRestoreTest extends RestoreFixture {
 
     @BeforeEach
     void writeArchive() throws IOException {
         Path folder = Files.createDirectories(directory.resolve(NAMESPACE).resolve("archive"));
-        ArchiveFile base = Snapshots.describe(shared.resolve("db"), 2_000);
+        ArchiveFile base = Snapshots.describe(shared.resolve("db"), 2_000, "");
         Files.write(folder.resolve(base.name()), snapshot);
         LogBatch.Builder batch = LogBatch.newBuilder()
                 .setLast(LogPoint.newBuilder().setIndex(base.last() + 3))
@@ -44,14 +43,16 @@ final class PointInTimeRestoreTest extends RestoreFixture {
                     .setData(
                             InternalRaftRequest.newBuilder().setPut(put).build().toByteString()));
         }
-        ArchiveFile segment = new ArchiveFile(ArchiveFile.Kind.LOG, base.last() + 1, base.last() + 3, 5, 5_000);
+        ArchiveFile segment = new ArchiveFile(ArchiveFile.Kind.LOG, base.last() + 1, base.last() + 3, 5, 5_000, "");
         Files.write(
                 folder.resolve(segment.name()),
                 Segments.encode(LogSegment.newBuilder()
                         .setClusterId(7)
                         .addBatches(batch)
                         .build()));
-        new Manifest(Manifest.FORMAT, "7", segment.last(), 0, 0, 5_000, null).write(new DirectoryStore(folder));
+        Files.writeString(
+                folder.resolve(Manifest.NAME),
+                "{\"format\":1,\"clusterId\":\"7\",\"index\":" + segment.last() + ",\"completeUntil\":5000}");
     }
 
     @ParameterizedTest
