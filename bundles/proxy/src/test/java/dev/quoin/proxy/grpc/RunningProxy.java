@@ -30,17 +30,17 @@ final class RunningProxy implements AutoCloseable {
 
     RunningProxy(Server member, String namespace, String leasingPrefix, Registration.Options registration)
             throws IOException {
+        this(member, new Services.Options(namespace, false, leasingPrefix, registration, 1 << 20, false, false));
+    }
+
+    RunningProxy(Server member, Services.Options options) throws IOException {
         relay = new TcpRelay(member.clientPort());
         cluster = Client.builder()
                 .endpoints(relay.url())
                 .executor(Runnable::run)
                 .failoverTimeout(Duration.ofSeconds(60))
                 .build();
-        services = new Services(
-                cluster,
-                network.loops().next(),
-                Meters.NONE,
-                new Services.Options(namespace, false, leasingPrefix, registration, 1 << 20, false, false));
+        services = new Services(cluster, network.loops().next(), Meters.NONE, options);
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .directExecutor()
                 .addServices(services.definitions())

@@ -120,6 +120,21 @@ final class WatchProxyTest {
     }
 
     @Test
+    void before35ANegativeStartRevisionGetsNoPastEvents() throws Exception {
+        Services.Options before35 =
+                new Services.Options("", false, "", new Registration.Options("", "", 0), 1 << 20, false, true);
+        try (RunningProxy old = new RunningProxy(etcd, before35);
+                RawWatch stream = new RawWatch(old.client)) {
+            put("negative", "past");
+            assertThat(stream.create(of("negative").setStartRevision(-1)).getCanceled())
+                    .isFalse();
+            long revision = put("negative", "new");
+            assertThat(stream.revisions(1)).containsExactly(revision);
+        }
+        awaitWatchesAtTheMember(0);
+    }
+
+    @Test
     void aWatchFromTheFutureWaitsAndSilencesNoOtherClient() throws Exception {
         try (RawWatch future = new RawWatch(proxy.client);
                 RawWatch other = new RawWatch(proxy.client)) {

@@ -27,7 +27,7 @@ public final class WatchProxy {
     final Feeds feeds;
     final LeaderMonitor leader;
     final long fragmentBytes;
-    /** Before etcd 3.5, a negative start revision means the oldest. */
+    /** Before etcd 3.5, a watch from a negative revision is created, and gets no past events. */
     final boolean refusesNegativeStart;
 
     public WatchProxy(

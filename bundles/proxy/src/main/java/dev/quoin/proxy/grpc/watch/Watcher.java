@@ -33,6 +33,6 @@ final class Watcher {
                 request.getFiltersList().contains(WatchCreateRequest.FilterType.NOPUT),
                 request.getFiltersList().contains(WatchCreateRequest.FilterType.NODELETE),
                 request.getFragment());
-        next = request.getStartRevision() < 0 ? 1 : request.getStartRevision();
+        next = Math.max(0, request.getStartRevision());
     }
 }
