@@ -1,6 +1,6 @@
 // The Access page: users, roles, and what a user may do with a key.
 import { session, v3 } from "./api.js";
-import { END, fromText, parseKey, prefixEnd, range, rangeOf, show } from "./bytes.js";
+import { brief, END, fromText, parseKey, prefixEnd, range, rangeOf, show } from "./bytes.js";
 import {
   action,
   ask,
@@ -16,6 +16,7 @@ import {
   input,
   load,
   muted,
+  names,
   paged,
   select,
   table,
@@ -24,7 +25,7 @@ import { roleOf, rolesOf } from "./permissions.js";
 import { changedHref, currentView, go } from "./routes.js";
 
 const PAGE = 200;
-const named = (name) => show(fromText(name));
+const named = (name) => brief(fromText(name));
 
 function describe(permission) {
   const [from, to] = rangeOf(permission);
@@ -50,8 +51,8 @@ async function check(user, key) {
             .map((permission) => `role ${named(role)} (${describe(permission)})`),
     );
     return reasons.length
-      ? good(`${named(user)} may ${verb} ${show(key)}, by ${reasons.join(" and ")}.`)
-      : bad(`${named(user)} may not ${verb} ${show(key)}: no role grants it.`);
+      ? good(`${named(user)} may ${verb} ${brief(key)}, by ${reasons.join(" and ")}.`)
+      : bad(`${named(user)} may not ${verb} ${brief(key)}: no role grants it.`);
   };
   return [
     verdict("read", "WRITE"),
@@ -85,7 +86,7 @@ function user(name, changeList) {
       input("password", { type: "password", required: true, autocomplete: "new-password" }),
     ];
     const roleRow = (held) => [
-      named(held),
+      names(named(held)),
       removal("Revoke role", outcome, `This removes the role ${named(held)} from ${named(name)}.`, () =>
         change("user/revoke", { name, role: held }),
       ),
@@ -129,7 +130,7 @@ function role(name, changeList) {
     };
     const permissionRow = (permission) => [
       (permission.permType || "READ").toLowerCase(),
-      describe(permission),
+      names(describe(permission)),
       removal(
         "Revoke permission",
         outcome,
@@ -172,11 +173,11 @@ function linkedFolder(kind, name, content) {
   return element;
 }
 
-const folders = (kind, names, content, empty) =>
+const folders = (kind, all, content, empty) =>
   paged(
     (start = 0) => ({
-      items: names.slice(start, start + PAGE).map((name) => linkedFolder(kind, name, content)),
-      next: start + PAGE < names.length ? start + PAGE : undefined,
+      items: all.slice(start, start + PAGE).map((name) => linkedFolder(kind, name, content)),
+      next: start + PAGE < all.length ? start + PAGE : undefined,
     }),
     empty,
   );
@@ -188,13 +189,13 @@ export function accessPage(main) {
     h("div", { id: "verdict" }),
   ];
   const users = panel(async (change, outcome) => {
-    const names = session.root ? (await v3("auth/user/list")).users || [] : [session.user];
+    const all = session.root ? (await v3("auth/user/list")).users || [] : [session.user];
     const [name, password] = [
       input("new-user", { required: true }),
       input("new-password", { type: "password", required: true, autocomplete: "new-password" }),
     ];
     return [
-      h("div", { class: "list" }, await folders("user", names, (each) => user(each, change), "There are no users.")),
+      h("div", { class: "list" }, await folders("user", all, (each) => user(each, change), "There are no users.")),
       session.root
         ? form(
             "Add user",
@@ -208,11 +209,10 @@ export function accessPage(main) {
     ];
   });
   const roles = panel(async (change, outcome) => {
-    const names =
-      (await (session.root ? v3("auth/role/list") : v3("auth/user/get", { name: session.user }))).roles || [];
+    const all = (await (session.root ? v3("auth/role/list") : v3("auth/user/get", { name: session.user }))).roles || [];
     const name = input("new-role", { required: true });
     return [
-      h("div", { class: "list" }, await folders("role", names, (each) => role(each, change), "There are no roles.")),
+      h("div", { class: "list" }, await folders("role", all, (each) => role(each, change), "There are no roles.")),
       session.root && form("Add role", outcome, () => change("role/add", { name: name.value }), field("Name", name)),
       outcome,
     ];
@@ -234,7 +234,7 @@ export function accessPage(main) {
   );
   return (view) => {
     for (const each of main.querySelectorAll("details")) each.open = view[each.dataset.kind] === each.dataset.name;
-    if (!view.who || !view.key) return fill(verdict);
+    if (!view.who || !view.key) return load(verdict, () => null);
     [who.value, key.value] = [view.who, view.key];
     load(verdict, () => check(view.who, parseKey(view.key)));
   };

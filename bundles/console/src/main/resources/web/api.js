@@ -1,12 +1,18 @@
 // Calls to the member: the JSON gateway, and the console's own routes.
 import { toArray } from "./bytes.js";
 import { failure, field, fill, h, input, muted } from "./dom.js";
+import { noAnswer, refusal } from "./failures.js";
 
 export const LOGIN_NEEDED = /user name is empty|invalid auth token|revision of auth store is old/;
+const RATE_LIMITED = /^etcdserver: limit exceeded: .* (\d+) requests per second$/;
 const TIMEOUT_MILLIS = 20000;
+const RATE_RETRIES_MAX = 10;
 
 /** The ranges that a user without the root role may read and write are null if that is everything, or unknown. */
 export const session = { auth: false, root: false, user: "", readable: null, writable: null };
+
+/** What calls have met, with one path for each stopped bundle. `readiness.js` clears each when it is over. */
+export const outage = { interrupted: false, stoppedPaths: new Map() };
 
 export const sleep = (millis) => new Promise((resolve) => setTimeout(resolve, millis));
 
@@ -69,28 +75,37 @@ export async function send(url, options) {
   } catch (error) {
     if (error.name === "AbortError") throw error;
     banner.hidden = false;
-    throw new Error("Disconnected: the member did not answer. A change that was under way may have been applied.");
+    outage.interrupted = true;
+    throw noAnswer(url, options);
   }
   banner.hidden = true;
   if (response.ok) return response;
-  const text = await response.text();
-  const json = text.startsWith("{") ? JSON.parse(text) : {};
-  const off = response.status === 404 && url.startsWith("../v3/");
-  const message = off
-    ? "The console needs the JSON gateway. Start the member without --enable-grpc-gateway=false."
-    : json.message || (json.error && json.error.message) || text || `HTTP status ${response.status}`;
-  throw Object.assign(new Error(message), { status: response.status, body: json });
+  const error = refusal(url, response.status, await response.text());
+  if (error.stopped) outage.stoppedPaths.set(error.stopped, url);
+  else if (error.status === 503) outage.interrupted = true;
+  throw error;
 }
 
+let lastTurn = 0;
+
+/** Spaces out the calls that a rate limit has refused. */
+function nextTurn(perSecond) {
+  lastTurn = Math.max(lastTurn, Date.now()) + 1000 / perSecond;
+  return sleep(lastTurn - Date.now());
+}
+
+/** Repeats a call after a login, or when the user's rate limit allows it. Neither refusal has changed anything. */
 export async function authorized(url, options) {
-  for (;;) {
+  for (let retries = 0; ;) {
     await loggingIn;
     const token = sessionStorage.getItem("token");
     try {
       return await send(url, { ...options, headers: token ? { Authorization: token } : {} });
     } catch (error) {
-      if (!LOGIN_NEEDED.test(error.message)) throw error;
-      if (token === sessionStorage.getItem("token")) await logIn();
+      const [, perSecond] = RATE_LIMITED.exec(error.message) || [];
+      if (perSecond && retries++ < RATE_RETRIES_MAX) await nextTurn(perSecond);
+      else if (!LOGIN_NEEDED.test(error.message)) throw error;
+      else if (token === sessionStorage.getItem("token")) await logIn();
     }
   }
 }

@@ -1,6 +1,8 @@
 // The Bundles page: storage backends and bundles.
 import { own, sleep } from "./api.js";
 import { action, ask, bad, card, count, fill, good, h, load, muted, progress, size, table } from "./dom.js";
+import { startCommand } from "./failures.js";
+import { shortName } from "./stopped.js";
 
 /** Shows an operation's progress in an element, and returns its result. */
 export async function followOperation(step, element, signal) {
@@ -24,6 +26,18 @@ export async function followOperation(step, element, signal) {
     : bad(`${step.operation}: ${step.text}. ${step.advice}`);
 }
 
+const bundleRow = (bundle) => [
+  shortName(bundle),
+  bundle.version + (bundle.updated ? " (updated)" : ""),
+  h(
+    "div",
+    {},
+    h("span", { class: bundle.state === "RUNNING" ? "good" : "bad" }, bundle.state.toLowerCase()),
+    " ",
+    bundle.state === "STOPPED" ? h("code", {}, startCommand(shortName(bundle))) : bundle.reason,
+  ),
+];
+
 export function bundlesPage(main, signal) {
   const [content, outcome] = [h("div", { class: "split" }), h("div")];
   const finish = async (step) => {
@@ -41,39 +55,33 @@ export function bundlesPage(main, signal) {
     );
     return agreed && finish(await own(`backend?name=${encodeURIComponent(name)}`, "POST"));
   };
-  const draw = (resume) =>
-    load(content, async () => {
-      const { writable, backends, bundles, step } = await own("parts");
-      if (resume && step && step.outcome === "UNDER_WAY")
-        finish(step)
-          .catch((error) => bad(error.message))
-          .then((result) => fill(outcome, result));
-      const backendRow = (backend) => [
-        backend.name,
-        backend.durable ? "disk" : "memory",
-        backend.active
-          ? h("strong", {}, `active, ${size(backend.size)}`)
-          : action(`Switch to ${backend.name}`, outcome, () => switchTo(backend), { disabled: !writable }),
-      ];
-      const bundleRow = (bundle) => [
-        bundle.name.replace(/^dev\.quoin\./, ""),
-        bundle.version + (bundle.updated ? " (updated)" : ""),
-        [
-          h("span", { class: bundle.state === "RUNNING" ? "good" : "bad" }, bundle.state.toLowerCase()),
-          " ",
-          bundle.reason,
-        ],
-      ];
-      bundles.sort((a, b) => (a.state === "RUNNING") - (b.state === "RUNNING"));
-      return [
-        card(
-          "Storage backend",
-          !writable && muted("Read-only while authentication is off. Use bin/quoin on the member's machine."),
-          table(["Name", "Stored in", "State"], backends.map(backendRow), "No backend is installed."),
-        ),
-        card("Bundles", table(["Name", "Version", "State"], bundles.map(bundleRow), "No bundles.", "stack")),
-      ];
-    });
+  const backendRow = (backend, writable) => [
+    backend.name,
+    backend.durable ? "disk" : "memory",
+    backend.active
+      ? h("strong", {}, `active, ${size(backend.size)}`)
+      : action(`Switch to ${backend.name}`, outcome, () => switchTo(backend), { disabled: !writable }),
+  ];
+  let first = true;
+  const cards = async () => {
+    const { writable, backends, bundles, step } = await own("parts");
+    if (first && step && step.outcome === "UNDER_WAY")
+      finish(step)
+        .catch((error) => bad(error.message))
+        .then((result) => fill(outcome, result));
+    first = false;
+    bundles.sort((a, b) => (a.state === "RUNNING") - (b.state === "RUNNING"));
+    const backendRows = backends.map((backend) => backendRow(backend, writable));
+    return [
+      card(
+        "Storage backend",
+        !writable && muted("Read-only while authentication is off. Use bin/quoin on the member's machine."),
+        table(["Name", "Stored in", "State"], backendRows, "No backend is installed."),
+      ),
+      card("Bundles", table(["Name", "Version", "State"], bundles.map(bundleRow), "No bundles.")),
+    ];
+  };
+  const draw = () => load(content, cards, true);
   fill(main, outcome, content);
-  draw(true);
+  draw();
 }

@@ -2,6 +2,7 @@
 
 const DECODER = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 const HIDDEN = new RegExp("[\\p{Cc}\\p{Cf}\\\\]", "gu");
+const BRIEF_CHARACTERS = 80;
 
 /** Sorts after every key; stands for etcd's range end "\0". */
 export const END = "\u0100";
@@ -39,6 +40,14 @@ export function show(bytes) {
   return text === null
     ? bytes.replace(/[^ -~]|\\/g, escape)
     : text.replace(HIDDEN, (hidden) => escape(fromText(hidden)));
+}
+
+/** As `show`, for lists: a long name loses its middle. */
+export function brief(bytes) {
+  const characters = [...show(bytes)];
+  if (characters.length > BRIEF_CHARACTERS)
+    characters.splice(BRIEF_CHARACTERS - 21, characters.length - BRIEF_CHARACTERS + 1, "…");
+  return characters.join("");
 }
 
 /** The reverse of `show`. */

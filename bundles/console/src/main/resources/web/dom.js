@@ -18,6 +18,7 @@ export const row = (...children) => h("div", { class: "row" }, children);
 export const muted = (...text) => h("p", { class: "muted" }, text);
 export const good = (...text) => h("p", { class: "note good", role: "status" }, text);
 export const bad = (...text) => h("p", { class: "note bad", role: "alert" }, text);
+export const names = (...text) => h("div", { class: "names" }, text);
 export const field = (label, control) => h("label", {}, label, control);
 export const input = (name, more) =>
   h("input", { name, autocomplete: "off", autocapitalize: "off", spellcheck: "false", ...more });
@@ -51,7 +52,7 @@ export function duration(seconds) {
 }
 
 /** On a phone, each row of a table of the style "stack" becomes a block, with its headings beside the cells. */
-export function table(headings, rows, empty, style = headings.length > 3 && "stack") {
+export function table(headings, rows, empty, style = headings.length > 2 && "stack") {
   if (!rows.length) return muted(empty);
   const head = headings.map((heading) => h("th", { scope: "col" }, heading));
   const cell = (content, column) => h("td", { "data-label": headings[column] }, content);
@@ -79,12 +80,28 @@ export function update(element, ...children) {
   else element.append(next);
 }
 
-/** Shows "Loading…" in an element, then what `produce` returns or why it failed. The latest call wins. */
-export async function load(element, produce) {
-  const turn = (element.turn = {});
+/**
+ * Shows "Loading…" in an element, then what `produce` returns or why it failed. The latest call wins. After an outage,
+ * `reload` repeats it if it failed or is `perishable`.
+ */
+export async function load(element, produce, perishable = false) {
+  const turn = (element.turn = { reload: null });
   fill(element, muted("Loading…"));
-  const content = await Promise.resolve().then(produce).catch(failure);
-  if (element.turn === turn) fill(element, content);
+  let failed = false;
+  const content = await Promise.resolve()
+    .then(produce)
+    .catch((error) => {
+      failed = true;
+      return failure(error);
+    });
+  if (element.turn !== turn) return;
+  fill(element, content);
+  if (failed || perishable) turn.reload = () => load(element, produce, perishable);
+}
+
+/** Leaves edits and the outcomes of actions alone. */
+export function reload(parent) {
+  for (const { turn } of parent.querySelectorAll("div, section, pre")) if (turn && turn.reload) turn.reload();
 }
 
 /** A handler that runs one action at a time, and shows its result or failure in `outcome`. */
@@ -94,6 +111,7 @@ function guarded(outcome, action) {
     const control = event.currentTarget;
     if (control.hasAttribute("aria-disabled")) return;
     control.setAttribute("aria-disabled", "true");
+    outcome.turn = null;
     fill(outcome, await Promise.resolve().then(action).catch(failure));
     control.removeAttribute("aria-disabled");
   };

@@ -3,11 +3,12 @@
 import { accessPage } from "./access.js";
 import { logOut, session, sleep } from "./api.js";
 import { bundlesPage } from "./bundles.js";
+import { brief, parseKey } from "./bytes.js";
 import { clusterPage } from "./cluster/page.js";
-import { button, failure, fill, h, muted } from "./dom.js";
+import { button, failure, fill, h, muted, reload } from "./dom.js";
 import { keysPage } from "./keys/page.js";
-import { leasesPage } from "./leases.js";
-import { openSession } from "./permissions.js";
+import { leasesPage } from "./leases/page.js";
+import { readSession } from "./permissions.js";
 import { followReadiness } from "./readiness.js";
 import { currentView, href } from "./routes.js";
 import { spacePage } from "./space/page.js";
@@ -21,8 +22,9 @@ const PAGES = new Map([
   ["bundles", ["Bundles", bundlesPage]],
 ]);
 const FORMER_NAMES = new Map([["parts", "bundles"]]);
+const SESSION_POLL_MILLIS = 2000;
 const main = document.querySelector("main");
-let sessionOpen = false;
+let shownSession = "";
 let shown = null;
 
 function closePage() {
@@ -34,10 +36,10 @@ function route() {
   const { page, parameters } = currentView();
   const name = PAGES.has(page) ? page : FORMER_NAMES.get(page) || "cluster";
   const [title, openPage] = PAGES.get(name);
-  document.title = `${parameters.key ? `${parameters.key} · ` : ""}${title} · Quoin console`;
+  document.title = `${parameters.key ? `${brief(parseKey(parameters.key))} · ` : ""}${title} · Quoin console`;
   const link = ([each, [label]]) => h("a", { href: href(each), "aria-current": each === name && "page" }, label);
   fill(document.querySelector("nav"), [...PAGES].map(link));
-  if (!sessionOpen) return;
+  if (!shownSession) return;
   if (!shown || shown.name !== name) {
     closePage();
     const controller = new AbortController();
@@ -47,32 +49,45 @@ function route() {
   if (shown.showView) shown.showView(parameters);
 }
 
-/** Loads a page again that shows a failure, unless that would lose an edit. */
-function recover() {
-  if (!main.querySelector(".note.bad") || document.querySelector("textarea, dialog")) return;
-  closePage();
-  route();
-}
-
-async function start() {
-  addEventListener("hashchange", route);
-  route();
-  followReadiness(recover);
-  while (!sessionOpen) {
-    try {
-      await openSession();
-      sessionOpen = true;
-    } catch (error) {
-      fill(main, failure(error), muted("This page opens as soon as the member serves."));
-      await sleep(2000);
-    }
-  }
+/** If the user or its permissions have changed, shows that, and opens the page again unless that would lose an edit. */
+async function checkSession() {
+  await readSession();
+  if (shownSession === JSON.stringify(session)) return;
+  shownSession = JSON.stringify(session);
   fill(
     document.getElementById("user"),
     session.auth ? `${session.user} ` : "Authentication is off",
-    sessionStorage.getItem("token") && button("Log out", logOut),
+    session.auth && sessionStorage.getItem("token") && button("Log out", logOut),
   );
+  if (!shown || !document.querySelector("textarea, dialog")) closePage();
   route();
+}
+
+/** The page's own calls show why this fails. */
+const recheckSession = () => shownSession && checkSession().catch(() => {});
+
+async function start() {
+  addEventListener("hashchange", () => {
+    const before = shown;
+    route();
+    if (shown !== before) recheckSession();
+  });
+  route();
+  followReadiness(() => {
+    reload(main);
+    recheckSession();
+  });
+  while (!shownSession) {
+    await checkSession().catch((error) => {
+      fill(main, failure(error), muted("This page opens as soon as the member serves."));
+      return sleep(SESSION_POLL_MILLIS);
+    });
+  }
+  for (;;) {
+    await sleep(SESSION_POLL_MILLIS);
+    // Polling with a token would keep it alive.
+    if (!session.auth) await recheckSession();
+  }
 }
 
 start();

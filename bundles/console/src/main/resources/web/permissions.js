@@ -23,17 +23,21 @@ function union(permissions) {
   return merged;
 }
 
-export async function openSession() {
-  Object.assign(session, await own("session"), { readable: null, writable: null });
-  if (session.root) return;
-  session.user = sessionStorage.getItem("user") || session.user;
-  const roles = await rolesOf(session.user).catch(() => null);
-  if (!roles) return;
-  const permissions = roles.flatMap((role) => role.permissions);
-  session.readable = union(permissions.filter(({ permType }) => permType !== "WRITE"));
-  session.writable = union(permissions.filter(({ permType }) => permType === "WRITE" || permType === "READWRITE"));
+/** Reads who the user is, and what it may do. While its roles cannot be read, what was known of them stands. */
+export async function readSession() {
+  const next = await own("session");
+  if (next.root) return void Object.assign(session, next, { readable: null, writable: null });
+  next.user = sessionStorage.getItem("user") || next.user;
+  const roles = await rolesOf(next.user).catch(() => null);
+  if (roles) {
+    const permissions = roles.flatMap((role) => role.permissions);
+    next.readable = union(permissions.filter(({ permType }) => permType !== "WRITE"));
+    next.writable = union(permissions.filter(({ permType }) => permType === "WRITE" || permType === "READWRITE"));
+  }
+  Object.assign(session, next);
 }
 
+export const mayReadSomewhere = () => !session.readable || session.readable.length > 0;
 export const mayWriteSomewhere = () => !session.writable || session.writable.length > 0;
 export const mayWrite = (from, to = `${from}\0`) =>
   !session.writable || session.writable.some(([start, end]) => start <= from && to <= end);

@@ -1,5 +1,5 @@
 // The banner of a member that does not serve. It says what /readyz tells anyone.
-import { send, sleep } from "./api.js";
+import { outage, send, sleep } from "./api.js";
 import { h, update } from "./dom.js";
 
 // Neither a quorum nor a vote is needed to show this member.
@@ -15,15 +15,27 @@ async function reasons() {
   return all.filter((reason) => !all.some((shorter) => shorter !== reason && reason.includes(shorter)));
 }
 
-/** Keeps the banner up to date, and calls `onReady` when it goes. */
+/** Any other answer to a GET, a refusal too, shows that a bundle is back. */
+async function probeStoppedBundles() {
+  for (const [bundle, path] of [...outage.stoppedPaths]) {
+    if ((await send(path).catch((error) => error)).stopped) continue;
+    outage.stoppedPaths.delete(bundle);
+    outage.interrupted = true;
+  }
+}
+
+/** Keeps the banner up to date, and calls `onReady` after each outage. */
 export async function followReadiness(onReady) {
   const banner = document.getElementById("unready");
   for (;;) {
     const found = await reasons();
-    const wasShown = !banner.hidden;
     update(banner, h("strong", {}, "This member is not ready: "), found.join("; "));
     banner.hidden = !found.length;
-    if (wasShown && banner.hidden && document.getElementById("disconnected").hidden) onReady();
+    await probeStoppedBundles();
+    if (outage.interrupted && banner.hidden && document.getElementById("disconnected").hidden) {
+      outage.interrupted = false;
+      onReady();
+    }
     await sleep(POLL_MILLIS);
   }
 }

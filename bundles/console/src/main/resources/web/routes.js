@@ -1,5 +1,5 @@
 // The URL of a view is `#page?name=value`. Keys are written as `show` writes them.
-import { show } from "./bytes.js";
+import { brief, show } from "./bytes.js";
 import { h } from "./dom.js";
 
 export function href(page, parameters) {
@@ -26,7 +26,13 @@ export function go(target) {
   return location.hash !== before;
 }
 
-export const keyLink = (key) => h("a", { href: href("keys", { key: show(key) }) }, show(key));
+/** A view of the Keys page, in which a live watch goes on. */
+export function keysHref(parameters) {
+  const { watch, under } = currentView().parameters;
+  return href("keys", { ...parameters, watch, under });
+}
+
+export const keyLink = (key) => h("a", { href: keysHref({ key: show(key) }) }, brief(key));
 
 /** A controller that also aborts with its page. */
 export function within(signal) {

@@ -20,7 +20,8 @@ export function describeMembers(members, status, samples) {
     member.down = Boolean(member.error) && !connected;
   }
   const { committed } = members.find((member) => member.leader && !member.error) || status;
-  for (const member of members) member.lag = member.error ? null : Math.max(0, committed - member.applied) || 0;
+  for (const member of members)
+    member.lag = committed >= 0 && member.applied >= 0 ? Math.max(0, committed - member.applied) : null;
   return members.sort((a, b) => !a.name - !b.name || a.name.localeCompare(b.name));
 }
 
@@ -32,7 +33,8 @@ function role(member) {
 
 function storage(member) {
   if (member.error) return h("span", { class: "muted" }, `Unknown: ${member.error}`);
-  const used = member.size || 0;
+  const used = member.size;
+  if (used === undefined) return "–";
   return member.quota > 0 ? progress(`${size(used)} of ${size(member.quota)}`, used, member.quota) : size(used);
 }
 

@@ -2,6 +2,7 @@
 import { own, session, sleep } from "../api.js";
 import { bad, card, count, failure, fill, good, h, muted, update } from "../dom.js";
 import { metrics } from "../metrics.js";
+import { remedy, stoppedBundles } from "../stopped.js";
 import { archivePanel } from "./archive.js";
 import { charts } from "./charts.js";
 import { describeMembers, memberTable } from "./members.js";
@@ -9,19 +10,30 @@ import { addMemberForm, memberControls } from "./membership.js";
 import { problems } from "./problems.js";
 
 const POLL_MILLIS = 2000;
+// Each look at the bundles is a line in the audit log.
+const BUNDLES_POLL_MILLIS = 30000;
 
-function verdict(members, status, samples) {
+const isReady = () => document.getElementById("unready").hidden;
+
+/** Returns a function that gives the stopped bundles, and looks again when they are old or readiness has changed. */
+function recentlyStopped() {
+  let last = { time: 0 };
+  return () => {
+    if (Date.now() - last.time > BUNDLES_POLL_MILLIS || last.ready !== isReady())
+      last = { time: Date.now(), ready: isReady(), names: stoppedBundles() };
+    return last.names;
+  };
+}
+
+function verdict(members, status, samples, stopped) {
   const found = problems(members, status, samples).map(([what, advice]) => bad(h("strong", {}, what), " ", advice));
-  const ready = document.getElementById("unready").hidden;
+  const ready = isReady();
   return [
     found,
     !found.length && ready && good(h("strong", {}, "Healthy."), " The cluster has a leader and no alarms."),
     !samples.length &&
-      bad(
-        "This member serves no metrics, so the charts stand still and some problems go unseen. Start the bundle with ",
-        h("code", {}, "bin/quoin bundle start metrics"),
-        ".",
-      ),
+      remedy("metrics", "The bundle metrics does not run, so the charts stand still and some problems go unseen."),
+    ready && stopped.filter((name) => name !== "metrics").map((name) => remedy(name)),
   ];
 }
 
@@ -37,15 +49,17 @@ export function clusterPage(main, signal) {
   const latest = () => members;
   fill(main, health, card("Members", list, session.root && addMemberForm(latest, outcome), outcome), plots, archive);
   const plot = charts(plots, signal);
+  const stoppedNow = recentlyStopped();
   const refresh = async () => {
-    const [listed, status, samples] = await Promise.all([
+    const [listed, status, samples, stopped] = await Promise.all([
       own("members"),
       own("status"),
       metrics(),
+      stoppedNow(),
       own("history").then(plot),
     ]);
     members = describeMembers(listed, status, samples);
-    update(health, verdict(members, status, samples));
+    update(health, verdict(members, status, samples, stopped));
     update(
       list,
       memberTable(members, (member) => session.root && memberControls(member, latest, outcome)),

@@ -1,6 +1,6 @@
 // Deletes, exports and imports a prefix. The file has the form of `etcdctl get --prefix -w json`.
 import { v3 } from "../api.js";
-import { decode, prefixEnd, range, show } from "../bytes.js";
+import { brief, decode, prefixEnd, range } from "../bytes.js";
 import { ask, bad, count, field, fill, good, h, muted, plural, progress, select, size } from "../dom.js";
 import { mayWrite, readableRanges } from "../permissions.js";
 import { rangePages } from "../ranges.js";
@@ -17,7 +17,7 @@ const tooLarge = (what, advice) =>
   new Error(`${what}: the console's limit is ${count(KEYS_MAX)} keys and a file of ${size(FILE_BYTES_MAX)}. ${advice}`);
 
 function sample(kvs, all) {
-  const names = kvs.slice(0, SAMPLE_KEYS).map((kv) => show(decode(kv.key)));
+  const names = kvs.slice(0, SAMPLE_KEYS).map((kv) => brief(decode(kv.key)));
   return h("pre", {}, names.join("\n"), all > names.length && `\n… and ${count(all - names.length)} more`);
 }
 
@@ -27,7 +27,7 @@ export async function deletePrefix(prefix) {
   const all = Number(found.count || 0);
   if (!all) return muted("No keys with this prefix.");
   if (all > KEYS_MAX) throw tooLarge(`${count(all)} keys are not deleted`, "Use etcdctl del --prefix.");
-  const consequence = `This removes every key that begins with ${show(prefix)}.`;
+  const consequence = `This removes every key that begins with ${brief(prefix)}.`;
   if (!(await ask(`Delete ${plural(all, "key")}`, consequence, sample(found.kvs, all)))) return;
   const compare = [{ ...keys, target: "CREATE", result: "LESS", create_revision: Number(found.header.revision) + 1 }];
   const { succeeded, responses } = await v3("kv/txn", { compare, success: [{ request_delete_range: keys }] });
@@ -72,9 +72,9 @@ function parseFile(text, prefix) {
     const { key, value = "" } = kv || {};
     if (!key || !isBase64(key) || !isBase64(value)) throw refusal(`entry ${i + 1} needs a key and a value in base64`);
     const name = decode(key);
-    if (!name.startsWith(prefix)) throw refusal(`${show(name)} is outside the prefix ${show(prefix)}`);
-    if (!mayWrite(name)) throw refusal(`you may not write ${show(name)}`);
-    if (seen.has(name)) throw refusal(`${show(name)} is in the file twice`);
+    if (!name.startsWith(prefix)) throw refusal(`${brief(name)} is outside the prefix ${brief(prefix)}`);
+    if (!mayWrite(name)) throw refusal(`you may not write ${brief(name)}`);
+    if (seen.has(name)) throw refusal(`${brief(name)} is in the file twice`);
     seen.add(name);
     return { key, value };
   });

@@ -1,7 +1,7 @@
 // One key: its live value, and what can be done with it.
 import { v3 } from "../api.js";
-import { decode, hexId, show } from "../bytes.js";
-import { action, ask, bad, button, DANGER, fill, good, h, load, muted, row, size } from "../dom.js";
+import { brief, decode, hexId, show } from "../bytes.js";
+import { action, ask, button, DANGER, fill, good, h, load, muted, row, size } from "../dom.js";
 import { mayWrite, mayWriteSomewhere } from "../permissions.js";
 import { changedHref, go, href } from "../routes.js";
 import { watch } from "../watch.js";
@@ -18,14 +18,14 @@ function summary(key, kv) {
 }
 
 async function deleteKey(key, kv) {
-  if (!(await ask("Delete key", `This removes ${show(key)} and its value of ${size(decode(kv.value).length)}.`)))
+  if (!(await ask("Delete key", `This removes ${brief(key)} and its value of ${size(decode(kv.value).length)}.`)))
     return;
   await unlessChanged(key, kv, { request_delete_range: { key: btoa(key) } });
   return good("Deleted.");
 }
 
 async function restoreVersion(key, kv, version) {
-  const consequence = `This writes the value of revision ${version.mod_revision} to ${show(key)}, as a new version.`;
+  const consequence = `This writes the value of revision ${version.mod_revision} to ${brief(key)}, as a new version.`;
   if (!(await ask("Restore", consequence))) return;
   await replaceValue(key, kv, version.value);
   return good(`Restored revision ${version.mod_revision}.`);
@@ -33,8 +33,12 @@ async function restoreVersion(key, kv, version) {
 
 /** Renders a key, and follows its changes until the signal aborts. */
 export async function openKey(key, withHistory, signal) {
-  const response = await v3("kv/range", { key: btoa(key) });
-  let [kv] = response.kvs || [];
+  let [kv, revision] = [undefined, 0];
+  const read = async () => {
+    const { kvs = [], header } = await v3("kv/range", { key: btoa(key) });
+    [kv, revision] = [kvs[0], Number(header.revision)];
+  };
+  await read();
   const [current, state, controls, work] = [h("div"), h("div"), row(), h("div")];
   const writable = mayWrite(key);
   const showWork = (content) => {
@@ -55,17 +59,20 @@ export async function openKey(key, withHistory, signal) {
     remove.disabled = past.disabled = copy.disabled = !kv;
   };
   const onEvent = (event) => {
+    if (Number(event.kv.mod_revision) <= revision) return;
     kv = event.type === "DELETE" ? undefined : event.kv;
     draw();
   };
-  const onState = (condition, reason) =>
-    fill(
-      state,
-      condition === "reconnecting" && bad("Live updates are disconnected. Reconnecting…"),
-      condition === "ended" && bad(`Live updates have ended: ${reason}. Open the key again.`),
-    );
+  const onGap = () => read().then(draw);
   draw();
   if (withHistory && kv) showHistory();
-  watch([{ key: btoa(key), start_revision: Number(response.header.revision) + 1 }], signal, onEvent, onState);
-  return [h("h2", {}, show(key)), state, current, controls, !writable && muted("You may only read this key."), work];
+  watch([{ key: btoa(key), start_revision: revision + 1 }], signal, state, { onEvent, onGap });
+  return [
+    h("h2", { class: "key" }, show(key)),
+    state,
+    current,
+    controls,
+    !writable && muted("You may only read this key."),
+    work,
+  ];
 }

@@ -1,6 +1,6 @@
 // Forms that write one key.
 import { v3 } from "../api.js";
-import { decode, fromHex, fromText, parseKey, plainText, show, toHex } from "../bytes.js";
+import { brief, decode, fromHex, fromText, parseKey, plainText, show, toHex } from "../bytes.js";
 import { action, ask, button, field, form, good, h, input, row } from "../dom.js";
 import { keyLink } from "../routes.js";
 import { isJson } from "./formats.js";
@@ -17,7 +17,7 @@ export async function unlessChanged(key, kv, operation) {
 async function create(key, value, lease) {
   const compare = [{ key: btoa(key), target: "CREATE", result: "EQUAL", create_revision: 0 }];
   const { succeeded } = await v3("kv/txn", { compare, success: [{ request_put: { key: btoa(key), value, lease } }] });
-  if (!succeeded) throw Object.assign(new Error(`Not applied: ${show(key)} exists already.`), { exists: true });
+  if (!succeeded) throw Object.assign(new Error(`Not applied: ${brief(key)} exists already.`), { exists: true });
 }
 
 /** Changes a key's value, and keeps its lease. */

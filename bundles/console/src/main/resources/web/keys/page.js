@@ -17,7 +17,7 @@ import {
   row,
 } from "../dom.js";
 import { mayWrite, mayWriteSomewhere } from "../permissions.js";
-import { currentView, go, href, within } from "../routes.js";
+import { currentView, go, keysHref, within } from "../routes.js";
 import { deletePrefix, exportPrefix, importFile } from "./bulk.js";
 import { openKey } from "./detail.js";
 import { newKeyForm } from "./editor.js";
@@ -38,7 +38,7 @@ function prefixControls(prefix, signal) {
   const chooser = input("import", { type: "file", accept: ".json", hidden: true, onchange });
   return [
     row(
-      mayWriteSomewhere() && button("New key", () => go(href("keys", { prefix: show(prefix), new: "yes" }))),
+      mayWriteSomewhere() && button("New key", () => go(keysHref({ prefix: show(prefix), new: "yes" }))),
       action("Export", outcome, () => exportPrefix(prefix, signal)),
       mayWriteSomewhere() && [button("Import", () => chooser.click()), chooser],
       prefix &&
@@ -54,8 +54,12 @@ export function keysPage(main, signal) {
   const [controls, names] = [h("div"), h("div", { id: "tree", class: "tree" })];
   const detail = h("section", { id: "detail", tabindex: -1 });
   let [prefix, markKey, listing, following] = [null, null, within(signal), within(signal)];
-  const visit = (view) =>
-    void (go(href("keys", { prefix: show(prefix), ...view })) || showView(currentView().parameters));
+  let opened = null;
+  const events = eventsPanel(signal);
+  const visit = (view) => {
+    opened = null;
+    if (!go(keysHref({ prefix: show(prefix), ...view }))) showView(currentView().parameters);
+  };
   const detailOf = (view, closed) => {
     if (view.key) return openKey(parseKey(view.key), view.history, closed);
     if (view.v2) return v2Key(view.v2);
@@ -71,6 +75,11 @@ export function keysPage(main, signal) {
       fill(controls, prefixControls(prefix, signal));
     }
     markKey(parseKey(view.key || ""));
+    events.showView(view);
+    // Starting or stopping the watch loses no edit.
+    const wanted = JSON.stringify([prefix, view.key, view.history, view.v2, view.new]);
+    if (wanted === opened) return;
+    opened = wanted;
     following.abort();
     const mine = (following = within(signal));
     load(detail, () => detailOf(view, mine.signal));
@@ -83,10 +92,6 @@ export function keysPage(main, signal) {
     { class: "tree" },
     folder("v2 tree", () => v2Tree("/", (path) => visit({ v2: path }))),
   );
-  fill(
-    main,
-    h("div", { class: "split" }, card("Keys", finder, controls, names, h("hr"), v2), detail),
-    eventsPanel(signal),
-  );
+  fill(main, h("div", { class: "split" }, card("Keys", finder, controls, names, h("hr"), v2), detail), events.element);
   return showView;
 }

@@ -1,9 +1,9 @@
 // The tree of keys. It remembers its open folders for the tab, and follows creations and deletions.
 import { sleep } from "../api.js";
-import { decode, range, show } from "../bytes.js";
+import { brief, decode, range, show } from "../bytes.js";
 import { button, count, failure, fill, h, muted } from "../dom.js";
 import { readableRanges } from "../permissions.js";
-import { href } from "../routes.js";
+import { keysHref } from "../routes.js";
 import { watch } from "../watch.js";
 import { listLevel } from "./listing.js";
 
@@ -66,9 +66,9 @@ class Level {
   }
 
   entry({ name, keys }) {
-    const label = show(name.slice(this.prefix.lastIndexOf("/") + 1) || name);
+    const label = brief(name.slice(this.prefix.lastIndexOf("/") + 1) || name);
     if (keys === null) {
-      const link = h("a", { href: href("keys", { prefix: show(this.tree.prefix), key: show(name) }) }, label);
+      const link = h("a", {}, label);
       return { item: h("li", {}, link), link };
     }
     const [summary, content] = [h("summary", {}, label), h("div")];
@@ -84,8 +84,12 @@ class Level {
 
   mark() {
     this.entries.forEach(({ link, details }, name) => {
-      if (link) link.setAttribute("aria-current", name === this.tree.selected);
-      else if (openFolders.has(name)) details.open = true;
+      if (link) {
+        link.href = keysHref({ prefix: show(this.tree.prefix), key: show(name) });
+        link.setAttribute("aria-current", name === this.tree.selected);
+      } else if (openFolders.has(name)) {
+        details.open = true;
+      }
     });
   }
 
@@ -105,28 +109,24 @@ async function refresh(root, signal) {
   }
 }
 
-async function follow(root, signal) {
-  const requests = () => readableRanges(root.prefix).map(([from, to]) => range(from, to));
+function follow(root, notice, signal) {
+  const requests = readableRanges(root.prefix).map(([from, to]) => range(from, to));
   const invalidate = (affects) => [...root.levels()].filter(affects).forEach((level) => (level.stale = true));
   const onEvent = ({ type, kv }) => {
     const key = decode(kv.key);
     if (type === "DELETE" || kv.version === "1") invalidate((level) => key.startsWith(level.prefix));
   };
-  let again = true;
-  // What changed before the watch began is found by reading again.
-  const onState = (condition, reason) => {
-    if (condition === "live") invalidate(() => true);
-    again = condition === "ended" && reason.includes("compacted");
-  };
-  while (again && !signal.aborted) await watch(requests(), signal, onEvent, onState);
+  // What changed before the watch began, or was compacted unseen, is found by reading again.
+  watch(requests, signal, notice, { onEvent, onLive: (isLive) => isLive && invalidate(() => true) });
 }
 
 /** Fills an element with the tree of a prefix. Returns a function that marks a key, and opens its folders. */
 export function keyTree(element, prefix, signal) {
   const tree = { prefix, selected: "" };
   const root = new Level(prefix, tree);
-  fill(element, root.element);
-  follow(root, signal);
+  const notice = h("div");
+  fill(element, notice, root.element);
+  follow(root, notice, signal);
   refresh(root, signal);
   return (key) => {
     if (key !== tree.selected) {

@@ -1,6 +1,6 @@
 // The v2 tree and its values.
 import { send } from "../api.js";
-import { fromText, show } from "../bytes.js";
+import { brief, fromText, show } from "../bytes.js";
 import { action, ask, button, DANGER, field, fill, folder, good, h, LINK, muted, paged, row } from "../dom.js";
 import { valueView } from "./viewer.js";
 
@@ -47,11 +47,11 @@ function detail(node, notice) {
   const remove = async () => {
     if (!(await ask("Delete key", `This removes ${name} from the v2 tree.`))) return;
     await unlessChanged(node, { method: "DELETE" });
-    fill(all, h("h2", {}, name), good("Deleted."));
+    fill(all, h("h2", { class: "key" }, name), good("Deleted."));
   };
   fill(
     all,
-    h("h2", {}, name),
+    h("h2", { class: "key" }, name),
     muted(`v2 · modified at index ${node.modifiedIndex}`, node.ttl && ` · expires in ${node.ttl} s`),
     valueView(node.key, fromText(node.value || "")),
     row(button("Edit", edit), action("Delete", work, remove, DANGER)),
@@ -60,16 +60,20 @@ function detail(node, notice) {
   return all;
 }
 
-export const v2Key = async (path) => detail(await read(path));
-
-export async function v2Tree(path, open) {
-  const directory = await read(path).catch((error) => {
-    if (error.status !== 404 || error.body.errorCode) throw error;
+/** What `render` makes of a node, or why there is no v2 API. */
+const withNode = (path, render) =>
+  read(path).then(render, (error) => {
+    if (!error.unserved || error.stopped) throw error;
+    return muted("The v2 API is off on this member.");
   });
-  if (!directory) return muted("The v2 API is off on this member.");
+
+export const v2Key = (path) => withNode(path, detail);
+export const v2Tree = (path, open) => withNode(path, (directory) => listing(directory, open));
+
+function listing(directory, open) {
   const nodes = directory.nodes || [];
   const item = (node) => {
-    const name = show(fromText(node.key.split("/").pop()));
+    const name = brief(fromText(node.key.split("/").pop()));
     return node.dir ? folder(`${name}/`, () => v2Tree(node.key, open)) : button(name, () => open(node.key), LINK);
   };
   return paged(

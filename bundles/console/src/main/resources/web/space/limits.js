@@ -1,8 +1,9 @@
 // Each prefix's use against its limit, where the member has the bundle `limits`.
 import { authorized, session } from "../api.js";
-import { decode, fromText, show } from "../bytes.js";
-import { card, count, failure, h, progress, size, table } from "../dom.js";
+import { brief, decode, fromText, show } from "../bytes.js";
+import { card, count, failure, h, names, progress, size, table } from "../dom.js";
 import { href } from "../routes.js";
+import { remedy } from "../stopped.js";
 
 function meter(used, max, format) {
   if (!max) return `${format(used)}, no limit`;
@@ -10,16 +11,16 @@ function meter(used, max, format) {
 }
 
 function prefixRow(limit) {
-  const prefix = show(decode(limit.prefix));
+  const prefix = decode(limit.prefix);
   return [
-    h("a", { href: href("keys", { prefix }) }, prefix || "(all keys)"),
+    names(h("a", { href: href("keys", { prefix: show(prefix) }) }, brief(prefix) || "(all keys)")),
     meter(limit.keys, limit.maxKeys, count),
     meter(limit.bytes, limit.maxBytes, size),
   ];
 }
 
 const userRow = ({ user, requestsPerSecond, watchers }) => [
-  show(fromText(user)),
+  names(brief(fromText(user))),
   ...[requestsPerSecond, watchers].map((max) => (max ? count(max) : "no limit")),
 ];
 
@@ -30,10 +31,12 @@ export async function limitsPanel() {
     const hint = "No prefix has a limit. Set one with quoin limit set --prefix P --keys N --bytes N.";
     return card(
       "Limits",
-      table(["Prefix", "Keys", "Size"], prefixes.map(prefixRow), hint, "stack"),
+      table(["Prefix", "Keys", "Size"], prefixes.map(prefixRow), hint),
       users.length > 0 && table(["User", "Requests per second", "Watchers"], users.map(userRow)),
     );
   } catch (error) {
-    return error.status === 404 ? null : card("Limits", failure(error));
+    if (error.stopped)
+      return card("Limits", remedy(error.stopped, "The bundle limits is stopped, so this member enforces no limits."));
+    return error.unserved ? null : card("Limits", failure(error));
   }
 }

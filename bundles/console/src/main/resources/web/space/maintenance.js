@@ -16,21 +16,20 @@ export async function compact(outcome) {
   )
     return "";
   const began = Date.now();
-  const counter = async () => total(await metrics(), "etcd_debugging_mvcc_db_compaction_keys_total");
+  const counter = async () => {
+    const samples = await metrics();
+    return samples.length ? total(samples, "etcd_debugging_mvcc_db_compaction_keys_total") : NaN;
+  };
   const before = await counter();
   const compaction = v3("kv/compaction", { revision, physical: true }, { signal: null }).then(() => true);
-  let removed = 0;
+  let removed = NaN;
+  const tally = () => (removed >= 0 ? `, and removed ${plural(removed, "version")}` : "");
   for (let done = false; !done; removed = (await counter()) - before) {
     const seconds = Math.round((Date.now() - began) / 1000);
-    fill(
-      outcome,
-      progress(`Compacting to revision ${revision}: ${plural(removed, "version")} removed in ${seconds} s`),
-    );
+    fill(outcome, progress(`Compacting to revision ${revision} for ${seconds} s${tally()}`));
     done = await Promise.race([compaction, sleep(1000)]);
   }
-  return good(
-    `Compacted to revision ${revision}, and removed ${plural(removed, "version")}. Defragment to return the space to the disk.`,
-  );
+  return good(`Compacted to revision ${revision}${tally()}. Defragment to return the space to the disk.`);
 }
 
 export async function defragment(outcome, signal) {
@@ -66,7 +65,7 @@ export async function snapshot(outcome, signal) {
 }
 
 export async function disarm() {
-  const { alarms = [] } = await v3("maintenance/alarm", { action: "GET" });
+  const { alarms = [] } = await v3("maintenance/alarm", { action: "GET" }, { reads: true });
   if (!alarms.length) return good("There are no alarms.");
   const names = alarms.map(({ alarm, memberID }) => `${alarm} on ${hexId(memberID)}`).join(", ");
   if (!(await ask("Disarm", `This removes the alarms ${names}. Fix their cause first.`))) return "";

@@ -6,19 +6,20 @@ import { limitsPanel } from "./limits.js";
 import { compact, defragment, disarm, snapshot } from "./maintenance.js";
 import { usagePanel } from "./usage.js";
 
+async function databaseSize() {
+  const [status, samples] = await Promise.all([own("status"), metrics()]);
+  const [bytes, quota] = [status.size, total(samples, "etcd_server_quota_backend_bytes")];
+  const text = `${size(bytes)} on disk, ${size(status.sizeInUse)} in use`;
+  return quota > 0 ? progress(`${text}, quota ${size(quota)}`, bytes, quota) : muted(text);
+}
+
 export function spacePage(main, signal) {
   const [figures, outcome] = [h("div"), h("div")];
-  const draw = () =>
-    load(figures, async () => {
-      const [status, samples] = await Promise.all([own("status"), metrics()]);
-      const [bytes, quota] = [status.size, total(samples, "etcd_server_quota_backend_bytes")];
-      const text = `${size(bytes)} on disk, ${size(status.sizeInUse)} in use`;
-      return quota > 0 ? progress(`${text}, quota ${size(quota)}`, bytes, quota) : muted(text);
-    });
+  const draw = () => load(figures, databaseSize, true);
   const task = (label, run, more) =>
     action(label, outcome, () => run(outcome, signal).finally(draw), { disabled: !session.root, ...more });
   const [limits, usage] = [h("div", { id: "limits" }), usagePanel(signal)];
-  limitsPanel().then((panel) => fill(limits, panel));
+  load(limits, limitsPanel, true);
   fill(
     main,
     card(

@@ -1,5 +1,5 @@
 // Usage by prefix.
-import { decode, parseKey, show } from "../bytes.js";
+import { brief, decode, parseKey, show } from "../bytes.js";
 import {
   button,
   card,
@@ -11,6 +11,7 @@ import {
   h,
   input,
   muted,
+  names,
   plural,
   progress,
   size,
@@ -64,7 +65,9 @@ function picture(groups, prefix) {
       "div",
       { class: "bar" },
       largestFirst(group.inner).map((part) => {
-        const segment = h("span", { title: `${part.name === null ? "others" : show(part.name)}: ${size(part.bytes)}` });
+        const segment = h("span", {
+          title: `${part.name === null ? "others" : brief(part.name)}: ${size(part.bytes)}`,
+        });
         segment.style.flex = `${part.bytes} 1 0`;
         return segment;
       }),
@@ -75,7 +78,7 @@ function picture(groups, prefix) {
         ? "(other prefixes)"
         : group.name === prefix
           ? "(keys at this level)"
-          : h("a", { href: usageHref(show(group.name)) }, show(group.name));
+          : names(h("a", { href: usageHref(show(group.name)) }, brief(group.name)));
     return [name, bar, size(group.bytes), count(group.keys)];
   });
   return [

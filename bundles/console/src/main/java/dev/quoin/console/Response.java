@@ -29,6 +29,7 @@ record Response(int status, String type, byte[] body) {
                 switch (refusal.code()) {
                     case PERMISSION_DENIED -> 403;
                     case INVALID_ARGUMENT, UNAUTHENTICATED -> 401;
+                    case RESOURCE_EXHAUSTED -> 429;
                     default -> 503;
                 };
         return error(status, refusal.text());

@@ -142,6 +142,26 @@ final class Browser implements AutoCloseable {
                 Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", colorScheme))));
     }
 
+    /** While offline, every new request fails as if the member did not answer. */
+    void offline(boolean offline) throws Exception {
+        devTools("Network.enable", Map.of());
+        devTools(
+                "Network.emulateNetworkConditions",
+                Map.of("offline", offline, "latency", 0, "downloadThroughput", -1, "uploadThroughput", -1));
+    }
+
+    /** Tells the page that its tab is in the background, or no longer. */
+    void hide(boolean hidden) throws Exception {
+        script(
+                "Object.defineProperty(document, 'hidden', {value: arguments[0], configurable: true});"
+                        + " document.dispatchEvent(new Event('visibilitychange'))",
+                hidden);
+    }
+
+    void awaitNoText(String selector, String... parts) {
+        patiently().untilAsserted(() -> assertThat(text(selector)).doesNotContain(parts));
+    }
+
     void screenshot(String name) throws Exception {
         String png = devTools("Page.captureScreenshot", Map.of())
                 .getAsJsonObject()

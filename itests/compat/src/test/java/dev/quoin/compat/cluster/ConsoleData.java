@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.quoin.itests.support.Distribution;
 import dev.quoin.itests.support.Http;
+import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
 import java.net.http.HttpResponse;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -30,12 +33,38 @@ final class ConsoleData {
             v3("auth/role/add", Map.of("name", name));
             v3("auth/user/grant", Map.of("user", name, "role", name));
         }
-        v3(
-                "auth/role/grant",
-                Map.<String, Object>of(
-                        "name", "reader", "perm", Map.of("key", base64("/app/"), "range_end", base64("/app0"))));
+        letReaderRead("/app/");
         v3("auth/enable", Map.of());
         logIn();
+    }
+
+    /** @param prefix ends with a slash */
+    void letReaderRead(String prefix) throws Exception {
+        Map<String, ?> range = Map.of("key", base64(prefix), "range_end", base64(prefix.replaceFirst("/$", "0")));
+        v3("auth/role/grant", Map.<String, Object>of("name", "reader", "perm", range));
+    }
+
+    /** Grants a lease, and puts empty keys with it. */
+    void lease(long id, String... keys) throws Exception {
+        v3("lease/grant", Map.of("ID", id, "TTL", 3600));
+        for (String key : keys) {
+            v3("kv/put", Map.of("key", base64(key), "lease", id));
+        }
+    }
+
+    /** Runs {@code quoin limit}, and waits until the member enforces another set of limits. */
+    void limit(String... words) throws Exception {
+        String before = limits();
+        List<Object> command = new ArrayList<>(List.of(Distribution.program("quoin"), "limit"));
+        command.addAll(List.of(words));
+        command.addAll(List.of("--endpoints=" + member.endpoint(), "--user=root:secret"));
+        Program.output(command.toArray());
+        Browser.patiently().until(() -> !limits().equals(before));
+    }
+
+    private String limits() throws Exception {
+        return Http.send("GET", member.endpoint() + "/quoin/limits", "", "Authorization", token)
+                .body();
     }
 
     void logIn() throws Exception {

@@ -7,11 +7,15 @@ import static dev.quoin.itests.support.Server.Kind.QUOIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import dev.quoin.client.Client;
 import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Server;
+import dev.quoin.rpc.archive.ReadLogRequest;
+import dev.quoin.rpc.grpc.archive.ArchiveGrpc;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -54,9 +59,7 @@ class ConsoleFlowsTest {
         browser = new Browser(directory);
         browser.emulate(1200, 800, "light");
         browser.open(secureUrls.get("m1") + "/console/");
-        browser.type("user", "root");
-        browser.type("password", "secret" + ENTER);
-        browser.awaitText("#user", "root");
+        logIn("root");
     }
 
     private void configure(Server server) {
@@ -70,6 +73,13 @@ class ConsoleFlowsTest {
     @AfterEach
     void noScriptFailedAndNoPolicyWasViolated() throws Exception {
         assertThat(browser.errors()).isEmpty();
+    }
+
+    @BeforeEach
+    void startsAsRoot() throws Exception {
+        if (!browser.text("#user").startsWith("root")) {
+            becomeUser("root");
+        }
     }
 
     @AfterAll
@@ -98,7 +108,7 @@ class ConsoleFlowsTest {
         browser.awaitText("#tree", "three");
         browser.click("Delete");
         browser.click("Delete key");
-        browser.awaitText("#tree summary[data-count='2'] + div", "three", "two");
+        browser.awaitText("#tree details:has(> summary[data-count='2']):has([href$=three])", "three", "two");
         visit("parts");
         browser.awaitText("nav [aria-current]", "Bundles");
         browser.click("Keys");
@@ -231,6 +241,170 @@ class ConsoleFlowsTest {
     }
 
     @Test
+    void showsAUserTheLeasesOfItsKeysUnderARateLimit() throws Exception {
+        for (int id = 0xa1; id <= 0xa6; id++) {
+            data.lease(id, "/app/leased/" + id);
+        }
+        data.lease(0xb1, "/app/leased/shared", "/private/shared");
+        data.lease(0xb2, "/private/alone");
+        becomeUser("reader");
+        data.limit("set", "--for-user=reader", "--requests-per-second=4");
+        try {
+            visit("leases?id=b1");
+            browser.awaitText("#detail", "left of 1 h 0 min", "Has keys that you may not read");
+            browser.awaitText("#leases", "may not list all", "/app/leased/161", "/app/leased/166", "Has keys that");
+            assertThat(browser.text("main")).doesNotContain("private", "b2", "limit exceeded", "Revoke");
+        } finally {
+            data.limit("remove", "--for-user=reader");
+        }
+    }
+
+    @Test
+    void opensANegativeLeaseAndTellsAMissingOneFromAMissingGateway() throws Exception {
+        data.lease(-1, "/negative");
+        visit("leases?id=-ffffffffffffffff");
+        browser.awaitText("#detail", "A lease ID has up to 16 hexadecimal digits.");
+        browser.type("lease", "ffffffffffffffff" + ENTER);
+        browser.awaitText("#detail", "/negative");
+        browser.click("Revoke");
+        browser.awaitText("dialog", "deletes its 1 key");
+        data.v3("lease/revoke", Map.of("ID", -1));
+        browser.click("Revoke lease");
+        browser.awaitText("#detail", "requested lease not found");
+    }
+
+    @Test
+    void saysWhyAWatchIsRefusedAndResumesIt() throws Exception {
+        data.put("/app/watched/key", "first");
+        becomeUser("reader");
+        visit("keys?prefix=/granted/");
+        browser.awaitText("#tree", "Live updates have stopped: etcdserver: permission denied.");
+        data.letReaderRead("/granted/");
+        data.put("/granted/late", "");
+        browser.awaitText("#tree", "late");
+        browser.awaitNoText("#tree", "Live updates");
+
+        data.limit("set", "--for-user=reader", "--watchers=1");
+        try {
+            visit("keys?prefix=/granted/&key=/app/watched/key");
+            browser.awaitText("#detail", "Live updates have stopped", "is limited to 1 watchers");
+            data.put("/app/watched/key", "second");
+        } finally {
+            data.limit("remove", "--for-user=reader");
+        }
+        browser.awaitText("#value", "second");
+        browser.awaitNoText("main", "Live updates");
+    }
+
+    @Test
+    void keepsTheWatchInTheUrlAndCatchesUpAfterACompaction() throws Exception {
+        data.put("/paused/key", "first");
+        visit("keys?prefix=/paused/");
+        browser.type("watch", "/paused/" + ENTER);
+        browser.awaitText("main", "Watching.");
+        browser.click("key");
+        browser.awaitText("#value", "first");
+        browser.reload();
+        browser.awaitText("main", "Watching.", "first");
+
+        browser.hide(true);
+        try {
+            data.put("/paused/key", "second");
+            data.put("/paused/unseen", "");
+            JsonObject last = data.v3("kv/put", Map.of("key", base64("/elsewhere")));
+            data.v3(
+                    "kv/compaction",
+                    Map.of("revision", last.getAsJsonObject("header").get("revision")));
+        } finally {
+            browser.hide(false);
+        }
+        browser.awaitText("#value", "second");
+        browser.awaitText("#tree", "unseen");
+        browser.awaitText("main", "may be missing: they were compacted");
+        data.put("/paused/key", "third");
+        browser.awaitText("#value", "third");
+        browser.awaitText("#events", "third");
+
+        browser.click("Edit");
+        browser.click("Stop");
+        browser.awaitText("main", "Not watching.", "Discard");
+        browser.back();
+        browser.awaitText("main", "Watching.");
+    }
+
+    @Test
+    void loadsAgainAfterADisconnectionAndDoubtsOnlyAChange() throws Exception {
+        visit("keys?prefix=/offline/&new=yes");
+        browser.type("new-key", "/offline/key");
+        browser.offline(true);
+        try {
+            browser.click("Create key");
+            browser.awaitText("#detail", "The change may have been applied.");
+            browser.click("Access");
+            browser.awaitText("main", "the member did not answer");
+            assertThat(browser.text("main")).doesNotContain("may have been applied");
+            browser.type("who", "half typed");
+        } finally {
+            browser.offline(false);
+        }
+        browser.awaitText("main", "reader", "Add user", "Add role");
+        assertThat(browser.script("return document.querySelector('[name=who]').value")
+                        .getAsString())
+                .isEqualTo("half typed");
+    }
+
+    @Test
+    void followsAuthenticationOffAndOn() throws Exception {
+        visit("access");
+        data.v3("auth/disable", Map.of());
+        try {
+            browser.click("Bundles");
+            browser.awaitText("#user", "Authentication is off");
+        } finally {
+            data.v3("auth/enable", Map.of());
+            data.logIn();
+        }
+        logIn("root");
+    }
+
+    @Test
+    void showsEachPrefixAgainstItsLimit() throws Exception {
+        data.put("/limited/a", "x".repeat(1014));
+        data.limit("set", "--prefix=/limited/", "--keys=1", "--bytes=4096");
+        patiently().untilAsserted(() -> {
+            visit("access");
+            browser.click("Space");
+            browser.awaitText("#limits", "/limited/");
+            assertThat(browser.text("#limits")).contains("1 of 1", "1.0 KiB of 4.0 KiB");
+        });
+        assertThat(browser.text("#limits .bad")).isEqualTo("1 of 1");
+        browser.click("/limited/");
+        browser.click("New key");
+        browser.type("new-key", "/limited/b" + ENTER);
+        browser.awaitText("#detail", "is limited to 1 keys");
+    }
+
+    @Test
+    void showsTheArchivesLagOnceItIsKnown() throws Exception {
+        visit("cluster");
+        browser.awaitText("#archive", "No reader has connected.");
+        try (Client reader = Client.builder()
+                .endpoints(member.endpoint())
+                .credentials("root", "secret")
+                .build()) {
+            reader.call(ArchiveGrpc.getReadLogMethod(), ReadLogRequest.getDefaultInstance())
+                    .join();
+            browser.awaitText("#archive", "The archive's lag is unknown");
+            long stored = System.currentTimeMillis() - Duration.ofHours(2).toMillis();
+            reader.call(
+                            ArchiveGrpc.getReadLogMethod(),
+                            ReadLogRequest.newBuilder().setStoredUntil(stored).build())
+                    .join();
+            browser.awaitText("#archive", "The archive is 2 h 0 min behind.", "last read from m1");
+        }
+    }
+
+    @Test
     @Order(Integer.MAX_VALUE - 1)
     void addsPromotesAndRemovesAMember() throws Exception {
         Server added = cluster.newMember(QUOIN);
@@ -272,13 +446,20 @@ class ConsoleFlowsTest {
                 "{\"replicas\":3,\"region\":\"eu-west-1\",\"canary\":false,\"limits\":{\"cpu\":2,\"memory\":\"1Gi\"}}";
         data.put("/app/checkout/config", config);
         data.put("/app/checkout/config", config.replace("false", "true"));
+        String longKey = "/app/" + "long".repeat(750);
+        data.v3("kv/put", Map.of("key", base64(longKey), "lease", lease.get("ID")));
+        data.letReaderRead("/app/" + "registry".repeat(8) + "/");
+        visit("keys?prefix=/app/&key=" + longKey);
+        browser.awaitText("#tree [aria-current=true]", "…long");
+        assertThat(browser.text("#tree [aria-current=true]")).hasSize(80);
+        assertThat(browser.text("#detail h2")).isEqualTo(longKey);
         Map<String, String> views = Map.of(
                 "cluster", "Healthy.",
                 "keys?key=/app/checkout/config&history=yes", "(created)",
                 "keys?prefix=/app/&new=yes", "TTL",
                 "space?measure=yes", "Measured",
                 "leases", "checkout-7d9f",
-                "access?role=reader", "the prefix /app/",
+                "access?role=reader&user=reader", "the prefix /app/",
                 "bundles", "running");
         for (var view : views.entrySet()) {
             visit(view.getKey());
@@ -317,6 +498,12 @@ class ConsoleFlowsTest {
     void namesAStoppedBundleAndItsRemedy() throws Exception {
         for (String bundle : List.of("metrics", "v3", "wal")) {
             member.quoin("bundle", "stop", bundle);
+            if (bundle.equals("wal")) {
+                visit("space");
+                browser.awaitText("#limits", "server stopped");
+                assertThat(browser.text("main")).doesNotContain("{");
+                browser.script("sessionStorage.clear()");
+            }
             visit("cluster");
             browser.reload();
             browser.awaitText("body", "bundle start " + bundle);
@@ -329,8 +516,42 @@ class ConsoleFlowsTest {
                 browser.awaitText("#unready", "bundle start " + bundle);
             }
             member.quoin("bundle", "start", bundle);
-            patiently().untilAsserted(() -> assertThat(browser.text("body")).doesNotContain("bundle start"));
+            browser.awaitNoText("body", "bundle start");
         }
+    }
+
+    @Test
+    void namesAStoppedBundleThatTheMemberServesWithout() throws Exception {
+        visit("bundles");
+        member.quoin("bundle", "stop", "limits");
+        member.quoin("bundle", "stop", "v3.gateway");
+        try {
+            browser.reload();
+            browser.awaitText("main", "bundle start limits", "bundle start v3.gateway");
+            browser.click("Space");
+            browser.awaitText("#limits", "enforces no limits", "bundle start limits");
+            browser.click("Cluster");
+            browser.awaitText("#health", "bundle start limits", "bundle start v3.gateway");
+            browser.click("Access");
+            browser.awaitText("main", "The bundle v3.gateway is not running.", "bundle start v3.gateway");
+        } finally {
+            member.quoin("bundle", "start", "v3.gateway");
+            member.quoin("bundle", "start", "limits");
+        }
+        browser.awaitText("main", "Add user", "Add role");
+    }
+
+    private void logIn(String name) {
+        browser.type("user", name);
+        browser.type("password", "secret" + ENTER);
+        browser.awaitText("#user", name);
+    }
+
+    private void becomeUser(String name) throws Exception {
+        visit("access");
+        browser.script("sessionStorage.clear()");
+        browser.reload();
+        logIn(name);
     }
 
     private void visit(String view) throws Exception {

@@ -6,6 +6,7 @@ import static dev.quoin.compat.cluster.ConsoleData.base64;
 import static dev.quoin.itests.support.Server.Kind.QUOIN;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Distribution;
@@ -226,6 +227,8 @@ class ConsoleTest {
         browser.awaitText("main", "Measured");
         browser.click("/many/");
         browser.awaitText("main", "Measured 301 keys", "/many/a/", "3.5 KiB", "/many/b/", "1012 B");
+        String bars = "const [a, b] = document.querySelectorAll('.bar'); return b.offsetWidth / a.offsetWidth";
+        assertThat(browser.script(bars).getAsDouble()).isCloseTo(1012 / 3600.0, within(0.02));
     }
 
     @Test
@@ -410,6 +413,8 @@ class ConsoleTest {
         browser.screenshot("no-leader");
         member.kill();
         browser.awaitText("body", "Disconnected: this member does not answer.");
+        browser.awaitText("#health", "the member did not answer");
+        assertThat(browser.text("body")).doesNotContain("may have been applied");
     }
 
     /** Opens a page again, after logging in as another user if need be. */
