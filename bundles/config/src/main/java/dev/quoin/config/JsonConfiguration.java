@@ -2,14 +2,12 @@ package dev.quoin.config;
 
 import dev.quoin.client.Keys;
 import jakarta.json.Json;
-import jakarta.json.JsonNumber;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonValue;
 import jakarta.json.stream.JsonParser;
 import jakarta.json.stream.JsonParsingException;
 import java.io.IOException;
 import java.io.StringReader;
-import java.math.BigDecimal;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -94,17 +92,10 @@ record JsonConfiguration(String text, Map<String, Object> properties, boolean fo
         if (converted == null) {
             throw invalid(name, "is null");
         }
-        if (value instanceof JsonNumber number && converted.values().stream().anyMatch(to -> isCut(number, to))) {
-            throw invalid(name, "has a number that does not fit its type");
+        if (!converted.values().stream().allMatch(result -> ConvertedValues.match(value, result))) {
+            throw invalid(name, "has a value that does not fit its type");
         }
         return converted;
-    }
-
-    /** The library drops fractions and high bits. */
-    private static boolean isCut(JsonNumber number, Object converted) {
-        return converted instanceof Number whole
-                && !(whole instanceof Double || whole instanceof Float)
-                && number.bigDecimalValue().compareTo(BigDecimal.valueOf(whole.longValue())) != 0;
     }
 
     private static InvalidConfigurationException invalid(String name, String reason) {

@@ -18,7 +18,7 @@ final class Synchronizer {
     private static final Logger LOG = LoggerFactory.getLogger(Synchronizer.class);
 
     /** Small properties take about thirty times their JSON on the heap, here and in Config Admin. */
-    private static final int BYTES_MAX = 2 << 20;
+    private static final int BYTES_MAX = 1 << 20;
 
     private final ByteString prefix;
     private final PidRules rules;

@@ -66,7 +66,7 @@ final class SynchronizerTest {
 
     @Test
     void keepsTheLastConfigurationsWhileThePrefixIsTooLarge() {
-        String large = "{}" + " ".repeat(250_000);
+        String large = "{}" + " ".repeat(125_000);
         List<KeyValue> entries =
                 IntStream.range(0, 9).mapToObj(i -> entry("p" + i, large)).toList();
         Synchronizer synchronizer = started("");
@@ -101,6 +101,48 @@ final class SynchronizerTest {
                 .isInstanceOf(InvalidConfigurationException.class)
                 .hasMessageNotContaining("secret")
                 .hasNoCause();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'a': 9223372036854775808",
+                "'a': [1, 9223372036854775808]",
+                "'a': [0.5, 1e400]",
+                "'a': [0.5, 18446744073709551616]",
+                "'a:Integer': 4294967297",
+                "'a:Integer': 1.5",
+                "'a:String': 18446744073709551617",
+                "'a:Integer[]': [1, 4294967297]",
+                "'a:Integer[]': 4294967297",
+                "'a:Integer[]': ['1', '4294967297']",
+                "'a:int[]': ['1', 'x']",
+                "'a:int[]': [1, 'x']",
+                "'a:int[]': [1, 1.5]",
+                "'a:byte[]': [128]",
+                "'a:long[]': [1.0, 9007199254740993]",
+                "'a:float[]': [1e39]",
+                "'a:Float[]': [1e-50]",
+                "'a:Collection<Short>': [32768]",
+                "'a:Collection<Short>': ['32768']",
+                "'a:Collection': [9223372036854775808]"
+            })
+    void refusesANumberThatItsTypeWouldChange(String property) {
+        assertThatThrownBy(() -> JsonConfiguration.parse("{" + property.replace('\'', '"') + "}"))
+                .hasMessageContainingAll("the property \"a", "does not fit");
+    }
+
+    @Test
+    void takesNumbersThatFit() throws Exception {
+        String json = "{'a:byte[]': [-128, 127], 'b:Float[]': [0.1, 0], 'c:Integer': 2.0, 'd:Collection<Long>': ['7'],"
+                + " 'e': [9223372036854775807], 'f': [1, 'mixed'], 'g:String': 0.1, 'h:int[]': []}";
+        assertThat(JsonConfiguration.parse(json.replace('\'', '"')).properties())
+                .containsEntry("a", new byte[] {-128, 127})
+                .containsEntry("b", new Float[] {0.1f, 0f})
+                .containsEntry("c", 2)
+                .containsEntry("d", List.of(7L))
+                .containsEntry("e", new Long[] {Long.MAX_VALUE})
+                .hasSize(8);
     }
 
     @Test
