@@ -17,6 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class Watch implements AutoCloseable {
     private static final long REOPEN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int TOKEN_RENEWALS_MAX = 3;
+    private static final Pattern REFUSAL = Pattern.compile("rpc error: code = (\\w+) desc = ");
 
     private final FailoverChannel failover;
     private final Channel channel;
@@ -127,8 +130,19 @@ public final class Watch implements AutoCloseable {
             return Status.OUT_OF_RANGE.withDescription("etcdserver: mvcc: required revision has been compacted");
         }
         String reason = canceled.getCancelReason();
-        Status status = reason.contains("permission denied") ? Status.PERMISSION_DENIED : Status.FAILED_PRECONDITION;
-        return status.withDescription(reason.isEmpty() ? "the server canceled the watch" : reason);
+        return statusOf(reason).withDescription(reason.isEmpty() ? "the server canceled the watch" : reason);
+    }
+
+    /** A refusal carries its code only as text. A rejected token counts as a failed precondition, whatever its code. */
+    private static Status statusOf(String reason) {
+        Matcher refusal = REFUSAL.matcher(reason);
+        return switch (refusal.lookingAt() && !Tokens.isRejection(reason) ? refusal.group(1) : "") {
+            case "PermissionDenied" -> Status.PERMISSION_DENIED;
+            case "ResourceExhausted" -> Status.RESOURCE_EXHAUSTED;
+            case "InvalidArgument" -> Status.INVALID_ARGUMENT;
+            case "Unauthenticated" -> Status.UNAUTHENTICATED;
+            default -> reason.contains("permission denied") ? Status.PERMISSION_DENIED : Status.FAILED_PRECONDITION;
+        };
     }
 
     private final class Responses extends ClientCall.Listener<WatchResponse> {

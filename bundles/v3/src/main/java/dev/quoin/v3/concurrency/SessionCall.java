@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -135,7 +136,10 @@ abstract class SessionCall<Q, R> extends ServerCall.Listener<Q> {
         }
     }
 
-    /** etcd serves these calls through an embedded client, which keeps the text of an error but loses its code. */
+    /**
+     * etcd serves these calls through an embedded client, which keeps the text of an error but loses its code. An error that etcd
+     * does not have, such as a filter's, keeps both.
+     */
     private static Status status(Throwable thrown) {
         Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
         if (!(cause instanceof MemberException failure)) {
@@ -144,6 +148,8 @@ abstract class SessionCall<Q, R> extends ServerCall.Listener<Q> {
         }
         boolean refusedAtTheEdge = failure.text().startsWith(EtcdError.STOPPED.text())
                 || failure.text().equals(EtcdError.NOT_FOR_LEARNER.text());
-        return refusedAtTheEdge ? Statuses.of(failure) : Status.UNKNOWN.withDescription(failure.text());
+        boolean etcds =
+                Stream.of(EtcdError.values()).anyMatch(error -> failure.text().startsWith(error.text()));
+        return refusedAtTheEdge || !etcds ? Statuses.of(failure) : Status.UNKNOWN.withDescription(failure.text());
     }
 }

@@ -2,6 +2,7 @@ package dev.quoin.itests.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Cluster;
 import dev.quoin.itests.support.Etcdctl;
@@ -115,6 +116,53 @@ final class TransitionsTest {
         assertThat(put("k", member).text()).isEqualTo("OK\n");
         Await.that("the filter's threads end")
                 .until(() -> member.threads().stream().noneMatch(name -> name.startsWith("quoin-filter")));
+    }
+
+    @Test
+    void everyRouteGetsTheStatusAndMessageOfAFilterThatRefuses() throws IOException {
+        String component = """
+                <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.4.0" name="refusing" immediate="true">
+                  <implementation class="com.example.refusing.RefusingFilter"/>
+                  <service><provide interface="dev.quoin.api.filter.RequestFilter"/></service>
+                </scr:component>
+                """;
+        String probe = """
+                <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.4.0" name="probe">
+                  <implementation class="com.example.refusing.ClientProbe"/>
+                  <property name="%s" value="/probe"/>
+                  <property name="%s" value="client"/>
+                  <service><provide interface="dev.quoin.api.endpoint.HttpHandler"/></service>
+                  <reference name="client" interface="dev.quoin.client.Client" bind="bind"/>
+                </scr:component>
+                """.formatted(HttpHandler.PATHS, HttpHandler.LISTENERS);
+        Path jar = ThirdParty.pack(
+                directory,
+                "com.example.refusing",
+                "1.0.0",
+                Map.of("DynamicImport-Package", "*", "Service-Component", "OSGI-INF/filter.xml,OSGI-INF/probe.xml"),
+                Map.of("OSGI-INF/filter.xml", component, "OSGI-INF/probe.xml", probe));
+        try (LiveMember own = LiveMember.start(directory.resolve("data"), "--enable-console")) {
+            own.done("bundle", "install", jar.toString());
+
+            assertThat(get(own, "/probe").substring("200 ".length()).lines())
+                    .containsExactly(
+                            "get PERMISSION_DENIED: no Range today",
+                            "put PERMISSION_DENIED: no Put today",
+                            "delete PERMISSION_DENIED: no DeleteRange today",
+                            "watch PERMISSION_DENIED: rpc error: code = PermissionDenied desc = no Watch today",
+                            "lock PERMISSION_DENIED: no Txn today",
+                            "campaign PERMISSION_DENIED: no Txn today");
+            assertThat(put("k", own).text()).contains("code = PermissionDenied desc = no Put today");
+            for (String path : List.of("/v3/lock/lock", "/v3/election/campaign", "/v3/election/leader")) {
+                assertThat(send(own, path, "{\"name\":\"aw==\"}").join())
+                        .startsWith("403 ")
+                        .containsPattern("no (Txn|Range) today");
+            }
+            assertThat(send(own, "/v3/kv/put", "{\"key\":\"aw==\"}").join())
+                    .startsWith("403 ")
+                    .contains("no Put today");
+            assertThat(get(own, "/console/api/members")).startsWith("403 ").contains("no MemberList today");
+        }
     }
 
     /** With Go's client, which spreads its calls over the endpoints that are ready. */
