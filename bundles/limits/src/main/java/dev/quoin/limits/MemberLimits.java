@@ -3,6 +3,7 @@ package dev.quoin.limits;
 import com.google.protobuf.ByteString;
 import dev.quoin.api.filter.FilteredRequest;
 import dev.quoin.api.filter.RequestFilter;
+import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.mvccpb.KeyValue;
@@ -18,6 +19,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +38,9 @@ final class MemberLimits implements RequestFilter, AutoCloseable {
 
     /** Well below the second that a filter may take. */
     private static final long FIRST_COUNT_MILLIS_MAX = 600;
+
+    /** A first count that is late after fewer chunks than these is late because the member is slow, not because it is large. */
+    private static final int LARGE_COUNT_CHUNKS = 6;
 
     private static final long UNREAD = -1;
     private static final long CLOSE_SECONDS_MAX = 2;
@@ -61,6 +66,8 @@ final class MemberLimits implements RequestFilter, AutoCloseable {
 
     /** Open once the limits were read and their prefixes counted, or a request has waited for that in vain. */
     private final CountDownLatch firstCount = new CountDownLatch(1);
+
+    private final AtomicLong chunksCounted = new AtomicLong();
 
     /** Of the counting thread: those that may have a watcher. */
     private final Set<PrefixUsage> followed = new HashSet<>();
@@ -99,16 +106,19 @@ final class MemberLimits implements RequestFilter, AutoCloseable {
 
     @Override
     public void check(FilteredRequest request) throws MemberException {
-        if (firstCount.getCount() > 0) {
+        if (firstCount.getCount() > 0 && member().filterSettingsReserved()) {
             awaitFirstCount();
         }
         filter.check(request);
     }
 
-    private void awaitFirstCount() {
+    private void awaitFirstCount() throws MemberException {
         try {
             polling.execute(() -> attempt(this::poll));
             if (!firstCount.await(FIRST_COUNT_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
+                if (chunksCounted.get() < LARGE_COUNT_CHUNKS) {
+                    throw new MemberException(EtcdError.STOPPED, "the member is starting: reading its limits");
+                }
                 // A large prefix must not hold up the member's clients.
                 firstCount.countDown();
             }
@@ -144,15 +154,19 @@ final class MemberLimits implements RequestFilter, AutoCloseable {
     }
 
     private void readLimits() throws MemberException {
-        if (keys.revision() == readRevision) {
-            return;
-        }
         List<KeyValue> now = new ArrayList<>();
-        readRevision = keys.scan(
-                StoredLimits.KEYS,
-                2L * StoredLimits.COUNT_MAX,
-                () -> closed,
-                limit -> now.add(StoredLimits.shortened(limit)));
+        if (!member().filterSettingsReserved()) {
+            // Anybody may have written the keys, so they are no limits.
+            readRevision = UNREAD;
+        } else if (keys.revision() == readRevision) {
+            return;
+        } else {
+            readRevision = keys.scan(
+                    StoredLimits.KEYS,
+                    2L * StoredLimits.COUNT_MAX,
+                    () -> closed,
+                    limit -> now.add(StoredLimits.shortened(limit)));
+        }
         if (!now.equals(stored)) {
             stored = now;
             enforce(StoredLimits.of(
@@ -175,7 +189,10 @@ final class MemberLimits implements RequestFilter, AutoCloseable {
         followed.clear();
         followed.addAll(wanted);
         for (PrefixUsage usage : wanted) {
-            attempt(() -> usage.refresh(() -> closed));
+            attempt(() -> usage.refresh(() -> {
+                chunksCounted.incrementAndGet();
+                return closed;
+            }));
         }
         firstCount.countDown();
     }

@@ -3,10 +3,12 @@ package dev.quoin.server;
 import dev.quoin.api.server.AuthRequests;
 import dev.quoin.api.server.ClusterRequests;
 import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.KeyValueRequests;
 import dev.quoin.api.server.LeaseRequests;
 import dev.quoin.api.server.MaintenanceRequests;
 import dev.quoin.api.server.Member;
+import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.V2Requests;
 import dev.quoin.api.server.WatchRequests;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
@@ -82,6 +84,15 @@ final class BundleMember implements Member, AutoCloseable {
     @Override
     public AuthRequests auth() {
         return requests;
+    }
+
+    @Override
+    public boolean filterSettingsReserved() throws MemberException {
+        EtcdServer server = supervisor.status.running();
+        if (server == null || !server.ready()) {
+            throw new MemberException(EtcdError.STOPPED);
+        }
+        return server.requests.auth.filterSettingsReserved();
     }
 
     @Override

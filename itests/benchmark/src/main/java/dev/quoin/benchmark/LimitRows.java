@@ -2,6 +2,7 @@ package dev.quoin.benchmark;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.rpc.etcdserverpb.AuthEnableRequest;
+import dev.quoin.rpc.etcdserverpb.AuthRoleAddRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
@@ -26,6 +27,9 @@ final class LimitRows {
     /** So many clients with this pause send 10,000 requests a second, less while answers are slow. */
     private static final long PAUSE_MILLIS = 20;
 
+    /** Beside a flood that is not limited, each put waits for 200 others, and a whole row would take minutes. */
+    private static final int ROW_SECONDS_MAX = 15;
+
     private final Pair pair;
     private final Options options;
     private final Requests requests = new Requests(Requests.KEYS);
@@ -49,6 +53,8 @@ final class LimitRows {
                             .setValue(ByteString.copyFromUtf8(LIMIT))
                             .build());
             AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(channel);
+            auth.roleAdd(
+                    AuthRoleAddRequest.newBuilder().setName("quoin-filters").build());
             AuthOperation.addUsers(auth);
             auth.authEnable(AuthEnableRequest.getDefaultInstance());
             try (Connections quiet = new Connections(List.of(server), 1, List.of(AuthOperation.token(auth, "root")));
@@ -65,8 +71,13 @@ final class LimitRows {
 
     private double p99(Connections quiet) throws InterruptedException {
         Load load = new Load(quiet.channels(), 1, requests.puts());
-        long count = options.scaled(3_000);
-        return Figures.of(count, load.run(count), 0, load.latencies()).p99Millis();
+        long count = 0;
+        double seconds = 0;
+        long batch = options.scaled(100);
+        for (; count < options.scaled(3_000) && seconds < ROW_SECONDS_MAX; count += batch) {
+            seconds += load.run(batch);
+        }
+        return Figures.of(count, seconds, 0, load.latencies()).p99Millis();
     }
 
     private double beside(Connections quiet, Connections flood, Executor next) throws InterruptedException {

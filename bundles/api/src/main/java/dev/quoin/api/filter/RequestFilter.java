@@ -9,7 +9,7 @@ import org.osgi.annotation.versioning.ConsumerType;
  * serves. They never run when an entry is applied, so members with different filters hold the same data.
  *
  * <p>No filter sees {@code Authenticate}, the requests of the member's own process ({@code Caller.LOCAL}), or root's requests that
- * concern only keys under {@link #SETTINGS_PREFIX}.
+ * concern only keys under {@link #SETTINGS_PREFIX} or that get, add or delete {@link #SETTINGS_ROLE}.
  */
 @ConsumerType
 public interface RequestFilter {
@@ -22,8 +22,14 @@ public interface RequestFilter {
      */
     String SKIP_ESSENTIAL = "quoin.filter.skip-essential";
 
-    /** Where filters keep their settings in the cluster. Only root may write these keys, whatever the roles of others permit. */
+    /** Where filters keep their settings in the cluster. They are keys like any other until {@link #SETTINGS_ROLE} is added. */
     String SETTINGS_PREFIX = "_quoin/filters/";
+
+    /**
+     * While a role of this name exists, only root may write under {@link #SETTINGS_PREFIX}, whatever the roles of others permit.
+     * It needs no permissions and no users. A filter should ignore its settings unless {@code Member.filterSettingsReserved}.
+     */
+    String SETTINGS_ROLE = "quoin-filters";
 
     /**
      * Returns to let the request pass. Called on threads that are this filter's alone, several at a time. It may block briefly: a

@@ -83,6 +83,16 @@ public interface Member {
         return AuthRequests.STOPPED;
     }
 
+    /**
+     * Whether the keys under {@code RequestFilter.SETTINGS_PREFIX} are root's alone: the role {@code RequestFilter.SETTINGS_ROLE}
+     * exists, as far as this member has applied the log, or the member runs without the auth bundle and so has no other users.
+     *
+     * @throws MemberException while the member is not serving
+     */
+    default boolean filterSettingsReserved() throws MemberException {
+        throw new MemberException(EtcdError.STOPPED);
+    }
+
     /** The v2 tree. Empty while the member is not {@link #serving}. */
     default Optional<V2Requests> v2() {
         return Optional.empty();

@@ -3,6 +3,7 @@ package dev.quoin.server.enforcement;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.quoin.api.auth.Login;
+import dev.quoin.api.filter.RequestFilter;
 import dev.quoin.api.server.AuthRequests;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.CompatibilityLevel;
@@ -79,6 +80,11 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
     @Override
     public boolean enabled() {
         return authorizer.store().state().enabled();
+    }
+
+    /** See {@code Member.filterSettingsReserved}. */
+    public boolean filterSettingsReserved() {
+        return !authorizer.installed() || authorizer.store().state().permissionsOf(RequestFilter.SETTINGS_ROLE) != null;
     }
 
     @Override

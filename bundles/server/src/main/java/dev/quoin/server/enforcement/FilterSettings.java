@@ -9,6 +9,9 @@ import dev.quoin.api.mvcc.FutureRevisionException;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.mvcc.RangeContent;
 import dev.quoin.api.server.MemberException;
+import dev.quoin.rpc.etcdserverpb.AuthRoleAddRequest;
+import dev.quoin.rpc.etcdserverpb.AuthRoleDeleteRequest;
+import dev.quoin.rpc.etcdserverpb.AuthRoleGetRequest;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
@@ -21,8 +24,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The keys under {@link RequestFilter#SETTINGS_PREFIX}, which only root may write. Like filters, the rule holds before a request
- * is proposed and not when it is applied, where etcd members would decide otherwise.
+ * The keys under {@link RequestFilter#SETTINGS_PREFIX}, which only root may write while {@link RequestFilter#SETTINGS_ROLE} exists.
+ * Like filters, the rule holds before a request is proposed and not when it is applied, where etcd members would decide otherwise.
+ *
+ * <p>A role is the switch because only root can add one, through any member and whichever bundles run. Adding it raises the auth
+ * revision, so a write that was admitted before is refused if it is applied afterwards.
  */
 public record FilterSettings(Supplier<MvccStore> store) {
     private static final ByteString PREFIX = ByteString.copyFromUtf8(RequestFilter.SETTINGS_PREFIX);
@@ -34,13 +40,16 @@ public record FilterSettings(Supplier<MvccStore> store) {
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
     void check(Access access, PutRequest put) throws MemberException {
-        if (put.getKey().startsWith(PREFIX)) {
+        if (put.getKey().startsWith(PREFIX) && access.roleExists(RequestFilter.SETTINGS_ROLE)) {
             access.root();
         }
     }
 
     /** While there are no settings, anybody may delete a range that includes the prefix, as in etcd. */
     void check(Access access, DeleteRangeRequest delete) throws MemberException {
+        if (!access.roleExists(RequestFilter.SETTINGS_ROLE)) {
+            return;
+        }
         ByteString key = delete.getKey();
         ByteString end = delete.getRangeEnd();
         boolean reachesIn = ORDER.compare(key, PREFIX) < 0 && (end.equals(UNBOUNDED) || ORDER.compare(end, PREFIX) > 0);
@@ -71,7 +80,7 @@ public record FilterSettings(Supplier<MvccStore> store) {
         }
     }
 
-    /** Whether a request reads or writes these keys and no others. */
+    /** Whether a request reads or writes these keys, or their role, and nothing else. */
     static boolean areAllOf(Message request) {
         if (request instanceof PutRequest put) {
             return put.getKey().startsWith(PREFIX);
@@ -79,6 +88,12 @@ public record FilterSettings(Supplier<MvccStore> store) {
             return include(range.getKey(), range.getRangeEnd());
         } else if (request instanceof DeleteRangeRequest delete) {
             return include(delete.getKey(), delete.getRangeEnd());
+        } else if (request instanceof AuthRoleGetRequest get) {
+            return get.getRole().equals(RequestFilter.SETTINGS_ROLE);
+        } else if (request instanceof AuthRoleAddRequest add) {
+            return add.getName().equals(RequestFilter.SETTINGS_ROLE);
+        } else if (request instanceof AuthRoleDeleteRequest delete) {
+            return delete.getRole().equals(RequestFilter.SETTINGS_ROLE);
         }
         return request instanceof TxnRequest txn
                 && txn.getSuccessCount() + txn.getFailureCount() > 0

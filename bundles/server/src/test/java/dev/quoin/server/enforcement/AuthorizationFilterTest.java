@@ -13,6 +13,8 @@ import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.Reply;
 import dev.quoin.auth.BucketAuthStores;
+import dev.quoin.rpc.etcdserverpb.AuthRoleDeleteRequest;
+import dev.quoin.rpc.etcdserverpb.AuthRoleGetRequest;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
@@ -108,6 +110,11 @@ class AuthorizationFilterTest {
         String setting = "key: '_quoin/filters/a'";
 
         assertThat(write(root, TextFormat.parse(setting, PutRequest.class))).isCompleted();
+        String role = "role: 'quoin-filters'";
+        assertThat(write(root, TextFormat.parse(role, AuthRoleGetRequest.class)))
+                .isCompleted();
+        assertThat(write(root, TextFormat.parse(role, AuthRoleDeleteRequest.class)))
+                .isCompleted();
         assertThat(write(root, null)).isCompleted();
         assertThat(write(Caller.LOCAL, PutRequest.getDefaultInstance())).isCompleted();
         String mixed = "success { request_put { " + setting + " } } failure { request_put { key: 'other' } }";

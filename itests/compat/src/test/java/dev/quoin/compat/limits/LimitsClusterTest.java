@@ -31,6 +31,7 @@ class LimitsClusterTest {
             Server leader = cluster.member(0);
             Server follower = cluster.member(1);
             cluster.moveLeaderTo(leader);
+            leader.print("role", "add", "quoin-filters");
             Cluster.put(leader, LIMIT, "{\"keys\":1000}");
             Cluster.put(leader, "/p/gone", "v");
             awaitPage(follower, "\"keys\":1,\"bytes\":8,\"maxKeys\":1000");

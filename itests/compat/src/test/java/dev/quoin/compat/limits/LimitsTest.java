@@ -46,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LimitsTest {
     private static final String ROOT = "--user=root:secret";
     private static final String SETTINGS = "_quoin/filters/limits/";
+    private static final String ROLE = "quoin-filters";
 
     private final Map<String, String> tokens = new HashMap<>();
     private Server server;
@@ -55,6 +56,7 @@ class LimitsTest {
     void start(@TempDir Path directory) throws IOException {
         server = Server.start(Kind.QUOIN, directory.resolve("data"), "--bcrypt-cost=4");
         client = new Client(server);
+        server.print("role", "add", ROLE);
         server.print("role", "add", "all");
         server.print("role", "grant-permission", "all", "readwrite", "", "--prefix");
         List<String> users = List.of("root", "alice", "flooder", "watcher");
@@ -180,6 +182,48 @@ class LimitsTest {
         assertThat(Http.send("GET", page, "", "Authorization", token("alice")).statusCode())
                 .isEqualTo(403);
         assertThat(Http.send("GET", page, "").statusCode()).isEqualTo(401);
+    }
+
+    @Test
+    void untilRootSetsALimitItsKeysAreOrdinaryAndLimitNobody() throws IOException {
+        String planted = SETTINGS + "users/root";
+        server.print(ROOT, "role", "delete", ROLE);
+        put("alice", planted, "{\"watchers\":1}");
+        server.print("--user=alice:secret", "del", planted);
+        txn("alice", "success { request_put { key: '_quoin/filters/other' } }");
+        server.print("--user=alice:secret", "del", "", "--prefix");
+
+        String ranges = ranges();
+        put("alice", planted, "{\"watchers\":1}");
+        // A new version of the bundle has looked for limits once it has let a request pass.
+        server.quoin("bundle", "update", "limits");
+        put("alice", "k", "v");
+        awaitPage("\"users\":[]");
+        assertThat(ranges()).isEqualTo(ranges);
+
+        assertThatThrownBy(() -> limit("set", "--for-user", "alice", "--watchers", "5"))
+                .hasMessageContaining("etcdctl role add " + ROLE);
+        server.print("--user=alice:secret", "del", planted);
+        limit("set", "--for-user", "alice", "--watchers", "5");
+        awaitPage("\"users\":[{\"user\":\"alice\",\"requestsPerSecond\":0,\"watchers\":5}]");
+
+        server.quoin("bundle", "stop", "limits");
+        assertThatThrownBy(() -> put("alice", planted, "{}")).hasMessageContaining("permission denied");
+        server.quoin("bundle", "start", "limits");
+        awaitPage("\"watchers\":5");
+
+        server.print(ROOT, "role", "delete", ROLE);
+        awaitPage("\"users\":[]");
+        server.print(ROOT, "role", "add", ROLE);
+        awaitPage("\"watchers\":5");
+    }
+
+    private String ranges() throws IOException {
+        return server.page("/metrics")
+                .lines()
+                .filter(line -> line.startsWith("etcd_mvcc_range_total "))
+                .findAny()
+                .orElseThrow();
     }
 
     @Test

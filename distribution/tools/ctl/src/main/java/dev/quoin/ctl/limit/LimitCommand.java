@@ -111,6 +111,9 @@ public final class LimitCommand {
         try (Client client = cluster.connect()) {
             new LimitKeys(client).list(LimitKeys.PREFIXES).forEach(list::addPrefix);
             new LimitKeys(client).list(LimitKeys.USERS).forEach(list::addUser);
+            if (new LimitKeys(client).areIgnored()) {
+                spec.commandLine().getErr().println("quoin: " + LimitKeys.NOT_RESERVED);
+            }
         }
         print(isJson() ? list.json() + "\n" : list.tables());
     }

@@ -3,15 +3,23 @@ package dev.quoin.ctl.limit;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import com.google.protobuf.ByteString;
 import dev.quoin.api.filter.RequestFilter;
+import dev.quoin.api.server.EtcdError;
 import dev.quoin.client.Client;
 import dev.quoin.client.Keys;
 import dev.quoin.ctl.Clients;
 import dev.quoin.ctl.CommandException;
+import dev.quoin.rpc.etcdserverpb.AuthRoleAddRequest;
+import dev.quoin.rpc.etcdserverpb.AuthRoleAddResponse;
+import dev.quoin.rpc.etcdserverpb.AuthRoleGetRequest;
+import dev.quoin.rpc.etcdserverpb.AuthRoleGetResponse;
 import dev.quoin.rpc.etcdserverpb.Compare;
+import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
+import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +35,11 @@ record LimitKeys(Client client) {
     static final String PREFIXES = ALL + "prefixes/";
     static final String USERS = ALL + "users/";
 
+    static final String NOT_RESERVED =
+            "members ignore the keys under " + ALL + ", because users other than root may have"
+                    + " written them; delete them, or check them with 'quoin limit list' and accept them with 'etcdctl role add "
+                    + RequestFilter.SETTINGS_ROLE + "'";
+
     private static final int COUNT_MAX = 1_000;
 
     /** Of a limit's key, and of its value. */
@@ -39,6 +52,7 @@ record LimitKeys(Client client) {
         if (Keys.of(key).size() > BYTES_MAX) {
             throw new CommandException("the name is too long: a limit's key has at most " + BYTES_MAX + " bytes");
         }
+        reserve();
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             KeyValue old = await(client.get(key)).orElse(KeyValue.getDefaultInstance());
             if (old.getVersion() == 0 && count() >= COUNT_MAX) {
@@ -60,6 +74,75 @@ record LimitKeys(Client client) {
             }
         }
         throw new CommandException("somebody else keeps changing this limit; try again");
+    }
+
+    /** Makes the keys root's alone. What lies there by then may be anybody's, and must not become a limit. */
+    private void reserve() throws CommandException {
+        // Counted first: a command that runs beside this one adds the role before its key.
+        long found = count();
+        if (reserved()) {
+            return;
+        } else if (found > 0) {
+            throw new CommandException(NOT_RESERVED);
+        }
+        AuthRoleAddRequest add = AuthRoleAddRequest.newBuilder()
+                .setName(RequestFilter.SETTINGS_ROLE)
+                .build();
+        CompletableFuture<AuthRoleAddResponse> added = client.call(AuthGrpc.getRoleAddMethod(), add);
+        if (!failure(added).equals(EtcdError.ROLE_EXISTS.text())) {
+            deleteUnlessWrittenAfter(await(added).getHeader().getRevision());
+        }
+    }
+
+    /** For a key that was put between the count and the role. */
+    private void deleteUnlessWrittenAfter(long revision) throws CommandException {
+        ByteString all = Keys.of(ALL);
+        await(client.txn(TxnRequest.newBuilder()
+                .addCompare(Compare.newBuilder()
+                        .setKey(all)
+                        .setRangeEnd(Keys.prefixEnd(all))
+                        .setTarget(Compare.CompareTarget.MOD)
+                        .setResult(Compare.CompareResult.GREATER)
+                        .setModRevision(revision))
+                .addFailure(RequestOp.newBuilder()
+                        .setRequestDeleteRange(
+                                DeleteRangeRequest.newBuilder().setKey(all).setRangeEnd(Keys.prefixEnd(all))))
+                .build()));
+    }
+
+    /** Whether members take the keys for limits. One without the auth bundle has no roles, and always does. */
+    private boolean reserved() throws CommandException {
+        CompletableFuture<AuthRoleGetResponse> role = getRole();
+        String failure = failure(role);
+        if (failure.equals(EtcdError.ROLE_NOT_FOUND.text())) {
+            return false;
+        } else if (!failure.contains("without the auth bundle")) {
+            await(role);
+        }
+        return true;
+    }
+
+    /** Whether there are keys that members do not take for limits. Only root can tell. */
+    boolean areIgnored() throws CommandException {
+        return count() > 0 && failure(getRole()).equals(EtcdError.ROLE_NOT_FOUND.text());
+    }
+
+    private CompletableFuture<AuthRoleGetResponse> getRole() {
+        return client.call(
+                AuthGrpc.getRoleGetMethod(),
+                AuthRoleGetRequest.newBuilder()
+                        .setRole(RequestFilter.SETTINGS_ROLE)
+                        .build());
+    }
+
+    /** Waits for a call, and returns why it failed; empty if it did not. */
+    private static String failure(CompletableFuture<?> call) {
+        try {
+            call.join();
+            return "";
+        } catch (CompletionException e) {
+            return Clients.reason(e);
+        }
     }
 
     /** Returns whether it existed. */
