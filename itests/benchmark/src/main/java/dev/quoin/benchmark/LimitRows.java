@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class LimitRows {
     private static final List<String> NAMES = List.of(
             "one user alone: p99 of a put in ms",
-            "beside a flood of 10,000 puts a second: p99 in ms",
+            "beside a flood of 200 clients that pause for 20 ms: p99 in ms",
             "beside a flood of 200 clients that never pause: p99 in ms");
     private static final String LIMIT = "{\"requestsPerSecond\":100}";
     private static final int FLOOD_CLIENTS = 200;
@@ -63,6 +63,7 @@ final class LimitRows {
                 // Both paths are compiled before anything is measured.
                 new Load(quiet.channels(), options.width(100), requests.puts()).run(options.scaled(100_000));
                 beside(quiet, flood, Runnable::run);
+                p99(quiet);
                 Executor paced = CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run);
                 return new double[] {p99(quiet), beside(quiet, flood, paced), beside(quiet, flood, Runnable::run)};
             }

@@ -41,6 +41,7 @@ final class FilterRunner implements AutoCloseable {
     private final String name;
     private final MemberExecutors.Pool pool;
     private final MemberExecutors.Timer timer;
+    private final RefusalPacer pacer;
 
     // Guarded by this. Whoever removes a check from a queue or from the running ones answers it.
     private final Map<String, UserQueue> queues = new HashMap<>();
@@ -79,6 +80,7 @@ final class FilterRunner implements AutoCloseable {
         this.name = filter.getClass().getName();
         this.pool = executors.pool("quoin-filter", THREADS, TURNS_WAITING_MAX);
         this.timer = executors.timer("quoin-filter-timer");
+        this.pacer = new RefusalPacer(task -> timer.after(RefusalPacer.PAUSE_MILLIS, task));
         timer.every(TICK_MILLIS, this::refuseLate);
     }
 
@@ -159,6 +161,8 @@ final class FilterRunner implements AutoCloseable {
         }
         if (refusal == null) {
             check.passed.run();
+        } else if (refusal.code() == EtcdError.Code.RESOURCE_EXHAUSTED) {
+            pacer.refuse(check.request.user(), () -> check.reply.failed(refusal));
         } else {
             check.reply.failed(refusal);
         }
@@ -223,6 +227,7 @@ final class FilterRunner implements AutoCloseable {
             }
         }
         waiting.forEach(check -> check.passed.run());
+        pacer.close();
         pool.close();
         timer.close();
         List<Check> unanswered;
