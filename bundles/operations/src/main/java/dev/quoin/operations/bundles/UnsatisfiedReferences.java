@@ -20,6 +20,7 @@ public final class UnsatisfiedReferences {
     static final String ENGINE = "storage engine ";
 
     private static final String ENDPOINT = InstalledBundles.PREFIX + "endpoint";
+    private static final String ARCHIVE = InstalledBundles.PREFIX + "archive";
     private static final String GRPC_SERVICE = "io.grpc.BindableService";
 
     private final InstalledBundles bundles;
@@ -49,10 +50,11 @@ public final class UnsatisfiedReferences {
         return new ArrayList<>(missing);
     }
 
-    /** Whether clients reach the member through a bundle. */
+    /** Whether clients reach the member through a bundle. None misses the service that archivers read. */
     private static boolean isDoor(Bundle bundle) {
         return InstalledBundles.name(bundle).equals(ENDPOINT)
-                || Components.offers(bundle).contains(GRPC_SERVICE);
+                || (Components.offers(bundle).contains(GRPC_SERVICE)
+                        && !InstalledBundles.name(bundle).equals(ARCHIVE));
     }
 
     private void look(Bundle bundle, Collection<Bundle> all, Set<Bundle> seen, Set<String> missing) {

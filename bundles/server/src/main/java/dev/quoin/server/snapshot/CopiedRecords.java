@@ -59,6 +59,7 @@ final class CopiedRecords implements BackendSnapshot {
 
         private final Cursor source;
         private @Nullable StoreTxn txn;
+        private long txnBytes;
         private byte[] key = {};
         private byte[] value = {};
 
@@ -82,7 +83,8 @@ final class CopiedRecords implements BackendSnapshot {
             }
             open.append(Bucket.KEY, key, value);
             copied++;
-            if (copied % ImageImport.PAIRS_PER_TXN == 0) {
+            txnBytes += key.length + value.length;
+            if (ImageImport.endsTxn(copied, txnBytes)) {
                 endTxn();
                 ImageImport.report(Bucket.KEY, copied);
             }
@@ -108,6 +110,7 @@ final class CopiedRecords implements BackendSnapshot {
         private void endTxn() {
             StoreTxn open = txn;
             txn = null;
+            txnBytes = 0;
             if (open != null) {
                 open.end();
             }

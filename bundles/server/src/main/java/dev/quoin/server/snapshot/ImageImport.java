@@ -22,7 +22,8 @@ public final class ImageImport {
     private static final Logger LOG = LoggerFactory.getLogger(ImageImport.class);
     private static final byte[] NOTE = "importing".getBytes(StandardCharsets.UTF_8);
     private static final byte[] NOTHING = {};
-    static final int PAIRS_PER_TXN = 1_000;
+    private static final int PAIRS_PER_TXN = 1_000;
+    private static final int BYTES_PER_TXN = 1 << 20;
     private static final int PAIRS_PER_LOG_LINE = 500_000;
 
     private ImageImport() {}
@@ -90,15 +91,19 @@ public final class ImageImport {
             while (more) {
                 StoreTxn txn = store.begin();
                 try {
-                    for (int i = 0; i < PAIRS_PER_TXN && more; i++) {
+                    long bytes = 0;
+                    do {
+                        byte[] key = cursor.key();
+                        byte[] value = cursor.value();
                         if (bucket == Bucket.KEY) {
-                            txn.append(bucket, cursor.key(), cursor.value());
+                            txn.append(bucket, key, value);
                         } else {
-                            txn.put(bucket, cursor.key(), cursor.value());
+                            txn.put(bucket, key, value);
                         }
                         pairs++;
+                        bytes += key.length + value.length;
                         more = cursor.next();
-                    }
+                    } while (more && !endsTxn(pairs, bytes));
                 } finally {
                     txn.end();
                 }
@@ -106,6 +111,11 @@ public final class ImageImport {
             }
         }
         return pairs;
+    }
+
+    /** A transaction is on the heap until it ends. {@code pairs} counts all that were copied, {@code bytes} this transaction's. */
+    static boolean endsTxn(long pairs, long bytes) {
+        return pairs % PAIRS_PER_TXN == 0 || bytes >= BYTES_PER_TXN;
     }
 
     static void report(Bucket bucket, long pairs) {

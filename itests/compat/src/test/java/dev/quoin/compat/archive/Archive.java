@@ -26,6 +26,12 @@ record Archive(Path directory) {
         return Program.run(command, "");
     }
 
+    Output runWithHeap(String heap, String... words) throws IOException {
+        ProcessBuilder command = command(words);
+        command.environment().put("QUOIN_JAVA_OPTS", "-Xmx" + heap);
+        return Program.run(command, "");
+    }
+
     String print(String name, String... options) throws IOException {
         Output output = run(name, options);
         assertThat(output.status()).as(output.text()).isZero();

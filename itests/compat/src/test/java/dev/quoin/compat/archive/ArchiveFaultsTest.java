@@ -260,6 +260,46 @@ class ArchiveFaultsTest {
     }
 
     @Test
+    void aBaseThatIsLargerThanTheHeapIsExported() throws IOException {
+        Archive large = new Archive(directory.resolve("large"));
+        try (Server source = Server.start(Server.Kind.QUOIN, directory.resolve("large-data"));
+                Client client = new Client(source)) {
+            for (int i = 0; i < 120; i++) {
+                client.put("/big/" + i, "v".repeat(700_000));
+            }
+            try (Program archiver = large.start(source.endpoint())) {
+                archiver.awaitLine("stored a base snapshot");
+            }
+        }
+        Output output =
+                large.runWithHeap("96m", "export", "--from=" + large.directory(), "--latest", directory + "/large.db");
+        assertThat(output.text()).startsWith("Exported revision 121 ");
+    }
+
+    @Test
+    void refusesWhatCannotWork() throws IOException {
+        assertThat(archive.runWithHeap("32m", "run", "--to=" + directory.resolve("unused"))
+                        .text())
+                .contains("needs a heap of 64 MiB");
+        assertThat(archive.run("export", "--latest", archive.directory() + "/archive.json")
+                        .text())
+                .contains("cannot export to");
+        assertThat(archive.run("log", "--since=2002-01-01 00:00", "--until=2001-01-01 00:00")
+                        .text())
+                .contains("--since is after --until");
+    }
+
+    @Test
+    void theMemberIsReadyWithoutTheBundle() throws IOException {
+        member.quoin("bundle", "stop", "archive");
+        try {
+            assertThat(member.page("/readyz")).contains("ok").doesNotContain("archive");
+        } finally {
+            member.quoin("bundle", "start", "archive");
+        }
+    }
+
+    @Test
     void saysThatEtcdHasNoLogToGive() throws IOException {
         try (Server etcd = Server.start(Server.Kind.ETCD, directory.resolve("etcd"))) {
             assertRunFails(etcd, "not a Quoin member with the feature archive");

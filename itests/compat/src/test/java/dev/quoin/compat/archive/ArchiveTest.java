@@ -79,7 +79,10 @@ class ArchiveTest {
                     .as("seed %d, revision %d", seed, point.getKey())
                     .isEqualTo(Content.of(point.getValue()));
         }
-        assertThat(archive.print("log", "--prefix=/mark")).containsPattern(" " + live.lastKey() + " +root +put +/mark");
+        assertThat(archive.print("log"))
+                .as("the leader revokes expired leases as root")
+                .doesNotContainPattern(" root +delete .*\\(lease ")
+                .containsPattern(" " + live.lastKey() + " +root +put +/mark");
         for (Path segment : archive.files("log-")) {
             try (InputStream in = new GZIPInputStream(Files.newInputStream(segment))) {
                 assertThat(new String(in.readAllBytes(), UTF_8)).doesNotContain(RandomWrites.PASSWORD);

@@ -63,6 +63,10 @@ final class Follower {
         Catalog catalog = Catalog.read(store);
         Manifest manifest = catalog.manifest().orElse(null);
         Point end = catalog.end();
+        if (!catalog.foreign().isEmpty()) {
+            log.accept("ignoring " + catalog.foreign().size() + " files of another archive, such as "
+                    + catalog.foreign().get(0).name());
+        }
         if (manifest == null && end.index() > 0) {
             throw new RefusedException("the archive has lost its " + Manifest.NAME
                     + "; it can be restored, but not continued: use a new directory");

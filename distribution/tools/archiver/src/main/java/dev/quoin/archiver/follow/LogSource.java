@@ -85,7 +85,9 @@ final class LogSource implements AutoCloseable {
             case DEADLINE_EXCEEDED -> "no answer in time";
             case PERMISSION_DENIED, INVALID_ARGUMENT ->
                 status.getDescription() + " (it takes a user with the root role)";
-            default -> status.getDescription() + (cause == null ? "" : " (" + cause.getMessage() + ")");
+            default ->
+                String.valueOf(status.getDescription()).lines().findFirst().orElse("")
+                        + (cause == null ? "" : " (" + cause.getMessage() + ")");
         };
     }
 

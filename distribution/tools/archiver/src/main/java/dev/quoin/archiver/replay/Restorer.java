@@ -64,6 +64,9 @@ public final class Restorer {
                     .map(manifest -> manifest.keptFrom() == 0
                             ? "the archive has no base snapshot yet"
                             : "the archive has lost its base snapshots")
+                    .map(reason -> foreign.isEmpty()
+                            ? reason
+                            : reason + "; if its " + Manifest.NAME + " came from another archive, delete that")
                     .orElse("there is no archive: no " + Manifest.NAME + " and no base snapshot"));
         }
         return catalog;
@@ -162,6 +165,9 @@ public final class Restorer {
             }
             steps.warn(e.getMessage() + "; using the base before it");
             return open(bases.subList(0, bases.size() - 1));
+        } catch (FileNotFoundException e) {
+            refresh(base.last());
+            throw e;
         } catch (NoClassDefFoundError e) {
             throw new IOException(
                     "a replay needs a distribution with the features server and auth: " + e.getMessage(), e);
@@ -216,11 +222,21 @@ public final class Restorer {
             try {
                 return read(point.index() + 1);
             } catch (FileNotFoundException merged) {
-                catalog = Catalog.read(store);
+                refresh(point.index());
                 return read(point.index() + 1);
             }
         } catch (DamagedFileException | FileNotFoundException e) {
             throw new BrokenLogException(e, point);
+        }
+    }
+
+    /** Lists the files again after one was not found, and throws if that is because the state after an entry has expired. */
+    private void refresh(long index) throws IOException {
+        catalog = Catalog.read(store);
+        List<ArchiveFile> bases = catalog.files(ArchiveFile.Kind.BASE);
+        long keptFrom = Manifest.read(store).map(Manifest::keptFrom).orElse(0L);
+        if (!bases.isEmpty() && bases.get(0).last() > index && bases.get(0).time() <= keptFrom) {
+            throw new ExpiredException(bases.get(0).end());
         }
     }
 

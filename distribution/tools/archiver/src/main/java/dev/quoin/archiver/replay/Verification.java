@@ -22,8 +22,10 @@ import org.jspecify.annotations.Nullable;
 /** Checks every file of an archive, restores its newest point, and on the way compares the hash that the cluster gave. */
 public final class Verification {
 
+    private static final int ATTEMPTS_MAX = 3;
+
     private final List<String> problems = new ArrayList<>();
-    private final Manifest.@Nullable Hash expected;
+
     private @Nullable Long found;
 
     /**
@@ -34,16 +36,21 @@ public final class Verification {
      */
     public record Result(@Nullable Point restored, Manifest.@Nullable Hash hash, List<String> problems) {}
 
-    private Verification(Manifest.@Nullable Hash expected) {
-        this.expected = expected;
-    }
+    private Verification() {}
 
     public static Result run(ArchiveStore store, Scratch scratch, Steps steps) throws IOException {
         Restorer restorer = new Restorer(store, scratch, steps);
-        Verification verification = new Verification(
-                restorer.catalog().manifest().map(Manifest::hash).orElse(null));
+        Verification verification = new Verification();
         verification.checkFiles(store, restorer, steps);
-        return verification.restore(restorer);
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return verification.restore(restorer);
+            } catch (ExpiredException e) {
+                if (attempt == ATTEMPTS_MAX) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private void checkFiles(ArchiveStore store, Restorer restorer, Steps steps) throws IOException {
@@ -77,6 +84,9 @@ public final class Verification {
     }
 
     private Result restore(Restorer restorer) throws IOException {
+        Manifest.Hash expected =
+                restorer.catalog().manifest().map(Manifest::hash).orElse(null);
+        found = null;
         List<Span> spans = restorer.catalog().spans();
         Span span = spans.get(spans.size() - 1);
         List<ArchiveFile> before = span.bases().stream()
@@ -86,8 +96,12 @@ public final class Verification {
                 before.isEmpty() ? span.bases() : before,
                 span.end(),
                 Target.LATEST,
-                (state, request, wrote) -> hashIfDue(state))) {
-            if (expected == null || before.isEmpty()) {
+                (state, request, wrote) -> hashIfDue(state, expected))) {
+            if (restorer.catalog().manifest().isEmpty()) {
+                problems.add(
+                        Manifest.NAME
+                                + " is missing, and with it the cluster's hash; the archive can be restored, but not continued");
+            } else if (expected == null || before.isEmpty()) {
                 problems.add(
                         "no hash has been recorded since the newest base snapshot; let the archiver run, and verify again");
             } else if (found == null) {
@@ -99,6 +113,8 @@ public final class Verification {
                 return new Result(replica.point(), expected, problems);
             }
             return new Result(replica.point(), null, problems);
+        } catch (ExpiredException e) {
+            throw e;
         } catch (IOException e) {
             problems.add(String.valueOf(e.getMessage()));
             return new Result(null, null, problems);
@@ -106,7 +122,7 @@ public final class Verification {
     }
 
     /** etcd's hash of a revision depends on the last compaction. */
-    private void hashIfDue(Replica replica) throws IOException {
+    private void hashIfDue(Replica replica, Manifest.@Nullable Hash expected) throws IOException {
         if (expected != null
                 && found == null
                 && replica.point().revision() >= expected.revision()

@@ -9,11 +9,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** An archive in a directory. Its files hold every value and the password hashes, so only their owner can read them. */
@@ -44,7 +46,17 @@ public record DirectoryStore(Path directory) implements ArchiveStore {
 
     /** A new file that is not part of the archive. The caller deletes it. */
     public Path newFile() throws IOException {
-        return Files.createTempFile(directory, ".archive-", PART);
+        try {
+            return Files.createTempFile(directory, ".archive-", PART);
+        } catch (NoSuchFileException e) {
+            // The lock went with it.
+            throw new RefusedException(directory + " no longer exists");
+        } catch (FileSystemException e) {
+            throw new IOException(
+                    "cannot write to " + directory + ": "
+                            + Objects.requireNonNullElse(e.getReason(), "permission denied"),
+                    e);
+        }
     }
 
     @Override

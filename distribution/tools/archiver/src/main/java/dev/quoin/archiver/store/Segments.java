@@ -1,5 +1,6 @@
 package dev.quoin.archiver.store;
 
+import com.google.protobuf.CodedOutputStream;
 import dev.quoin.rpc.archive.LogBatch;
 import dev.quoin.rpc.archive.LogSegment;
 import java.io.ByteArrayInputStream;
@@ -25,7 +26,9 @@ public final class Segments {
     public static byte[] encode(LogSegment segment) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (OutputStream gzip = new FastGzip(bytes)) {
-            gzip.write(segment.toByteArray());
+            CodedOutputStream out = CodedOutputStream.newInstance(gzip, BUFFER_BYTES);
+            segment.writeTo(out);
+            out.flush();
         }
         return bytes.toByteArray();
     }

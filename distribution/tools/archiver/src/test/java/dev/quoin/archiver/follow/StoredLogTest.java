@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
+import dev.quoin.archiver.replay.ExpiredException;
+import dev.quoin.archiver.replay.Restorer;
+import dev.quoin.archiver.replay.Scratch;
+import dev.quoin.archiver.replay.Target;
 import dev.quoin.archiver.store.ArchiveFile;
 import dev.quoin.archiver.store.ArchiveFile.Kind;
 import dev.quoin.archiver.store.Catalog;
@@ -13,6 +17,7 @@ import dev.quoin.archiver.store.DamagedFileException;
 import dev.quoin.archiver.store.DirectoryStore;
 import dev.quoin.archiver.store.Manifest;
 import dev.quoin.archiver.store.Point;
+import dev.quoin.archiver.store.RefusedException;
 import dev.quoin.archiver.store.Segments;
 import dev.quoin.rpc.archive.LogBatch;
 import dev.quoin.rpc.archive.LogEntry;
@@ -141,6 +146,41 @@ class StoredLogTest {
         Catalog catalog = Catalog.read(store());
         assertThat(catalog.files(Kind.BASE)).extracting(ArchiveFile::last).containsExactly(20L);
         assertThat(catalog.foreign()).containsExactly(other);
+    }
+
+    @Test
+    void pruningKeepsTheBaseOfTheRecordedHash() throws IOException {
+        for (long index : List.of(10L, 20L, 30L)) {
+            base(index);
+        }
+        Manifest.of(ARCHIVE, 7, LogPoint.newBuilder().setIndex(30).build(), 30, 10, new Manifest.Hash(20, 25, -1, 1))
+                .write(store());
+        Retention.prune(store(), 99, Assertions::fail);
+        assertThat(Catalog.read(store()).files(Kind.BASE))
+                .extracting(ArchiveFile::last)
+                .containsExactly(20L, 30L);
+    }
+
+    @Test
+    void aBaseThatIsPrunedUnderAReaderHasExpired(@TempDir Path work) throws IOException {
+        base(10);
+        base(20);
+        create(Kind.LOG, 11, 20);
+        try (Scratch scratch = new Scratch(work)) {
+            Restorer restorer = new Restorer(store(), scratch, (name, total) -> done -> {});
+            Manifest.of(ARCHIVE, 7, LogPoint.newBuilder().setIndex(20).build(), 20, 25, null)
+                    .write(store());
+            Retention.prune(store(), 25, Assertions::fail);
+            assertThatThrownBy(() -> restorer.restore(new Target(Target.Kind.REVISION, 15)))
+                    .isInstanceOf(ExpiredException.class)
+                    .hasMessageContaining("begins with revision 20");
+        }
+    }
+
+    @Test
+    void aRemovedDirectoryIsRefused() {
+        assertThatThrownBy(new DirectoryStore(directory.resolve("gone"))::newFile)
+                .isInstanceOf(RefusedException.class);
     }
 
     @Test

@@ -2,7 +2,9 @@ package dev.quoin.ctl.archive;
 
 import dev.quoin.archiver.replay.Restorer;
 import dev.quoin.archiver.replay.Scratch;
+import dev.quoin.archiver.store.ArchiveFile;
 import dev.quoin.archiver.store.ArchiveStore;
+import dev.quoin.archiver.store.Manifest;
 import dev.quoin.archiver.store.Point;
 import dev.quoin.ctl.CommandException;
 import java.io.IOException;
@@ -32,6 +34,13 @@ final class ExportCommand extends ReadingCommand {
         Path directory = file.toAbsolutePath().getParent();
         if (directory == null || !Files.isDirectory(directory) || (Files.exists(file) && !Files.isRegularFile(file))) {
             throw new CommandException(file + " must be a regular file in a directory that exists");
+        }
+        String name = file.getFileName().toString();
+        if (name.equals("-")
+                || name.equals(Manifest.NAME)
+                || ArchiveFile.parse(name).isPresent()) {
+            throw new CommandException(
+                    "cannot export to '" + name + "'; give the name of a new file, such as snapshot.db");
         }
         try (Scratch scratch = new Scratch(directory)) {
             Point exported = new Restorer(store, scratch, this).export(point.target(), file);

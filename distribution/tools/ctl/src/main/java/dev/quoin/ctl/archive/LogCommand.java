@@ -2,6 +2,7 @@ package dev.quoin.ctl.archive;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.archiver.replay.BrokenLogException;
+import dev.quoin.archiver.replay.ExpiredException;
 import dev.quoin.archiver.replay.Replica;
 import dev.quoin.archiver.replay.Restorer;
 import dev.quoin.archiver.replay.Scratch;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 
 @Command(
         name = "log",
@@ -50,7 +52,9 @@ final class LogCommand extends ReadingCommand {
 
     @Override
     int run(ArchiveStore store) throws IOException {
-        int status = 0;
+        if (since > until) {
+            throw new ParameterException(spec.commandLine(), "--since is after --until");
+        }
         try (Scratch scratch = scratch()) {
             Restorer restorer = new Restorer(store, scratch, this);
             if (!isJson()) {
@@ -58,24 +62,37 @@ final class LogCommand extends ReadingCommand {
             }
             List<Catalog.Span> spans = restorer.catalog().spans();
             warnIfOutside(spans.get(0).start(), spans.get(spans.size() - 1).end());
-            for (int i = 0; i < spans.size(); i++) {
-                Catalog.Span span = spans.get(i);
-                if (span.start().time() > until) {
-                    break;
+            while (true) {
+                try {
+                    return showAll(restorer);
+                } catch (ExpiredException e) {
+                    warn(Commands.message(e));
                 }
-                status = show(restorer, span) ? status : 1;
-                long resumes = i + 1 < spans.size() ? spans.get(i + 1).start().time() : Long.MAX_VALUE;
-                if (!span.hole().isEmpty() && span.end().time() < until && resumes >= since) {
-                    warn("changes after " + span.end() + " are not shown: " + span.hole());
-                    status = span.damaged() ? 1 : status;
-                }
+            }
+        }
+    }
+
+    /** Returns the exit status. */
+    private int showAll(Restorer restorer) throws ExpiredException {
+        int status = 0;
+        List<Catalog.Span> spans = restorer.catalog().spans();
+        for (int i = 0; i < spans.size(); i++) {
+            Catalog.Span span = spans.get(i);
+            if (span.start().time() > until) {
+                break;
+            }
+            status = show(restorer, span) ? status : 1;
+            long resumes = i + 1 < spans.size() ? spans.get(i + 1).start().time() : Long.MAX_VALUE;
+            if (!span.hole().isEmpty() && span.end().time() < until && resumes >= since) {
+                warn("changes after " + span.end() + " are not shown: " + span.hole());
+                status = span.damaged() ? 1 : status;
             }
         }
         return status;
     }
 
     /** After a damaged file it goes on from the next base. Returns whether there was none. */
-    private boolean show(Restorer restorer, Catalog.Span span) {
+    private boolean show(Restorer restorer, Catalog.Span span) throws ExpiredException {
         List<ArchiveFile> all = span.bases();
         int before = (int) all.stream().filter(base -> base.time() < since).count();
         List<ArchiveFile> bases = span.end().time() < since ? List.of() : all.subList(0, Math.max(1, before));
@@ -85,6 +102,8 @@ final class LogCommand extends ReadingCommand {
                 restorer.replay(bases, span.end(), new Target(Target.Kind.TIME, until), this::applied)
                         .close();
                 break;
+            } catch (ExpiredException e) {
+                throw e;
             } catch (IOException e) {
                 warn(Commands.message(e));
                 whole = false;
@@ -165,6 +184,12 @@ final class LogCommand extends ReadingCommand {
             String lease = request.hasLeaseRevoke()
                     ? Long.toHexString(request.getLeaseRevoke().getID())
                     : "";
+            // The leader revokes an expired lease in the name of root.
+            boolean mayHaveExpired = request.hasLeaseRevoke() && (user.isEmpty() || user.equals("root"));
+            String ending = !mayHaveExpired
+                    ? " was revoked)"
+                    : user.isEmpty() ? " expired or was revoked)" : " expired, or root revoked it)";
+            user = mayHaveExpired ? "" : user;
             Map<String, Object> fields = new HashMap<>(fields(point));
             fields.putAll(Map.of(
                     "user",
@@ -180,7 +205,7 @@ final class LogCommand extends ReadingCommand {
                     point.revision(),
                     user.isEmpty() ? "-" : user,
                     action,
-                    text + (lease.isEmpty() ? "" : " (lease " + lease + " ended)"));
+                    text + (lease.isEmpty() ? "" : " (lease " + lease + ending));
             print(Commands.printable(line), fields);
         }
     }

@@ -34,6 +34,9 @@ import picocli.CommandLine.TypeConversionException;
         mixinStandardHelpOptions = true)
 final class RunCommand implements Callable<Integer> {
 
+    /** What a heap of 64 MiB leaves with any collector: a segment, its encoding, and the next response. */
+    private static final long HEAP_BYTES_MIN = 56 << 20;
+
     private static final Duration STOP_MAX = Duration.ofSeconds(20);
 
     @Spec
@@ -68,6 +71,9 @@ final class RunCommand implements Callable<Integer> {
     @Override
     @SuppressWarnings("try") // the lock and the metrics are only held
     public Integer call() throws IOException, CommandException, InterruptedException {
+        if (Runtime.getRuntime().maxMemory() < HEAP_BYTES_MIN) {
+            throw new CommandException("the archiver needs a heap of 64 MiB; raise it with QUOIN_JAVA_OPTS=-Xmx64m");
+        }
         DirectoryStore directory = new DirectoryStore(to);
         CountDownLatch ended = new CountDownLatch(1);
         try (Client client = cluster.connect();
