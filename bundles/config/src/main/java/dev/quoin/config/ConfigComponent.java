@@ -48,9 +48,9 @@ public final class ConfigComponent {
             ClusterConfig config) {
         LocalConfigurations local = new LocalConfigurations(admin);
         Synchronizer synchronizer = new Synchronizer(
-                Keys.of(config.prefix()),
+                Keys.of(config.prefix().strip()),
                 new PidRules(config.denied$_$pids()),
-                new StateFile(stateFile(context, config), config.prefix()),
+                new StateFile(stateFile(context, config), config.prefix().strip()),
                 local::replaceAll);
         listener = context.registerService(ConfigurationListener.class, local, null);
         synchronizer.restore();
@@ -60,7 +60,7 @@ public final class ConfigComponent {
         mirror = client == null
                 ? null
                 : client.mirror(
-                        Keys.of(config.prefix()),
+                        Keys.of(config.prefix().strip()),
                         synchronizer::update,
                         status -> LOG.warn(
                                 "cannot follow the cluster's configurations, keeping the last: {} {}",

@@ -112,6 +112,12 @@ final class SynchronizerTest {
                 "'a': [0.5, 18446744073709551616]",
                 "'a:Integer': 4294967297",
                 "'a:Integer': 1.5",
+                "'a:Boolean': 'yes'",
+                "'a:Integer': [1, 2]",
+                "'a:String': [1, 2]",
+                "'a:Character': 'abc'",
+                "'a:Character': 66000",
+                "'a:Float': '1e999'",
                 "'a:String': 18446744073709551617",
                 "'a:Integer[]': [1, 4294967297]",
                 "'a:Integer[]': 4294967297",
@@ -127,7 +133,7 @@ final class SynchronizerTest {
                 "'a:Collection<Short>': ['32768']",
                 "'a:Collection': [9223372036854775808]"
             })
-    void refusesANumberThatItsTypeWouldChange(String property) {
+    void refusesAValueThatItsTypeWouldChange(String property) {
         assertThatThrownBy(() -> JsonConfiguration.parse("{" + property.replace('\'', '"') + "}"))
                 .hasMessageContainingAll("the property \"a", "does not fit");
     }

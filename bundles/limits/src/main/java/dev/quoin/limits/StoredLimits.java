@@ -31,6 +31,7 @@ record StoredLimits(Map<ByteString, Size> prefixes, Map<String, OfUser> users) {
         return KeyValue.newBuilder()
                 .setKey(start(limit.getKey()))
                 .setValue(start(limit.getValue()))
+                .setLease(limit.getLease())
                 .build();
     }
 
@@ -49,6 +50,8 @@ record StoredLimits(Map<ByteString, Size> prefixes, Map<String, OfUser> users) {
             try {
                 if (prefixes.size() + users.size() == COUNT_MAX) {
                     throw new IllegalArgumentException("there are more than " + COUNT_MAX + " limits");
+                } else if (limit.getLease() != 0) {
+                    throw new IllegalArgumentException("the key has a lease, which others may revoke");
                 } else if (key.size() > BYTES_MAX) {
                     throw new IllegalArgumentException("the key is longer than " + BYTES_MAX + " bytes");
                 } else if (key.startsWith(PREFIXES) && key.size() > PREFIXES.size()) {

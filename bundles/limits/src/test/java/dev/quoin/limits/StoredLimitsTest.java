@@ -37,6 +37,15 @@ class StoredLimitsTest {
     }
 
     @Test
+    void aLeasedKeyIsNoLimit() {
+        KeyValue leased =
+                limit("prefixes//a/", "{\"keys\":1}").toBuilder().setLease(7).build();
+        assertThat(StoredLimits.of(List.of(StoredLimits.shortened(leased)), ignored::add))
+                .isEqualTo(StoredLimits.NONE);
+        assertThat(ignored).singleElement().asString().contains("has a lease");
+    }
+
+    @Test
     void takesNoMoreThanTheMaximum() {
         List<KeyValue> stored = IntStream.rangeClosed(0, StoredLimits.COUNT_MAX)
                 .mapToObj(i -> limit("prefixes/" + i, "{\"keys\":1}"))

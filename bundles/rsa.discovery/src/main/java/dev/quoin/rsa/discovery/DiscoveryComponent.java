@@ -5,6 +5,7 @@ import dev.quoin.client.Keys;
 import dev.quoin.client.Mirror;
 import java.time.Duration;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
@@ -17,6 +18,7 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.remoteserviceadmin.EndpointEventListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,22 +37,36 @@ public final class DiscoveryComponent {
     private static final Logger LOG = LoggerFactory.getLogger(DiscoveryComponent.class);
     private static final String OWN = "quoin.rsa.discovery";
 
-    private final Publisher publisher;
     private final RemoteEndpoints remote;
-    private final Mirror mirror;
-    private final ServiceRegistration<EndpointEventListener> registration;
+    private final @Nullable Connection connection;
+
+    private record Connection(
+            Publisher publisher, Mirror mirror, ServiceRegistration<EndpointEventListener> registration) {}
 
     @Activate
     public DiscoveryComponent(
-            @Reference(name = "client") Client client, BundleContext context, DiscoveryConfig config) {
+            @Reference(
+                            name = "client",
+                            cardinality = ReferenceCardinality.OPTIONAL,
+                            policyOption = ReferencePolicyOption.GREEDY)
+                    @Nullable
+                    Client client,
+            BundleContext context,
+            DiscoveryConfig config) {
         if (config.ttl() < 2 || config.ttl() > 3600) {
             throw new IllegalArgumentException(DiscoveryConfig.PID + ": ttl must be 2 to 3600 seconds");
         }
         String framework = context.getProperty(Constants.FRAMEWORK_UUID);
-        publisher = new Publisher(client, Keys.of(config.prefix() + framework + "/"), Duration.ofSeconds(config.ttl()));
         remote = new RemoteEndpoints(framework);
-        mirror = client.mirror(
-                Keys.of(config.prefix()),
+        if (client == null) {
+            LOG.info("the discovery of remote services waits for a client that matches {}", config.client_target());
+            connection = null;
+            return;
+        }
+        Publisher publisher = new Publisher(
+                client, Keys.of(config.prefix().strip() + framework + "/"), Duration.ofSeconds(config.ttl()));
+        Mirror mirror = client.mirror(
+                Keys.of(config.prefix().strip()),
                 entries -> {
                     publisher.stored(entries);
                     remote.stored(entries);
@@ -64,8 +80,11 @@ public final class DiscoveryComponent {
                 "(endpoint.framework.uuid=" + framework + ")",
                 OWN,
                 true);
-        registration =
-                context.registerService(EndpointEventListener.class, publisher, FrameworkUtil.asDictionary(properties));
+        connection = new Connection(
+                publisher,
+                mirror,
+                context.registerService(
+                        EndpointEventListener.class, publisher, FrameworkUtil.asDictionary(properties)));
     }
 
     @Reference(
@@ -86,9 +105,11 @@ public final class DiscoveryComponent {
 
     @Deactivate
     void stop() throws InterruptedException {
-        registration.unregister();
-        mirror.close();
-        publisher.close();
+        if (connection != null) {
+            connection.registration().unregister();
+            connection.mirror().close();
+            connection.publisher().close();
+        }
         remote.close();
     }
 }

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +30,10 @@ final class Publisher implements EndpointEventListener {
     private static final Logger LOG = LoggerFactory.getLogger(Publisher.class);
     private static final long RETRY_MILLIS = 500;
     private static final long REVOKE_MILLIS_MAX = 1000;
+
+    /** What may concern one endpoint alone. */
+    private static final Set<Status.Code> REFUSALS =
+            Set.of(Status.Code.RESOURCE_EXHAUSTED, Status.Code.INVALID_ARGUMENT);
 
     private final Client client;
     private final ByteString prefix;
@@ -90,24 +95,42 @@ final class Publisher implements EndpointEventListener {
 
     /** What is stored may lag. Each write comes back as a change, which starts another run. */
     private void publish() throws ExecutionException, InterruptedException {
-        Map<ByteString, KeyValue> surplus = new HashMap<>();
-        stored.forEach(entry -> surplus.put(entry.getKey(), entry));
-        for (Map.Entry<ByteString, ByteString> endpoint : exported.entrySet()) {
-            long leaseId = lease().id();
-            KeyValue present = surplus.remove(endpoint.getKey());
-            if (present == null
-                    || present.getLease() != leaseId
-                    || !present.getValue().equals(endpoint.getValue())) {
-                client.put(PutRequest.newBuilder()
-                                .setKey(endpoint.getKey())
-                                .setValue(endpoint.getValue())
-                                .setLease(leaseId)
+        Map<ByteString, KeyValue> found = new HashMap<>();
+        // Deletes first: they pass where puts are refused, and make room.
+        for (KeyValue entry : stored) {
+            if (exported.containsKey(entry.getKey())) {
+                found.put(entry.getKey(), entry);
+            } else {
+                client.delete(DeleteRangeRequest.newBuilder()
+                                .setKey(entry.getKey())
                                 .build())
                         .get();
             }
         }
-        for (ByteString key : surplus.keySet()) {
-            client.delete(DeleteRangeRequest.newBuilder().setKey(key).build()).get();
+        ExecutionException refused = null;
+        for (Map.Entry<ByteString, ByteString> endpoint : exported.entrySet()) {
+            long leaseId = lease().id();
+            KeyValue present = found.get(endpoint.getKey());
+            if (present == null
+                    || present.getLease() != leaseId
+                    || !present.getValue().equals(endpoint.getValue())) {
+                try {
+                    client.put(PutRequest.newBuilder()
+                                    .setKey(endpoint.getKey())
+                                    .setValue(endpoint.getValue())
+                                    .setLease(leaseId)
+                                    .build())
+                            .get();
+                } catch (ExecutionException e) {
+                    if (!REFUSALS.contains(Status.fromThrowable(e).getCode())) {
+                        throw e;
+                    }
+                    refused = e;
+                }
+            }
+        }
+        if (refused != null) {
+            throw refused;
         }
     }
 

@@ -204,6 +204,10 @@ class LimitsTest {
         assertThatThrownBy(() -> limit("set", "--for-user", "alice", "--watchers", "5"))
                 .hasMessageContaining("etcdctl role add " + ROLE);
         server.print("--user=alice:secret", "del", planted);
+        put("alice", "_quoin/filters/other/exempt", "alice");
+        assertThatThrownBy(() -> limit("set", "--for-user", "alice", "--watchers", "5"))
+                .hasMessageContaining("etcdctl role add " + ROLE);
+        server.print("--user=alice:secret", "del", "_quoin/filters/other/exempt");
         limit("set", "--for-user", "alice", "--watchers", "5");
         awaitPage("\"users\":[{\"user\":\"alice\",\"requestsPerSecond\":0,\"watchers\":5}]");
 

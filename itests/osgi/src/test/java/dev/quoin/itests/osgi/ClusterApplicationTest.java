@@ -65,6 +65,8 @@ final class ClusterApplicationTest {
     private QuoinContainer candidate(String node, String endpoint) throws IOException {
         return framework(endpoint, application.singleton(node), "singleton")
                 .setting(SINGLETON, "groups", "jobs")
+                // A .cfg keeps a space at the end of a line.
+                .setting(SINGLETON, "prefix", "/quoin/singleton/ ")
                 .setting(SINGLETON, "ttl", "5")
                 .setting(SINGLETON, "client.target", REMOTE)
                 .start();

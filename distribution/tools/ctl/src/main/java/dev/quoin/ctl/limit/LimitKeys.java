@@ -35,10 +35,10 @@ record LimitKeys(Client client) {
     static final String PREFIXES = ALL + "prefixes/";
     static final String USERS = ALL + "users/";
 
-    static final String NOT_RESERVED =
-            "members ignore the keys under " + ALL + ", because users other than root may have"
-                    + " written them; delete them, or check them with 'quoin limit list' and accept them with 'etcdctl role add "
-                    + RequestFilter.SETTINGS_ROLE + "'";
+    static final String NOT_RESERVED = "members ignore the keys under " + RequestFilter.SETTINGS_PREFIX
+            + ", because users other than root may have"
+            + " written them; delete them, or check them with 'etcdctl get --prefix' and accept them with 'etcdctl role add "
+            + RequestFilter.SETTINGS_ROLE + "'";
 
     private static final int COUNT_MAX = 1_000;
 
@@ -55,7 +55,7 @@ record LimitKeys(Client client) {
         reserve();
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             KeyValue old = await(client.get(key)).orElse(KeyValue.getDefaultInstance());
-            if (old.getVersion() == 0 && count() >= COUNT_MAX) {
+            if (old.getVersion() == 0 && count(ALL) >= COUNT_MAX) {
                 throw new CommandException("there are " + COUNT_MAX + " limits already; remove one first");
             }
             JsonObject json = Objects.requireNonNullElseGet(parse(old), JsonObject::new);
@@ -79,7 +79,7 @@ record LimitKeys(Client client) {
     /** Makes the keys root's alone. What lies there by then may be anybody's, and must not become a limit. */
     private void reserve() throws CommandException {
         // Counted first: a command that runs beside this one adds the role before its key.
-        long found = count();
+        long found = count(RequestFilter.SETTINGS_PREFIX);
         if (reserved()) {
             return;
         } else if (found > 0) {
@@ -96,7 +96,7 @@ record LimitKeys(Client client) {
 
     /** For a key that was put between the count and the role. */
     private void deleteUnlessWrittenAfter(long revision) throws CommandException {
-        ByteString all = Keys.of(ALL);
+        ByteString all = Keys.of(RequestFilter.SETTINGS_PREFIX);
         await(client.txn(TxnRequest.newBuilder()
                 .addCompare(Compare.newBuilder()
                         .setKey(all)
@@ -124,7 +124,7 @@ record LimitKeys(Client client) {
 
     /** Whether there are keys that members do not take for limits. Only root can tell. */
     boolean areIgnored() throws CommandException {
-        return count() > 0 && failure(getRole()).equals(EtcdError.ROLE_NOT_FOUND.text());
+        return count(ALL) > 0 && failure(getRole()).equals(EtcdError.ROLE_NOT_FOUND.text());
     }
 
     private CompletableFuture<AuthRoleGetResponse> getRole() {
@@ -154,15 +154,17 @@ record LimitKeys(Client client) {
         return await(client.range(Keys.rangeOfPrefix(Keys.of(kind)).build())).getKvsList();
     }
 
-    private long count() throws CommandException {
+    private long count(String prefix) throws CommandException {
         return await(client.range(
-                        Keys.rangeOfPrefix(Keys.of(ALL)).setCountOnly(true).build()))
+                        Keys.rangeOfPrefix(Keys.of(prefix)).setCountOnly(true).build()))
                 .getCount();
     }
 
     /** Null for a value that members ignore. */
     static @Nullable JsonObject parse(KeyValue limit) {
-        if (limit.getKey().size() > BYTES_MAX || limit.getValue().size() > BYTES_MAX) {
+        if (limit.getLease() != 0
+                || limit.getKey().size() > BYTES_MAX
+                || limit.getValue().size() > BYTES_MAX) {
             return null;
         }
         Set<String> names = limit.getKey().startsWith(Keys.of(PREFIXES))
