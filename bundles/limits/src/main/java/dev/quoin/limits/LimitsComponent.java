@@ -10,12 +10,15 @@ import dev.quoin.api.server.Member;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
@@ -30,6 +33,11 @@ public final class LimitsComponent implements HttpHandler {
     private final RelayedMeters meters = new RelayedMeters();
     private final Refusals refusals = new Refusals(meters);
     private final Map<Member, MemberLimits> members = new ConcurrentHashMap<>();
+
+    /** Those of the last member, until there is another. */
+    private final AtomicReference<@Nullable MemberLimits> retired = new AtomicReference<>();
+
+    private volatile boolean deactivated;
 
     @Activate
     public LimitsComponent(BundleContext context) {
@@ -53,12 +61,29 @@ public final class LimitsComponent implements HttpHandler {
         MemberLimits limits = new MemberLimits(member, refusals, this::register);
         members.put(member, limits);
         limits.start();
+        replaceRetired(null);
     }
 
     void unbindMember(Member member) {
         MemberLimits limits = members.remove(member);
-        if (limits != null) {
+        if (limits != null && members.isEmpty() && !deactivated) {
+            limits.retire();
+            replaceRetired(limits);
+        } else if (limits != null) {
             limits.close();
+        }
+    }
+
+    @Deactivate
+    void stop() {
+        deactivated = true;
+        replaceRetired(null);
+    }
+
+    private void replaceRetired(@Nullable MemberLimits next) {
+        MemberLimits last = retired.getAndSet(next);
+        if (last != null) {
+            last.close();
         }
     }
 

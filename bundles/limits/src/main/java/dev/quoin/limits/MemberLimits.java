@@ -60,6 +60,7 @@ final class MemberLimits implements RequestFilter, AutoCloseable {
     private final ScheduledExecutorService polling = thread("quoin-limits");
     private final ScheduledExecutorService counting = thread("quoin-limits-count");
     private volatile boolean closed;
+    private volatile boolean retired;
 
     private final Map<ByteString, PrefixUsage> usages = new ConcurrentHashMap<>();
     private final AtomicBoolean countPending = new AtomicBoolean();
@@ -106,10 +107,19 @@ final class MemberLimits implements RequestFilter, AutoCloseable {
 
     @Override
     public void check(FilteredRequest request) throws MemberException {
+        refuseIfRetired();
         if (firstCount.getCount() > 0 && member().filterSettingsReserved()) {
             awaitFirstCount();
         }
         filter.check(request);
+        // Retiring may have removed the limits under this check.
+        refuseIfRetired();
+    }
+
+    private void refuseIfRetired() throws MemberException {
+        if (retired) {
+            throw new MemberException(EtcdError.STOPPED);
+        }
     }
 
     private void awaitFirstCount() throws MemberException {
@@ -141,11 +151,13 @@ final class MemberLimits implements RequestFilter, AutoCloseable {
         } else if (!closed && countPending.compareAndSet(false, true)) {
             counting.execute(this::count);
         }
-        setRegistered(!filter.prefixes().isEmpty() || !filter.users().isEmpty());
+        if (!closed) {
+            setRegistered(!filter.prefixes().isEmpty() || !filter.users().isEmpty());
+        }
     }
 
     private synchronized void setRegistered(boolean wanted) {
-        if (wanted && unregister == null) {
+        if (wanted && unregister == null && !closed) {
             unregister = registry.register(this);
         } else if (!wanted && unregister != null) {
             unregister.run();
@@ -188,38 +200,56 @@ final class MemberLimits implements RequestFilter, AutoCloseable {
         followed.stream().filter(usage -> !wanted.contains(usage)).forEach(PrefixUsage::close);
         followed.clear();
         followed.addAll(wanted);
+        boolean counted = true;
         for (PrefixUsage usage : wanted) {
-            attempt(() -> usage.refresh(() -> {
+            counted &= attempt(() -> usage.refresh(() -> {
                 chunksCounted.incrementAndGet();
                 return closed;
             }));
         }
-        firstCount.countDown();
+        if (counted) {
+            firstCount.countDown();
+        }
     }
 
-    /** What fails is tried again at the next poll. */
-    private void attempt(Step step) {
+    /** What fails is tried again at the next poll. Returns whether it did not fail. */
+    private boolean attempt(Step step) {
         try {
             if (!closed) {
                 step.run();
             }
+            return true;
         } catch (MemberException | IllegalStateException e) {
             // The member stops, is busy, or has compacted the revision that was being read.
             LOG.atDebug().setCause(e).log("failed to read the limits or their keys");
         } catch (RuntimeException e) {
             LOG.atError().setCause(e).log("failed to follow the limits");
         }
+        return false;
     }
 
-    /** The threads are not interrupted: they may be reading the backend. */
+    /**
+     * The member's service is going. It takes requests until every edge has let go of it, so a filter that is registered stays, and
+     * refuses them until {@link #close}.
+     */
+    void retire() {
+        retired = true;
+        stopThreads();
+    }
+
     @Override
     public void close() {
+        if (!closed) {
+            stopThreads();
+        }
+        setRegistered(false);
+    }
+
+    /** They are not interrupted: they may be reading the backend. */
+    private void stopThreads() {
         closed = true;
         firstCount.countDown();
-        polling.execute(() -> {
-            enforce(StoredLimits.NONE);
-            setRegistered(false);
-        });
+        polling.execute(() -> enforce(StoredLimits.NONE));
         end(polling);
         end(counting);
     }

@@ -1,18 +1,21 @@
 package dev.quoin.limits;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.filter.FilteredRequest;
+import dev.quoin.api.filter.RequestFilter;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.server.Member;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** The first requests, on a member whose limits have not been read. */
+/** The first and last requests, on a member whose limits have not been read. */
 class MemberLimitsTest {
     private final FilteredRequest request = answering(
             FilteredRequest.class, Map.of("user", "", "puts", List.of(), "message", RangeRequest.getDefaultInstance()));
@@ -29,6 +32,22 @@ class MemberLimitsTest {
         try (MemberLimits limits = unread(true)) {
             assertThatThrownBy(() -> limits.check(request)).hasMessageEndingWith("reading its limits");
         }
+    }
+
+    @Test
+    void theLastOnesDoNotPassBecauseTheMemberIsGoing() {
+        List<RequestFilter> registered = new CopyOnWriteArrayList<>();
+        Member member = answering(Member.class, Map.of("serving", false, "filterSettingsReserved", true));
+        try (MemberLimits limits = new MemberLimits(member, new Refusals(Meters.NONE), filter -> {
+            registered.add(filter);
+            return () -> registered.remove(filter);
+        })) {
+            limits.start();
+            limits.retire();
+            assertThat(registered).containsExactly(limits);
+            assertThatThrownBy(() -> limits.check(request)).hasMessage("etcdserver: server stopped");
+        }
+        assertThat(registered).isEmpty();
     }
 
     private static MemberLimits unread(boolean reserved) {
