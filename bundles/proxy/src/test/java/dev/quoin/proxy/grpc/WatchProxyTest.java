@@ -120,18 +120,19 @@ final class WatchProxyTest {
     }
 
     @Test
-    void before35ANegativeStartRevisionGetsNoPastEvents() throws Exception {
+    void before35ANegativeStartRevisionGetsNoPastEvents(@TempDir Path directory) throws Exception {
         Services.Options before35 =
                 new Services.Options("", false, "", new Registration.Options("", "", 0), 1 << 20, false, true);
-        try (RunningProxy old = new RunningProxy(etcd, before35);
+        // A member of its own: after a compaction such a watch is canceled.
+        try (Server member = RunningProxy.member(directory);
+                RunningProxy old = new RunningProxy(member, before35);
                 RawWatch stream = new RawWatch(old.client)) {
-            put("negative", "past");
+            old.client.put("negative", "past").join();
             assertThat(stream.create(of("negative").setStartRevision(-1)).getCanceled())
                     .isFalse();
-            long revision = put("negative", "new");
+            long revision = old.client.put("negative", "new").join().getHeader().getRevision();
             assertThat(stream.revisions(1)).containsExactly(revision);
         }
-        awaitWatchesAtTheMember(0);
     }
 
     @Test

@@ -188,6 +188,8 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
             if (watcher.next == 0) {
                 watcher.next = proxy.feeds.now(range, header.getRevision());
                 header = header.toBuilder().setRevision(watcher.next - 1).build();
+            } else if (request.getStartRevision() < 0) {
+                watcher.firstSent = header.getRevision() + 1;
             }
             watchers.put(watcher.id, watcher);
             memory.add(Watcher.bytes(range));
@@ -266,7 +268,7 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
             }
             return;
         }
-        for (ByteString body : batch.bodies(watcher.view, watcher.next)) {
+        for (ByteString body : batch.bodies(watcher.view, Math.max(watcher.next, watcher.firstSent))) {
             outbox.add(new Frame(body, watcher.id));
         }
         watcher.next = batch.lastRevision + 1;

@@ -15,6 +15,8 @@ final class Watcher {
     final boolean progressNotify;
     /** The first revision that has not been queued for the client. */
     long next;
+    /** Events before this revision are dropped. A watch from a negative one gets no past events, yet a compaction cancels it. */
+    long firstSent;
     /** Null while the watcher is paused. */
     @Nullable
     Feed feed;
@@ -33,6 +35,6 @@ final class Watcher {
                 request.getFiltersList().contains(WatchCreateRequest.FilterType.NOPUT),
                 request.getFiltersList().contains(WatchCreateRequest.FilterType.NODELETE),
                 request.getFragment());
-        next = Math.max(0, request.getStartRevision());
+        next = request.getStartRevision() < 0 ? 1 : request.getStartRevision();
     }
 }
