@@ -62,7 +62,8 @@ final class BucketAuthStore implements AuthStore {
             if (passwordOwner(before, login.getName()).getOptions().getNoPassword()) {
                 throw new MemberException(EtcdError.AUTH_FAILED);
             }
-            return tokens.assign(login.getName(), login.getSimpleToken(), index);
+            long named = rules == CompatibilityLevel.V3_4 ? index : index - 1;
+            return tokens.assign(login.getName(), login.getSimpleToken(), named);
         }
         Accounts after = new AccountChange(before, txn, passwords, rules).apply(entry);
         if (entry.hasAuthDisable()) {
@@ -103,7 +104,8 @@ final class BucketAuthStore implements AuthStore {
 
     @Override
     public long issuedAt(String token) {
-        return SimpleTokens.index(token);
+        long named = SimpleTokens.index(token);
+        return named == 0 || named == Long.MAX_VALUE || identify(token) != null ? named : named + 1;
     }
 
     @Override

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * etcd's simple tokens, {@code <16 random letters>.<index of the login's log entry>}. Every member learns them from the log
  * and keeps them in memory only. Each use restarts a token's time to live on the member that is asked.
+ *
+ * <p>From 3.5 on, etcd writes the index of the entry before. The issuer of a token may run another version than this member's
+ * rules, so both forms are valid.
  */
 final class SimpleTokens implements Tokens {
 
@@ -55,7 +58,20 @@ final class SimpleTokens implements Tokens {
     @Override
     public @Nullable Identity identify(String token, long currentRevision) {
         String user = owners.getIfPresent(token);
+        if (user == null) {
+            user = ownerOfOtherForm(token);
+        }
         return user == null ? null : new Identity(user, currentRevision);
+    }
+
+    private @Nullable String ownerOfOtherForm(String token) {
+        long index = index(token);
+        String prefix = token.substring(0, token.indexOf('.') + 1);
+        if (!token.equals(prefix + index)) {
+            return null;
+        }
+        String user = owners.getIfPresent(prefix + (index - 1));
+        return user != null ? user : owners.getIfPresent(prefix + (index + 1));
     }
 
     @Override

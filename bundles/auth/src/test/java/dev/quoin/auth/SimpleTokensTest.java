@@ -44,10 +44,18 @@ class SimpleTokensTest {
     @Test
     void revokesOnlyThatUsersTokens() {
         String alice = tokens.assign("alice", "abc", 5);
-        String bob = tokens.assign("bob", "abc", 6);
+        String bob = tokens.assign("bob", "def", 6);
         tokens.revoke(Set.of("alice"));
         assertThat(tokens.identify(alice, 1)).isNull();
         assertThat(tokens.identify(bob, 1)).isNotNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"abc.4, true", "abc.6, true", "abc.3, false", "abc.06, false", "abd.6, false", "abc, false", "6, false"
+    })
+    void acceptsTheIndexOfAnotherVersion(String token, boolean valid) {
+        tokens.assign("alice", "abc", 5);
+        assertThat(tokens.identify(token, 1) != null).isEqualTo(valid);
     }
 
     @Test

@@ -85,8 +85,8 @@ final class RequestPath {
     final KeyValueRequests keyValues;
     final LeaseRequests leases;
     final WatchRequests watches;
-    final ClusterRequests clusters;
-    final MaintenanceRequests maintenances;
+    final ClusterRequests cluster;
+    final MaintenanceRequests maintenance;
     final AuthCalls auth;
     final AuthorizationFilter filter;
     final MemberRequests offered;
@@ -96,7 +96,7 @@ final class RequestPath {
     final Guard guard;
     final Workers workers;
     private final LeaderCalls leader;
-    private final QuoinHandlers quoinPages;
+    private final QuoinHandlers quoinHandlers;
     private final Membership membership;
     private final RaftLoop loop;
 
@@ -159,17 +159,16 @@ final class RequestPath {
         watches = new AuthorizedWatches(filter, streams);
         Reconfiguration rules = new Reconfiguration(options.cluster().strictReconfigCheck(), membership, connections);
         Promotions promotions = new Promotions(loop, membership, rules, proposals, leader, meters);
-        ClusterService cluster = new ClusterService(
+        ClusterService members = new ClusterService(
                 membership, rules, promotions, proposals, reads, guard, headers, () -> clock.wallMillis() / 1_000);
-        clusters = new AuthorizedCluster(filter, cluster);
+        cluster = new AuthorizedCluster(filter, members);
         pages = new PeerHandlers(
                 membership, promotions, store, caughtUp, renewals, reads, workers, level, headers.clusterId());
-        quoinPages = new QuoinHandlers(state.hashes(), state::store, headers.clusterId());
+        quoinHandlers = new QuoinHandlers(state.hashes(), state::store, headers.clusterId());
         traffic = peers.traffic();
         v2 = new V2Service(state::tree, membership, proposals, reads, workers, loop, headers.clusterId(), traffic);
-        maintenances =
-                new AuthorizedMaintenance(filter, maintenances(dependencies, level, state, headers, quota), level);
-        offered = new MemberRequests(keyValues, leases, watches, clusters, maintenances, auth, v2, ticker::now);
+        maintenance = new AuthorizedMaintenance(filter, maintenance(dependencies, level, state, headers, quota), level);
+        offered = new MemberRequests(keyValues, leases, watches, cluster, maintenance, auth, v2, ticker::now);
     }
 
     private AuthCalls authCalls(
@@ -179,7 +178,7 @@ final class RequestPath {
                 state.authorizer(), filter, guard, proposals, reads, header, level, dependencies.executors());
     }
 
-    private MaintenanceService maintenances(
+    private MaintenanceService maintenance(
             MemberDependencies dependencies,
             CompatibilityLevel level,
             ReplicatedState state,
@@ -219,7 +218,7 @@ final class RequestPath {
     /** Answers another member's request. An event loop. */
     void answerPeer(HttpRequest request, HttpResponder responder) {
         if (request.path().startsWith(QuoinHandlers.PATH)) {
-            quoinPages.handle(request, responder);
+            quoinHandlers.handle(request, responder);
         } else {
             PeerAuthorization.check(auth, request, responder, () -> pages.handle(request, responder));
         }

@@ -307,7 +307,7 @@ final class ClusterTest {
         startThree();
         WiredMember removed = WiredMember.leaderOf(members);
         FutureReply<MemberRemoveResponse> answer = new FutureReply<>();
-        removed.member.requests.clusters.remove(
+        removed.member.requests.cluster.remove(
                 Caller.ANONYMOUS,
                 MemberRemoveRequest.newBuilder().setID(removed.id()).build(),
                 answer);
@@ -341,7 +341,7 @@ final class ClusterTest {
         // Before a leader has applied an entry of its own term it may refuse.
         await(() -> {
             FutureReply<MemberAddResponse> answer = new FutureReply<>();
-            WiredMember.leaderOf(members).member.requests.clusters.add(Caller.ANONYMOUS, request, answer);
+            WiredMember.leaderOf(members).member.requests.cluster.add(Caller.ANONYMOUS, request, answer);
             return answer.handle((added, refusal) -> refusal == null).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         });
         // The list of a member that lags behind its leader lacks the new one, as etcd's does.

@@ -9,6 +9,7 @@ import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.Reply;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.CrashableDisk;
+import dev.quoin.itests.support.Await;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest;
 import dev.quoin.rpc.etcdserverpb.AuthEnableRequest;
 import dev.quoin.rpc.etcdserverpb.AuthEnableResponse;
@@ -93,9 +94,13 @@ class KnownBypassesTest {
         assertThat(call(member.leases::grant, Caller.LOCAL, LeaseGrantRequest.class, "ID: 1 TTL: 600"))
                 .isEqualTo(OK);
         assertThat(put(Caller.LOCAL, "key: 'secret' value: 's' lease: 1")).isEqualTo(OK);
+        user = new Caller(login(), "");
+    }
+
+    private String login() throws Exception {
         FutureReply<AuthenticateResponse> login = new FutureReply<>();
         member.auth.authenticate(TextFormat.parse("name: 'u' password: 'p'", AuthenticateRequest.class), login);
-        user = new Caller(login.get(60, TimeUnit.SECONDS).getToken(), "");
+        return login.get(60, TimeUnit.SECONDS).getToken();
     }
 
     @AfterParameterizedClassInvocation
@@ -103,6 +108,15 @@ class KnownBypassesTest {
         try (WiredMember ending = wired) {
             assertThat(ending.get("secret")).isEqualTo("s");
         }
+    }
+
+    /** Members of etcd accept no other. */
+    @Test
+    void aTokenEndsWithTheIndexThatEtcdGivesIt() throws Exception {
+        String token = login();
+        long entry = Long.parseLong(token.substring(token.indexOf('.') + 1)) + (level.equals("3.4") ? 0 : 1);
+        Await.that("the login's entry")
+                .untilAsserted(() -> assertThat(wired.applied()).isEqualTo(entry));
     }
 
     @Test
@@ -177,25 +191,25 @@ class KnownBypassesTest {
     void maintenanceCalls() throws Exception {
         assertThat(call(member.keyValues::compact, user, CompactionRequest.class, "revision: 1"))
                 .isEqualTo(DENIED);
-        assertThat(call(member.maintenances::alarm, user, AlarmRequest.class, "action: ACTIVATE alarm: NOSPACE"))
+        assertThat(call(member.maintenance::alarm, user, AlarmRequest.class, "action: ACTIVATE alarm: NOSPACE"))
                 .isEqualTo(DENIED);
-        assertThat(call(member.maintenances::moveLeader, user, MoveLeaderRequest.class, ""))
+        assertThat(call(member.maintenance::moveLeader, user, MoveLeaderRequest.class, ""))
                 .isEqualTo(DENIED);
-        assertThat(call(member.maintenances::alarm, Caller.ANONYMOUS, AlarmRequest.class, ""))
+        assertThat(call(member.maintenance::alarm, Caller.ANONYMOUS, AlarmRequest.class, ""))
                 .isEqualTo(NOBODY);
-        assertThat(call(member.maintenances::status, Caller.ANONYMOUS, StatusRequest.class, ""))
+        assertThat(call(member.maintenance::status, Caller.ANONYMOUS, StatusRequest.class, ""))
                 .isEqualTo(NOBODY);
-        assertThat(call(member.clusters::list, Caller.ANONYMOUS, MemberListRequest.class, ""))
+        assertThat(call(member.cluster::list, Caller.ANONYMOUS, MemberListRequest.class, ""))
                 .isEqualTo(NOBODY);
     }
 
     @Test
     void deletionsUnderTheSpaceAlarm() throws Exception {
         String alarm = " alarm: NOSPACE memberID: 1";
-        assertThat(call(member.maintenances::alarm, Caller.LOCAL, AlarmRequest.class, "action: ACTIVATE" + alarm))
+        assertThat(call(member.maintenance::alarm, Caller.LOCAL, AlarmRequest.class, "action: ACTIVATE" + alarm))
                 .isEqualTo(OK);
         String outcome = call(member.leases::revoke, user, LeaseRevokeRequest.class, "ID: 1");
-        assertThat(call(member.maintenances::alarm, Caller.LOCAL, AlarmRequest.class, "action: DEACTIVATE" + alarm))
+        assertThat(call(member.maintenance::alarm, Caller.LOCAL, AlarmRequest.class, "action: DEACTIVATE" + alarm))
                 .isEqualTo(OK);
         assertThat(outcome).isEqualTo(DENIED);
     }

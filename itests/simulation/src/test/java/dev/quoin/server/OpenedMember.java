@@ -196,11 +196,11 @@ public final class OpenedMember {
     }
 
     public ClusterRequests cluster() {
-        return member.requests.clusters;
+        return member.requests.cluster;
     }
 
-    public MaintenanceRequests maintenances() {
-        return member.requests.maintenances;
+    public MaintenanceRequests maintenance() {
+        return member.requests.maintenance;
     }
 
     public List<AlarmMember> alarms() {

@@ -59,7 +59,7 @@ final class Caretaker {
         MoveLeaderRequest request = MoveLeaderRequest.newBuilder()
                 .setTargetID(successor.member().id())
                 .build();
-        ask(leader, member -> member.maintenances().moveLeader(Caller.LOCAL, request, counted(Fault.LEADER_MOVED)));
+        ask(leader, member -> member.maintenance().moveLeader(Caller.LOCAL, request, counted(Fault.LEADER_MOVED)));
     }
 
     /** Mostly what all watchers have seen, now and then all there is. */
@@ -111,7 +111,7 @@ final class Caretaker {
                     .setMemberID(alarm.getMemberID())
                     .setAlarm(alarm.getAlarm())
                     .build();
-            ask(asked, member -> member.maintenances().alarm(Caller.LOCAL, request, counted(Fault.SPACE_ALARM)));
+            ask(asked, member -> member.maintenance().alarm(Caller.LOCAL, request, counted(Fault.SPACE_ALARM)));
         }
     }
 

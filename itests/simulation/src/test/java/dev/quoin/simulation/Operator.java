@@ -46,10 +46,10 @@ final class Operator {
     private boolean listed;
     private long question;
 
-    Operator(World world, List<Machine> founders, Random random) {
+    Operator(World world, List<Machine> initialMembers, Random random) {
         this.world = world;
         this.random = random;
-        members.addAll(founders);
+        members.addAll(initialMembers);
     }
 
     /** Looks after the members, and changes them unless there is peace. */

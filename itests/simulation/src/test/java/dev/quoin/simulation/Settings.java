@@ -8,8 +8,8 @@ import java.util.Random;
 /**
  * What a seed decides about its world before anything happens.
  *
- * @param founders members that found the cluster
- * @param machines founders and spares
+ * @param initialMembers members that bootstrap the cluster
+ * @param machines initialMembers and spares
  * @param troubleMillis how long things go wrong
  * @param tickAdvance whether the first election may come sooner
  * @param strictReconfiguration whether members refuse changes while the cluster is not well, as it seldom is
@@ -17,7 +17,7 @@ import java.util.Random;
  * @param messageBytes most entry bytes in a message between members
  */
 record Settings(
-        int founders,
+        int initialMembers,
         int machines,
         int clients,
         int keys,
@@ -40,11 +40,11 @@ record Settings(
     private static final long PLENTY_BYTES = 2L << 30;
 
     static Settings of(Random random) {
-        int founders = random.nextInt(4) == 0 ? 5 : 3;
+        int initialMembers = random.nextInt(4) == 0 ? 5 : 3;
         long heartbeat = 50 + 50L * random.nextInt(2);
         return new Settings(
-                founders,
-                founders + 2,
+                initialMembers,
+                initialMembers + 2,
                 2 + random.nextInt(4),
                 1 + random.nextInt(4),
                 8_000 + random.nextInt(12_000),

@@ -66,7 +66,8 @@ final class World {
         }
         this.levels = new Levels(this, settings.levels(), new Random(random.nextLong()));
         this.caretaker = new Caretaker(this, new Random(random.nextLong()));
-        this.operator = new Operator(this, machines.subList(0, settings.founders()), new Random(random.nextLong()));
+        this.operator =
+                new Operator(this, machines.subList(0, settings.initialMembers()), new Random(random.nextLong()));
         this.nemesis = new Nemesis(this, new Random(random.nextLong()));
     }
 
@@ -80,11 +81,11 @@ final class World {
 
     /** Trouble for a while, then peace, in which everything must become whole again. */
     void run() throws Exception {
-        List<Machine> founders = machines.subList(0, settings.founders());
-        String cluster = founders.stream()
+        List<Machine> initialMembers = machines.subList(0, settings.initialMembers());
+        String cluster = initialMembers.stream()
                 .map(machine -> machine.name() + "=" + machine.peerUrl())
                 .collect(Collectors.joining(","));
-        founders.forEach(machine -> machine.commission(cluster, "new"));
+        initialMembers.forEach(machine -> machine.commission(cluster, "new"));
         clients.forEach(Client::start);
         watchers.forEach(Watcher::start);
         holders.forEach(LeaseHolder::start);
