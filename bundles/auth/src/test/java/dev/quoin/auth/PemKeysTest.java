@@ -65,6 +65,14 @@ class PemKeysTest {
     }
 
     @Test
+    void saysWhyAKeyDoesNotFitTheMethod() throws IOException {
+        byte[] p384 = Files.readAllBytes(KEYS.resolve("es384.key"));
+        assertThatThrownBy(() -> JwtKey.of("ES256", p384, new byte[0])).hasMessageContaining("curve");
+        assertThatThrownBy(() -> JwtKey.of("RS256", p384, new byte[0]))
+                .hasMessageContaining("not a private key for RSA");
+    }
+
+    @Test
     @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void readsBlocksWithoutAnEndInLinearTime() {
         byte[] file = ("-----BEGIN PRIVATE KEY-----\n".repeat(200_000) + "a-".repeat(100_000)).getBytes(ISO_8859_1);

@@ -34,6 +34,11 @@ public final class PrivateKeys {
         return Optional.empty();
     }
 
+    /** Reads a key in DER. Throws {@link IllegalArgumentException} if its ASN.1 is malformed. */
+    public static PrivateKey read(byte[] key) throws GeneralSecurityException {
+        return read(key, new byte[0]);
+    }
+
     /**
      * Reads a key by its structure, whatever the label of its block says, as Go does.
      *
