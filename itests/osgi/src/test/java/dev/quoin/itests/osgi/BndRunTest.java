@@ -7,6 +7,7 @@ import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -59,8 +60,11 @@ final class BndRunTest {
                         .anyMatch(name -> name.contains("dev.quoin.client"))
                         .noneMatch(name -> name.contains("dev.quoin.server"));
             }
+            Path settings = example.resolve("etc/dev.quoin.singleton.cfg");
+            FileTime written = Files.getLastModifiedTime(settings);
             try (Program run = Program.start(java(example, "-jar", "singleton.jar"), directory.resolve("log"))) {
                 run.awaitLine("leading the singleton group");
+                assertThat(Files.getLastModifiedTime(settings)).isEqualTo(written);
                 assertThat(etcd.print("get", "--prefix", "/quoin/singleton/")).contains("/quoin/singleton/jobs/");
             }
         }
