@@ -104,7 +104,7 @@ public final class DistributionCommand {
             throw new Refusal(Form.USAGE, "no --output");
         }
         List<String> chosen = FeatureList.chosen(from, features);
-        int bundles = new CustomDistribution(from, chosen, ownBundles(out), new Tools(tools)).write(output);
+        int bundles = new CustomDistribution(from, chosen, ownBundles(out), new Tools(from, tools)).write(output);
         try {
             out.println("wrote " + output + ": " + bundles + " bundles, " + Files.size(output) + " bytes");
         } catch (IOException e) {

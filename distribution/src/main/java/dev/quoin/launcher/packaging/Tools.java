@@ -2,6 +2,8 @@ package dev.quoin.launcher.packaging;
 
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,14 +23,18 @@ public final class Tools {
 
     private final List<String> leftOut = new ArrayList<>();
 
-    /** Reads {@code all}, {@code none}, or names with commas between them. */
-    public Tools(String choice) throws Refusal {
+    /** Reads {@code all}, {@code none}, or names with commas between them, of the tools of a distribution. */
+    public Tools(Path from, String choice) throws Refusal {
         Set<String> others = new TreeSet<>(choice.equals("all") ? Set.of() : LIBRARIES.keySet());
         if (!choice.equals("all") && !choice.equals("none")) {
             for (String name : choice.strip().split("\\s*,\\s*", -1)) {
                 if (!LIBRARIES.containsKey(name)) {
                     throw new Refusal(
                             Form.USAGE, "no tool \"" + name + "\" among " + new TreeSet<>(LIBRARIES.keySet()));
+                }
+                if (!Files.exists(from.resolve("bin").resolve(name))) {
+                    throw new Refusal(
+                            Form.USAGE, from + " has no tool " + name + "; begin with a distribution that has it");
                 }
                 others.remove(name);
             }

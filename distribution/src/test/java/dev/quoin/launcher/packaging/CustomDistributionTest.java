@@ -71,6 +71,7 @@ class CustomDistributionTest {
         }
         file("bin/etcdctl", "");
         file("bin/etcdutl", "");
+        file("bin/quoin", "");
         assertThat(run("--output=" + archive())).isZero();
         assertThat(read(archive())).containsKeys(operator);
 
@@ -87,6 +88,9 @@ class CustomDistributionTest {
 
         assertThat(run("--tools=kubectl", "--output=" + archive())).isEqualTo(2);
         assertThat(text(errors)).contains("no tool \"kubectl\" among");
+
+        assertThat(run("--tools=etcdhelper", "--output=" + archive())).isEqualTo(2);
+        assertThat(text(errors)).contains("has no tool etcdhelper");
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.logging.LogManager;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.TypeConversionException;
 
 /** The parser settings and error reporting that all commands share. */
@@ -25,7 +26,18 @@ public final class Commands {
                 .setExpandAtFiles(false)
                 .setOverwrittenOptionsAllowed(true)
                 .setCaseInsensitiveEnumValuesAllowed(true)
+                .setExecutionStrategy(Commands::execute)
                 .setExecutionExceptionHandler((failure, line, parsed) -> report(failure, line));
+    }
+
+    /** The tools use the bundles' classes, of which a custom distribution may lack some. */
+    private static int execute(ParseResult parsed) {
+        try {
+            return new CommandLine.RunLast().execute(parsed);
+        } catch (NoClassDefFoundError e) {
+            String missing = "this command needs a distribution with the feature server; missing: " + e.getMessage();
+            return report(new CommandException(missing), parsed.commandSpec().commandLine());
+        }
     }
 
     /** An empty value is usually an unset shell variable, and must not stand for the working directory. */
