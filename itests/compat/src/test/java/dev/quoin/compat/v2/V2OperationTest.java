@@ -49,7 +49,8 @@ class V2OperationTest {
         server = Server.launch(
                 Kind.QUOIN,
                 data,
-                Map.of(),
+                // The heap sets the limit on connections.
+                Map.of("QUOIN_HEAP", Seeds.full() ? "1g" : "400m"),
                 "--enable-v2",
                 "--v2-quota-bytes=3000000",
                 "--listen-client-urls=" + plainUrl + "," + TLS_URL,

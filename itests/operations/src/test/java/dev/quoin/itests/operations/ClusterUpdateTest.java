@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -44,18 +43,21 @@ final class ClusterUpdateTest {
         assertThat(alone.quoin("status").text()).contains("not serving: starting: waiting for a leader");
     }
 
-    /** One of each kind first: an edge, a part of the member, one whose classes others use, and the one with the ports. */
-    private static List<String> bundles() throws IOException {
+    /** One of each kind: a protocol, one of the member's, a library, and the endpoint. With {@code -Dfull}, all installed. */
+    private static List<String> bundles(LiveMember member) throws IOException {
         List<String> kinds = List.of("v3", "raft", "rpc", "endpoint");
-        List<String> others = new ArrayList<>(Repacked.ours());
-        others.removeAll(kinds);
-        return Extent.of(kinds, others);
+        List<String> listed = List.of(member.done("bundles", "--all").split("\\s+", -1));
+        List<String> installed = Repacked.ours().stream()
+                .filter(name -> listed.contains("dev.quoin." + name))
+                .toList();
+        assertThat(installed).containsAll(kinds);
+        return Extent.of(kinds, installed);
     }
 
     private void update(List<LiveMember> members) throws IOException {
         try (Load load = new Load(members.toArray(LiveMember[]::new))) {
             load.awaitMore(50);
-            for (String name : bundles()) {
+            for (String name : bundles(members.get(0))) {
                 String jar = Repacked.version(name, VERSION, directory).toString();
                 for (LiveMember member : members) {
                     member.done("bundle", "update", name, jar);

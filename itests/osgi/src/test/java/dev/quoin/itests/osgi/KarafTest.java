@@ -73,7 +73,7 @@ final class KarafTest {
         assertThat(karaf.shell("quoin:status")).containsPattern("state +serving");
         assertThat(karaf.shell("quoin:bundle --help")).contains("Usage: quoin bundle", "install");
         assertThat(karaf.shell("quoin:backends")).contains("xodus", "mvstore", "memory");
-        assertThat(karaf.shell("config:meta -p dev.quoin.member"))
+        assertThat(karaf.shell("config:meta dev.quoin.member"))
                 .contains("quota-backend-bytes", "auth-token-ttl", "max-wals");
         assertThat(karaf.completed("quoin:backend switch ")).contains("xodus", "mvstore", "memory");
         assertThat(karaf.completed("quoin:bundle update ")).contains("dev.quoin.v3");
