@@ -3,6 +3,7 @@ package dev.quoin.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Program;
 import dev.quoin.launcher.flags.Refusal;
@@ -13,9 +14,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -247,24 +245,13 @@ class DistributionIT {
     }
 
     private String awaitHealth(Process etcd, String url) throws Exception {
-        HttpClient client = HttpClient.newHttpClient();
-        HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/health"))
-                .timeout(PATIENCE)
-                .build();
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        while (System.nanoTime() < end && etcd.isAlive()) {
-            try {
-                HttpResponse<String> answer = client.send(request, HttpResponse.BodyHandlers.ofString());
-                if (answer.statusCode() == 200) {
-                    return answer.body();
-                }
-            } catch (IOException e) {
-                // Not listening yet.
-                assertThat(etcd.isAlive()).describedAs(log()).isTrue();
-            }
-            TimeUnit.MILLISECONDS.sleep(50);
-        }
-        return "not healthy: " + log();
+        return Await.that("a healthy member")
+                .until(
+                        () -> {
+                            assertThat(etcd.isAlive()).describedAs(log()).isTrue();
+                            return Http.tryGet(url + "/health").orElse("");
+                        },
+                        page -> page.contains("\"true\""));
     }
 
     /** The line is written after what it tells of. */

@@ -7,8 +7,8 @@ import dev.quoin.calls.CallScope;
 import dev.quoin.calls.ReadinessGate;
 import dev.quoin.endpoint.grpc.Metering;
 import dev.quoin.gocompat.netty.Gate;
+import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Ports;
-import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -27,7 +27,6 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -110,7 +109,7 @@ final class LiveEndpointTest {
     void leadershipIsHandedOverWhileThePortIsOpen() throws Exception {
         int first = Ports.free();
         BlockingQueue<Integer> meanwhile = new LinkedBlockingQueue<>();
-        leadershipTransfer.set(() -> meanwhile.add(statusNow(first)));
+        leadershipTransfer.set(() -> meanwhile.add(status(first, "/")));
         endpoint.configure(Running.config(Map.of("listen-client-urls", url(first))));
         assertThat(status(first, "/")).isEqualTo(404);
         assertThat(meanwhile).isEmpty();
@@ -118,7 +117,7 @@ final class LiveEndpointTest {
         endpoint.configure(Running.config(Map.of("listen-client-urls", url(second))));
         assertThat(meanwhile.poll(DEADLINE_SECONDS, TimeUnit.SECONDS)).isEqualTo(404);
         assertThat(status(second, "/")).isEqualTo(404);
-        leadershipTransfer.set(() -> meanwhile.add(statusNow(second)));
+        leadershipTransfer.set(() -> meanwhile.add(status(second, "/")));
         endpoint.close();
         assertThat(meanwhile).containsExactly(404);
     }
@@ -157,31 +156,17 @@ final class LiveEndpointTest {
         return "http://127.0.0.1:" + port;
     }
 
-    private static int statusNow(int port) {
-        try {
-            return status(port, "/");
-        } catch (IOException | InterruptedException e) {
-            throw new AssertionError(e);
-        }
-    }
-
     /** Asks as soon as the port is open. */
-    private static int status(int port, String path) throws IOException, InterruptedException {
+    private static int status(int port, String path) {
         HttpClient client = HttpClient.newHttpClient();
         HttpRequest request = HttpRequest.newBuilder(URI.create(url(port) + path))
                 .version(HttpClient.Version.HTTP_1_1)
                 .build();
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
-        while (true) {
-            try {
-                return client.send(request, HttpResponse.BodyHandlers.discarding())
-                        .statusCode();
-            } catch (ConnectException e) {
-                if (System.nanoTime() > end) {
-                    throw e;
-                }
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
-            }
-        }
+        return Await.that("an open port")
+                .ignoreException(ConnectException.class)
+                .until(
+                        () -> client.send(request, HttpResponse.BodyHandlers.discarding())
+                                .statusCode(),
+                        status -> true);
     }
 }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,7 @@ class FaultRoundsTest {
     private Path directory;
 
     @Test
+    @Tag("long")
     void threeQuoins() throws IOException {
         rounds(List.of(Kind.QUOIN, Kind.QUOIN, Kind.QUOIN), ROUNDS_FULL);
     }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Mixed clusters, upgrades and downgrades with etcd 3.3 and 3.5 to 3.7. Those that need these releases run with {@code
  * -Dfull} or {@code -Dreleases}; {@code -Dscenarios=REGEX} selects some of them.
  */
+@Tag("long")
 class OtherReleasesTest {
 
     private static final Release V3_3 = new Release(3);
@@ -70,11 +72,10 @@ class OtherReleasesTest {
         }
         for (Release release : releases) {
             tests.add(test(release + " bootstraps with Quoin", cluster -> bootstrapTogether(cluster, release)));
-            for (Kind founder : Kind.values()) {
-                tests.add(test(release + " founded by " + founder, cluster -> join(cluster, release, founder)));
+            for (Kind kind : Kind.values()) {
+                tests.add(test(release + " bootstrapped by " + kind, cluster -> join(cluster, release, kind)));
                 if (release.minor() >= 6) {
-                    tests.add(test(
-                            release + " downgraded by " + founder, cluster -> downgrade(cluster, release, founder)));
+                    tests.add(test(release + " downgraded by " + kind, cluster -> downgrade(cluster, release, kind)));
                 }
             }
             switch (release.minor()) {
@@ -112,15 +113,15 @@ class OtherReleasesTest {
     }
 
     /** The other kind joins, from a snapshot where the release has a flag for that; then they swap directories. */
-    private static void join(ReleaseCluster cluster, Release release, Kind founder) throws IOException {
-        Kind other = founder == Kind.ETCD ? Kind.QUOIN : Kind.ETCD;
+    private static void join(ReleaseCluster cluster, Release release, Kind kind) throws IOException {
+        Kind other = kind == Kind.ETCD ? Kind.QUOIN : Kind.ETCD;
         String[] flags =
                 switch (release.minor()) {
                     case 3 -> new String[] {"--snapshot-count=5"};
                     case 5 -> new String[] {"--snapshot-count=5", "--experimental-snapshot-catchup-entries=2"};
                     default -> new String[] {"--snapshot-count=5", "--snapshot-catchup-entries=2"};
                 };
-        Server first = cluster.bootstrap(release, List.of(founder), flags).get(0);
+        Server first = cluster.bootstrap(release, List.of(kind), flags).get(0);
         for (int i = 0; i < 20; i++) {
             cluster.verify();
         }
@@ -128,7 +129,7 @@ class OtherReleasesTest {
         cluster.lead(second);
         cluster.verify();
         cluster.restart(first, other, release);
-        cluster.restart(second, founder, release);
+        cluster.restart(second, kind, release);
     }
 
     private static void downgrade(ReleaseCluster cluster, Release release, Kind leader) throws IOException {

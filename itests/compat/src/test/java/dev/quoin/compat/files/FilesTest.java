@@ -38,6 +38,7 @@ class FilesTest {
     }
 
     @Test
+    @Tag("long")
     void etcdStartsOnTheLogOfAMember() throws IOException {
         State before = writeWith(Server.Kind.QUOIN);
         copyTree(written.resolve(MEMBER).resolve("wal"), taken.resolve(MEMBER).resolve("wal"));
@@ -63,6 +64,7 @@ class FilesTest {
     }
 
     @Test
+    @Tag("long")
     void takesOverTheDirectoryOfAnEtcdThatHasCompactedItsLog() throws IOException {
         State before = writeWith(Server.Kind.ETCD, "--snapshot-count=50");
         copyTree(written, taken);
@@ -87,6 +89,7 @@ class FilesTest {
 
     /** The log of a restored snapshot reaches back to its first entry, and holds none of the keys. */
     @Test
+    @Tag("long")
     void keepsARestoredSnapshotInMemoryAndNeverTakesItsLogForAll() throws Exception {
         State before = restoreSnapshotOf(Server.Kind.ETCD);
         assertThat(goOnWith(Server.Kind.QUOIN, "--storage-backend=memory")).isEqualTo(before);

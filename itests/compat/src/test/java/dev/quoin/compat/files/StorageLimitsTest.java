@@ -20,6 +20,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,6 +62,7 @@ class StorageLimitsTest {
     }
 
     @Test
+    @Tag("long")
     void aValueAboveTheEnginesLimitIsStoredOnVolumesWithLostAndFound() throws Exception {
         Path data = directory.resolve("data");
         Path wal = directory.resolve("wal");

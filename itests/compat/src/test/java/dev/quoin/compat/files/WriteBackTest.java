@@ -10,12 +10,14 @@ import dev.quoin.itests.support.Output;
 import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code etcdutl write-back} makes of a member's directory is what etcd goes on from. */
+@Tag("long")
 class WriteBackTest {
 
     @TempDir

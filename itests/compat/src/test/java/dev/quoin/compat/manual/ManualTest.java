@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ class ManualTest {
     void gettingStarted() throws Exception {
         Page page = new Page("getting-started.md");
         String output = run(
+                page.take("export PATH"),
                 FREE_PORTS + page.take("bin/etcd") + " &",
                 AWAIT_HEALTH,
                 page.take("etcdctl put"),
@@ -91,6 +93,7 @@ class ManualTest {
     }
 
     @Test
+    @Tag("long")
     void deletedPrefix() throws Exception {
         Page page = new Page("backup-and-restore.md");
         String archived =

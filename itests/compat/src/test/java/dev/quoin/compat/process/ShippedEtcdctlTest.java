@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.itests.support.Distribution;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
+import dev.quoin.itests.support.SharedServers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -73,17 +74,24 @@ class ShippedEtcdctlTest {
 
     @Test
     void endsOnSigtermAsTheFirstProcessOfAContainer(@TempDir Path directory) throws Exception {
-        try (Server server = Server.start(Server.Kind.QUOIN, directory.resolve("data"))) {
-            String etcdctl = Distribution.program("etcdctl").toString();
-            String endpoints = "--endpoints=" + server.endpoint();
-            Program.output(etcdctl, endpoints, "--command-timeout=60s", "put", "k", "v");
-            ProcessBuilder container = new ProcessBuilder(
-                    "unshare", "--map-root-user", "--pid", "--kill-child", etcdctl, endpoints, "watch", "k", "--rev=1");
-            try (Program watch = Program.start(container, directory.resolve("log"))) {
-                watch.awaitLine("PUT");
-                watch.process().children().forEach(ProcessHandle::destroy);
-                assertThat(watch.awaitExit()).isEqualTo(143);
-            }
+        Server server = SharedServers.quoin();
+        String etcdctl = Distribution.program("etcdctl").toString();
+        String endpoints = "--endpoints=" + server.endpoint();
+        Program.output(etcdctl, endpoints, "--command-timeout=60s", "put", "first-process", "v");
+        ProcessBuilder container = new ProcessBuilder(
+                "unshare",
+                "--map-root-user",
+                "--pid",
+                "--kill-child",
+                etcdctl,
+                endpoints,
+                "watch",
+                "first-process",
+                "--rev=1");
+        try (Program watch = Program.start(container, directory.resolve("log"))) {
+            watch.awaitLine("PUT");
+            watch.process().children().forEach(ProcessHandle::destroy);
+            assertThat(watch.awaitExit()).isEqualTo(143);
         }
     }
 }

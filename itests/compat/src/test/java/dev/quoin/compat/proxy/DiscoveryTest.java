@@ -50,7 +50,7 @@ final class DiscoveryTest {
     }
 
     @Test
-    void quoinAndEtcdFoundAClusterAndALatecomerBecomesAProxy() throws Exception {
+    void quoinAndEtcdBootstrapAClusterAndALatecomerBecomesAProxy() throws Exception {
         String discovery = token("mixed", 2);
         try (Server quoin = member(Server.Kind.QUOIN, "q", discovery, "--enable-v2");
                 Server etcd = member(Server.Kind.ETCD, "e", discovery, "--enable-v2")) {
@@ -77,7 +77,7 @@ final class DiscoveryTest {
     }
 
     @Test
-    void v3DiscoveryFoundsAClusterAndRefusesALatecomer() throws Exception {
+    void v3DiscoveryBootstrapsAClusterAndRefusesALatecomer() throws Exception {
         service.etcdctl("put", "/_etcd/registry/three/_config/size", "1");
         List<String> flags = List.of("--discovery-endpoints=" + service.endpoint(), "--discovery-token=three");
         try (Server first = CommandLines.atLevel(

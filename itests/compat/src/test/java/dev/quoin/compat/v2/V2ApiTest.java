@@ -17,6 +17,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -159,6 +160,7 @@ class V2ApiTest {
     }
 
     @Test
+    @Tag("long")
     void runsEtcdctlsSixStepsOfAccessControl() throws Exception {
         String root = "--username=root:123 ";
         assertThat(both("user add root:123")).isEqualTo("0 User root created\n");

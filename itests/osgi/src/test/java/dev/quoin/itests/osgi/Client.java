@@ -1,8 +1,10 @@
 package dev.quoin.itests.osgi;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.itests.support.Await;
 import dev.quoin.rpc.etcdserverpb.AlarmMember;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest;
 import dev.quoin.rpc.etcdserverpb.AlarmResponse;
@@ -23,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +35,9 @@ import javax.net.ssl.SSLException;
 final class Client implements AutoCloseable {
     /** Long, because machines may be slow; nothing waits for it that is well. */
     static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private static final Set<Status.Code> TRANSIENT =
+            Set.of(Status.Code.UNAVAILABLE, Status.Code.UNIMPLEMENTED, Status.Code.DEADLINE_EXCEEDED);
 
     final ManagedChannel channel;
     private final List<ConnectivityState> states = new CopyOnWriteArrayList<>();
@@ -92,29 +98,13 @@ final class Client implements AutoCloseable {
 
     /** Puts until it is done: the port may not be open yet, nor the member ready. Returns what it was told before. */
     void putWhenServed(String key, String value) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        while (true) {
+        Await.that("a put").atMost(PATIENCE).untilAsserted(() -> {
             Status status = tryPut(key, value);
-            if (status.isOk()) {
-                return;
+            if (!status.isOk() && !TRANSIENT.contains(status.getCode())) {
+                throw status.asRuntimeException();
             }
-            boolean mayHeal = status.getCode() == Status.Code.UNAVAILABLE
-                    || status.getCode() == Status.Code.UNIMPLEMENTED
-                    || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
-            if (!mayHeal || System.nanoTime() > end) {
-                throw new AssertionError("put is not served: " + status);
-            }
-            pause();
-        }
-    }
-
-    private static void pause() {
-        try {
-            Thread.sleep(20);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError("interrupted", e);
-        }
+            assertThat(status).isEqualTo(Status.OK);
+        });
     }
 
     /** All keys with a prefix. */

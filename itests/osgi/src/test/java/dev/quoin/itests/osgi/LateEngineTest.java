@@ -7,6 +7,7 @@ import dev.quoin.itests.support.Ports;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
@@ -18,6 +19,7 @@ final class LateEngineTest {
     Path data;
 
     @Test
+    @Tag("long")
     void aMemberThatRefusedServesOnceItsEngineIsInstalledAndStarted() throws Exception {
         int port = Ports.free();
         try (QuoinFramework framework = QuoinFramework.started(data, port, "api-v3", "storage-mvstore")) {
@@ -60,6 +62,7 @@ final class LateEngineTest {
     }
 
     @Test
+    @Tag("long")
     void anEngineThatIsInstalledIsWaitedForEvenIfANewStoreWouldBeOnAnother() throws Exception {
         int port = Ports.free();
         try (QuoinFramework framework = QuoinFramework.installed(data, port, "quoin")) {

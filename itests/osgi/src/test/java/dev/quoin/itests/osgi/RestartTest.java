@@ -16,10 +16,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Parts of the apply path are stopped and started while clients write. */
+/** Bundles of the apply path are stopped and started while clients write. */
 final class RestartTest {
     /**
-     * What outlives the member in a framework: threads of the framework, its services, the listeners, the parts that look after
+     * What outlives the member in a framework: threads of the framework, its services, the listeners, the bundles that look after
      * the member, and a library.
      */
     private static final String[] NOT_THE_MEMBERS = Stream.concat(
@@ -36,7 +36,7 @@ final class RestartTest {
                             "threadJobProcessorPoolSpawner"))
             .toArray(String[]::new);
 
-    private static final List<String> PARTS =
+    private static final List<String> BUNDLES =
             List.of("backend.xodus", "mvcc", "wal", "raft", "snapshot", "v2store", "backend", "server");
 
     private static final String STOPPED = "UNAVAILABLE etcdserver: server stopped";
@@ -71,23 +71,23 @@ final class RestartTest {
     }
 
     @Test
-    void noAcknowledgedWriteIsLostWhenAPartOfTheApplyPathIsStoppedAndStarted() throws Exception {
+    void noAcknowledgedWriteIsLostWhenABundleOfTheApplyPathIsStoppedAndStarted() throws Exception {
         List<ConnectivityState> before = client.states();
         try (Writers writers = new Writers(client)) {
-            for (String part : PARTS) {
+            for (String bundle : BUNDLES) {
                 writers.awaitMore(WRITES_BETWEEN);
                 // It ends by itself, whatever the writers do.
-                assertTimeoutPreemptively(Client.PATIENCE, () -> framework.stop(part), "stop of " + part);
-                writers.awaitRefusal(missing(part));
+                assertTimeoutPreemptively(Client.PATIENCE, () -> framework.stop(bundle), "stop of " + bundle);
+                writers.awaitRefusal(missing(bundle));
                 threads.awaitNoneBut(NOT_THE_MEMBERS);
-                framework.start(part);
+                framework.start(bundle);
             }
             writers.awaitMore(WRITES_BETWEEN);
             writers.finish();
 
-            // Without a reason until somebody has looked, or when the part is back and the member is not.
+            // Without a reason until somebody has looked, or when the bundle is back and the member is not.
             List<String> known = Stream.concat(
-                            Stream.of(STOPPED), PARTS.stream().map(RestartTest::missing))
+                            Stream.of(STOPPED), BUNDLES.stream().map(RestartTest::missing))
                     .toList();
             assertThat(writers.refusals()).isNotEmpty().isSubsetOf(known);
             assertThat(client.range(Writers.PREFIX))
@@ -98,19 +98,19 @@ final class RestartTest {
         assertThat(framework.failures()).isEmpty();
     }
 
-    /** What a writer is told while a part is stopped. */
-    private static String missing(String part) {
-        return STOPPED + ": dev.quoin." + part + " is not running (quoin bundle start " + part + ")";
+    /** What a writer is told while a bundle is stopped. */
+    private static String missing(String bundle) {
+        return STOPPED + ": dev.quoin." + bundle + " is not running (quoin bundle start " + bundle + ")";
     }
 
     @Test
-    void whatWasWrittenBeforeIsThereAfterThePartsWereStoppedAllAtOnce() throws Exception {
-        List<String> parts = List.of("raft", "backend.xodus", "server", "mvcc", "wal", "v2store");
-        for (String part : parts) {
-            framework.stop(part);
+    void whatWasWrittenBeforeIsThereAfterTheBundlesWereStoppedAllAtOnce() throws Exception {
+        List<String> bundles = List.of("raft", "backend.xodus", "server", "mvcc", "wal", "v2store");
+        for (String bundle : bundles) {
+            framework.stop(bundle);
         }
-        for (String part : parts) {
-            framework.start(part);
+        for (String bundle : bundles) {
+            framework.start(bundle);
         }
         client.putWhenServed("key2", "2");
         assertThat(client.range("key")).isEqualTo(Map.of("key", "1", "key2", "2"));
@@ -118,20 +118,20 @@ final class RestartTest {
     }
 
     @Test
-    void aPartMayBeStoppedAtAnyMomentOfTheMembersStart() throws Exception {
+    void aBundleMayBeStoppedAtAnyMomentOfTheMembersStart() throws Exception {
         Random random = new Random(SEED);
-        List<String> parts = List.of("backend.xodus", "server", "wal", "mvcc");
+        List<String> bundles = List.of("backend.xodus", "server", "wal", "mvcc");
         for (int round = 0; round < STOPS; round++) {
-            String part = parts.get(random.nextInt(parts.size()));
-            framework.stop(part);
-            framework.start(part);
+            String bundle = bundles.get(random.nextInt(bundles.size()));
+            framework.stop(bundle);
+            framework.start(bundle);
             LockSupport.parkNanos(random.nextLong(START_NANOS));
-            String other = parts.get(random.nextInt(parts.size()));
+            String other = bundles.get(random.nextInt(bundles.size()));
             framework.stop(other);
             threads.awaitNoneBut(NOT_THE_MEMBERS);
             framework.start(other);
             assertThat(framework.failures())
-                    .as("seed %d, round %d: %s, then %s", SEED, round, part, other)
+                    .as("seed %d, round %d: %s, then %s", SEED, round, bundle, other)
                     .isEmpty();
         }
         client.putWhenServed("key2", "2");
