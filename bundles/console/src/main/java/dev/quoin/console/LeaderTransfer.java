@@ -60,9 +60,9 @@ final class LeaderTransfer {
         if (request.authenticated()) {
             post.header("Authorization", token);
         }
-        CompletableFuture<MemberCalls.Answer> call = calls.send(url, "/v3/maintenance/transfer-leadership", post);
+        CompletableFuture<MemberCalls.Response> call = calls.send(url, "/v3/maintenance/transfer-leadership", post);
         try {
-            MemberCalls.Answer answer = call.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            MemberCalls.Response answer = call.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             return answer.status() == 200
                     ? Response.json(200, Map.of())
                     : Response.error(502, "the leader refused: " + message(answer) + advice);
@@ -78,7 +78,7 @@ final class LeaderTransfer {
                 .findFirst();
     }
 
-    private static String message(MemberCalls.Answer answer) {
+    private static String message(MemberCalls.Response answer) {
         String status = "HTTP status " + answer.status();
         try {
             JsonElement json = JsonParser.parseString(answer.body());

@@ -23,7 +23,7 @@ final class MemberCalls {
 
     private static final int BODY_BYTES_MAX = 4 << 20;
 
-    record Answer(int status, String body) {}
+    record Response(int status, String body) {}
 
     /** Looks up a host. */
     interface Resolver {
@@ -45,7 +45,7 @@ final class MemberCalls {
                 .orElse("");
     }
 
-    CompletableFuture<Answer> send(String clientUrl, String path, HttpRequest.Builder unaddressed) {
+    CompletableFuture<Response> send(String clientUrl, String path, HttpRequest.Builder unaddressed) {
         if (clientUrl.isEmpty()) {
             return CompletableFuture.failedFuture(new IOException("it has no HTTP client URL"));
         }
@@ -66,7 +66,7 @@ final class MemberCalls {
                 request,
                 HttpResponse.BodyHandlers.ofByteArrayConsumer(part ->
                         part.filter(bytes -> body.size() < BODY_BYTES_MAX).ifPresent(body::writeBytes)));
-        return exchange.thenApply(response -> new Answer(response.statusCode(), body.toString(UTF_8)));
+        return exchange.thenApply(response -> new Response(response.statusCode(), body.toString(UTF_8)));
     }
 
     /** The JDK's client cannot be given a name such as {@code shop_etcd_1}, so it gets the address. */

@@ -38,7 +38,7 @@ final class MemberProbe {
 
     /** Blocks until every member has answered or timed out. */
     Response members(MemberListResponse list) throws InterruptedException {
-        List<CompletableFuture<MemberCalls.Answer>> answers = list.getMembersList().stream()
+        List<CompletableFuture<MemberCalls.Response>> answers = list.getMembersList().stream()
                 .map(member -> calls.send(MemberCalls.clientUrl(member), "/metrics", HttpRequest.newBuilder()))
                 .toList();
         // Not orTimeout: the JDK's timer thread would keep this bundle's class loader.

@@ -36,7 +36,7 @@ final class V2Registry implements Registry {
     private static final int NODE_EXISTS = 105;
     private static final int INDEX_CLEARED = 401;
 
-    private record Answer(JsonObject body, long index) {
+    private record Response(JsonObject body, long index) {
         int errorCode() {
             return body.has("errorCode") ? body.get("errorCode").getAsInt() : 0;
         }
@@ -93,13 +93,13 @@ final class V2Registry implements Registry {
 
     @Override
     public Optional<String> size() throws IOException, DiscoveryException {
-        Answer answer = send("/_config/size", null);
+        Response answer = send("/_config/size", null);
         return answer.errorCode() == KEY_NOT_FOUND ? Optional.empty() : Optional.of(text(answer.node(), "value"));
     }
 
     @Override
     public Listing list() throws IOException, DiscoveryException {
-        Answer answer = send("", null);
+        Response answer = send("", null);
         JsonArray nodes = answer.node().get("nodes") instanceof JsonArray array ? array : new JsonArray();
         List<Entry> entries = nodes.asList().stream()
                 .map(JsonElement::getAsJsonObject)
@@ -113,7 +113,8 @@ final class V2Registry implements Registry {
 
     @Override
     public boolean register(Entry entry) throws IOException, DiscoveryException {
-        Answer answer = send("/" + entry.id() + "?prevExist=false", "value=" + URLEncoder.encode(entry.urls(), UTF_8));
+        Response answer =
+                send("/" + entry.id() + "?prevExist=false", "value=" + URLEncoder.encode(entry.urls(), UTF_8));
         return answer.errorCode() != NODE_EXISTS && answer.node().has("key");
     }
 
@@ -121,7 +122,7 @@ final class V2Registry implements Registry {
     public void awaitChange(Listing since) throws IOException, DiscoveryException {
         String from = since.position() > 0 ? "&waitIndex=" + (since.position() + 1) : "";
         try {
-            Answer answer = send("?recursive=true&wait=true" + from, null);
+            Response answer = send("?recursive=true&wait=true" + from, null);
             if (answer.errorCode() != 0 && answer.errorCode() != INDEX_CLEARED) {
                 answer.node();
             }
@@ -135,7 +136,7 @@ final class V2Registry implements Registry {
     }
 
     /** A GET, or with a form a PUT. */
-    private Answer send(String path, @Nullable String form) throws IOException, DiscoveryException {
+    private Response send(String path, @Nullable String form) throws IOException, DiscoveryException {
         URI url = URI.create(directory + path);
         for (int redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
             HttpURLConnection connection = HttpConnections.open(url.toString(), proxies);
@@ -164,7 +165,7 @@ final class V2Registry implements Registry {
         throw badEndpoint();
     }
 
-    private static Answer read(HttpURLConnection connection) throws IOException, DiscoveryException {
+    private static Response read(HttpURLConnection connection) throws IOException, DiscoveryException {
         int status = connection.getResponseCode();
         if (status >= 500) {
             throw new IOException("the discovery service answered with status " + status);
@@ -174,7 +175,7 @@ final class V2Registry implements Registry {
             if (body.length == 0 && status == HttpURLConnection.HTTP_OK) {
                 throw new EOFException("the discovery service sent an empty response");
             }
-            return new Answer(
+            return new Response(
                     JsonParser.parseString(new String(body, UTF_8)).getAsJsonObject(),
                     connection.getHeaderFieldLong("X-Etcd-Index", 0));
         } catch (JsonParseException | IllegalStateException e) {

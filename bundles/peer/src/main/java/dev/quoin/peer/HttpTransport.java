@@ -25,24 +25,24 @@ final class HttpTransport implements PeerTransport {
     private final LocalPeer local;
     private final PeerReceiver receiver;
     private final TransportContext context;
-    private final RaftHandler pages;
+    private final RaftHandler handler;
     private final PeerTable table = new PeerTable();
-    private final SnapshotReceiver.Means intakes;
-    private final MessageReceiver intake;
+    private final SnapshotReceiver.Means snapshots;
+    private final MessageReceiver messages;
     private boolean closed;
 
-    HttpTransport(LocalPeer local, PeerReceiver receiver, TransportContext context, RaftHandler pages) {
+    HttpTransport(LocalPeer local, PeerReceiver receiver, TransportContext context, RaftHandler handler) {
         this.local = local;
         this.receiver = receiver;
         this.context = context;
-        this.pages = pages;
-        this.intakes =
+        this.handler = handler;
+        this.snapshots =
                 new SnapshotReceiver.Means(context.loops().transfers(), context.clock(), context.meters(), sender -> {
                     RemotePeer peer = table.find(sender);
                     return peer == null ? null : peer.meters();
                 });
-        this.intake = new MessageReceiver(local, receiver, table, intakes);
-        pages.serve(intake);
+        this.messages = new MessageReceiver(local, receiver, table, snapshots);
+        handler.serve(messages);
     }
 
     @Override
@@ -168,9 +168,9 @@ final class HttpTransport implements PeerTransport {
             return;
         }
         closed = true;
-        pages.leave(intake);
+        handler.leave(messages);
         removeAllPeers();
-        intakes.close();
+        snapshots.close();
     }
 
     private static List<MemberUrl> urls(long id, List<String> texts) {

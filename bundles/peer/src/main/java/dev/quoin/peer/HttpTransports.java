@@ -25,7 +25,7 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
     private final CountDownLatch firstTls = new CountDownLatch(1);
     private final Clock clock;
     private final Gate gate;
-    private final RaftHandler pages;
+    private final RaftHandler handler;
     private final PeerRequests requests = new SingleRequests(this::dialer);
     private volatile @Nullable PeerTls tls;
     private final RelayedMeters meters = new RelayedMeters();
@@ -38,11 +38,11 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
     HttpTransports(Clock clock, Gate gate) {
         this.clock = clock;
         this.gate = gate;
-        this.pages = new RaftHandler(clock);
+        this.handler = new RaftHandler(clock);
     }
 
-    RaftHandler pages() {
-        return pages;
+    RaftHandler handler() {
+        return handler;
     }
 
     void secure(@Nullable PeerTls next) {
@@ -79,7 +79,7 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
             throw new IllegalStateException("no threads");
         }
         TransportContext context = new TransportContext(started, through, requests, clock, meters);
-        HttpTransport transport = new HttpTransport(local, receiver, context, pages);
+        HttpTransport transport = new HttpTransport(local, receiver, context, handler);
         open = transport;
         return transport;
     }

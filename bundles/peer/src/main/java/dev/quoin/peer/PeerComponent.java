@@ -21,7 +21,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** Puts {@link HttpTransports} and its pages among the services. */
+/** Puts {@link HttpTransports} and its handler among the services. */
 @Component(
         service = {PeerTransports.class, HttpHandler.class},
         property = {HttpHandler.PATHS + "=/raft", HttpHandler.PATHS + "=/raft/", HttpHandler.LISTENERS + "=peer"})
@@ -76,16 +76,16 @@ public final class PeerComponent implements PeerTransports, StreamingHttpHandler
 
     @Override
     public void handle(HttpRequest request, HttpResponder responder) {
-        transports.pages().handle(request, responder);
+        transports.handler().handle(request, responder);
     }
 
     @Override
     public boolean streams(HttpRequest head) {
-        return transports.pages().streams(head);
+        return transports.handler().streams(head);
     }
 
     @Override
     public HttpUpload begin(HttpRequest head, HttpResponder responder) {
-        return transports.pages().begin(head, responder);
+        return transports.handler().begin(head, responder);
     }
 }

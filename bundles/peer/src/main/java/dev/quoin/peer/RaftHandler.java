@@ -19,7 +19,7 @@ public final class RaftHandler implements StreamingHttpHandler {
     static final String STREAMS = "/raft/stream/";
 
     private final Clock clock;
-    private volatile @Nullable MessageReceiver intake;
+    private volatile @Nullable MessageReceiver receiver;
 
     RaftHandler(Clock clock) {
         this.clock = clock;
@@ -27,13 +27,13 @@ public final class RaftHandler implements StreamingHttpHandler {
 
     /** Who takes what comes; null for nobody. */
     void serve(@Nullable MessageReceiver next) {
-        intake = next;
+        receiver = next;
     }
 
     /** Ends the service of one that may have been replaced meanwhile. */
     synchronized void leave(MessageReceiver gone) {
-        if (intake == gone) {
-            intake = null;
+        if (receiver == gone) {
+            receiver = null;
         }
     }
 
@@ -44,7 +44,7 @@ public final class RaftHandler implements StreamingHttpHandler {
             probing(responder);
             return;
         }
-        MessageReceiver current = intake;
+        MessageReceiver current = receiver;
         if (current == null) {
             ErrorResponses.respond(responder, 503, Map.of(), "member is not available");
         } else if (path.equals(RAFT)) {
@@ -62,12 +62,12 @@ public final class RaftHandler implements StreamingHttpHandler {
 
     @Override
     public boolean streams(HttpRequest head) {
-        return head.path().equals(SNAPSHOT) && head.method().equals("POST") && intake != null;
+        return head.path().equals(SNAPSHOT) && head.method().equals("POST") && receiver != null;
     }
 
     @Override
     public HttpUpload begin(HttpRequest head, HttpResponder responder) {
-        MessageReceiver current = intake;
+        MessageReceiver current = receiver;
         if (current == null) {
             ErrorResponses.respond(responder, 503, Map.of(), "member is not available");
             return new IgnoredUpload();

@@ -80,7 +80,7 @@ final class FullQueuesTest {
         try (TestMember two = new TestMember(2, directory)) {
             two.recorder.taking = false;
             Caller caller = new Caller();
-            two.transports.pages().handle(request("POST", "/raft", MessageCodec.encode(BEAT)), caller);
+            two.transports.handler().handle(request("POST", "/raft", MessageCodec.encode(BEAT)), caller);
             assertThat(caller.status).isEqualTo(500);
             one.knows(two);
             one.transport().send(List.of(BEAT));
@@ -104,7 +104,7 @@ final class FullQueuesTest {
     /** Lets member 2 read the stream of messages, and stop with the first one, which waits no longer in the queue. */
     private void attachStuckStream() {
         one.transport().putPeer(2, List.of("http://127.0.0.1:1"));
-        one.transports.pages().handle(request("GET", "/raft/stream/message/2", new byte[0]), new Caller());
+        one.transports.handler().handle(request("GET", "/raft/stream/message/2", new byte[0]), new Caller());
         assertThat(one.streamsTo(2)).isEqualTo(1);
         one.transport().send(List.of(BEAT));
     }

@@ -57,7 +57,7 @@ final class ProberTest {
         clock.advance(TimeUnit.MILLISECONDS.toNanos(123));
         HttpTransports transports = new HttpTransports(clock, new Gate());
         try (transports;
-                PeerPort port = PeerPort.open(transports.pages(), Map.of())) {
+                PeerPort port = PeerPort.open(transports.handler(), Map.of())) {
             LocalPeer local = new LocalPeer(1, TestMember.CLUSTER, "3.4.23", "3.0.0", List.of(), 1_000);
             var unused = transports.open(local, new Recorder(directory));
             String url = "http://127.0.0.1:" + port.port();

@@ -48,7 +48,7 @@ final class TestMember implements AutoCloseable {
         all.putIfAbsent("listen-peer-urls", scheme + "://127.0.0.1:0");
         transports.secure(PeerPort.tls(all));
         this.listen = String.valueOf(all.get("listen-peer-urls"));
-        this.port = PeerPort.open(transports.pages(), all);
+        this.port = PeerPort.open(transports.handler(), all);
         this.transport = open();
     }
 

@@ -42,8 +42,8 @@ final class Inbox {
     }
 
     void step(Message message) {
-        boolean stranger = message.type().isResponse() && node.tracker.progress(message.from()) == null;
-        if (message.type().isLocal() || stranger || !termGate.admits(message)) {
+        boolean fromUnknownPeer = message.type().isResponse() && node.tracker.progress(message.from()) == null;
+        if (message.type().isLocal() || fromUnknownPeer || !termGate.admits(message)) {
             return;
         }
         switch (message.type()) {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Messages for the next Ready, in two lists. A vote, a request for votes and an answer to an append promise something that
+ * Messages for the next Ready, in two lists. A vote, a request for votes and the response to an append promise something that
  * must survive a crash (thesis §3.8), so they wait for the write; refusals wait too, because they may rest on unwritten
  * state.
  *
@@ -20,13 +20,13 @@ final class Outbox {
     private List<Message> afterPersist = new ArrayList<>();
 
     void add(Message message) {
-        List<Message> list = promises(message.type()) ? afterPersist : atOnce;
+        List<Message> list = needsPersistence(message.type()) ? afterPersist : atOnce;
         if (list.size() < MESSAGES_MAX) {
             list.add(message);
         }
     }
 
-    private static boolean promises(MessageType type) {
+    private static boolean needsPersistence(MessageType type) {
         return switch (type) {
             case APP_RESP, VOTE, VOTE_RESP, PRE_VOTE_RESP -> true;
             default -> false;

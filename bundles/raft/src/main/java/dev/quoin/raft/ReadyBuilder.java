@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Gathers what the owner has to do, and takes note when it is done. At most one Ready is outstanding.
  *
  * <p>A snapshot goes alone, with a hard state that commits just what it covers: a write that is torn then leaves either the
- * old log or the snapshot, never entries without what they follow. Answers, which may promise later entries, wait for the
+ * old log or the snapshot, never entries without what they follow. Responses, which may acknowledge later entries, wait for the
  * Ready after it.
  */
 final class ReadyBuilder {
@@ -84,7 +84,7 @@ final class ReadyBuilder {
     }
 
     /**
-     * Nothing among these promises what is not durable yet: see {@link Outbox}. A leader that could keep its followers quiet
+     * None of these acknowledges what is not durable yet: see {@link Outbox}. A leader that could keep its followers quiet
      * without being able to write would stop the group.
      */
     Urgent takeUrgent() {

@@ -78,8 +78,8 @@ record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall) {
     }
 
     private static Raft raft(RaftConfig config, Rafts rafts, Booted booted, SnapshotTaker snapshots) {
-        if (booted.founding()) {
-            return rafts.bootstrap(config, booted.founders(), snapshots);
+        if (booted.isNewCluster()) {
+            return rafts.bootstrap(config, booted.initialPeers(), snapshots);
         }
         RaftStart start = new RaftStart(
                 booted.hardState(),

@@ -85,7 +85,7 @@ final class RefilledLogTest {
         WiredMember other = members.get(0);
         await(() -> back.applied() >= last && back.hash() == other.hash());
         await(() -> new MemberHealth(back.member).missingEntries().isEmpty());
-        assertThat(owed()).isEqualTo(LogPosition.START);
+        assertThat(lostUpTo()).isEqualTo(LogPosition.START);
         // Raft gives a leadership transfer up after an election time-out.
         await(() -> takesOver(back));
         back.putAndWait("leading", "x");
@@ -106,7 +106,7 @@ final class RefilledLogTest {
         for (int round = 0; round < 2; round++) {
             WiredMember back = start();
             assertThat(new MemberHealth(back.member).missingEntries()).contains("entries up to " + last);
-            assertThat(owed().index()).isEqualTo(last);
+            assertThat(lostUpTo().index()).isEqualTo(last);
             assertThat(back.applied()).isLessThan(last - PUTS / 2);
             members.remove(back);
             back.close();
@@ -115,7 +115,7 @@ final class RefilledLogTest {
         network.isolate(members.get(1).id(), false);
         WiredMember back = start();
         await(() -> back.hash() == members.get(0).hash());
-        await(() -> owed().equals(LogPosition.START));
+        await(() -> lostUpTo().equals(LogPosition.START));
     }
 
     private WiredMember start() throws Exception {
@@ -124,7 +124,7 @@ final class RefilledLogTest {
         return back;
     }
 
-    private LogPosition owed() throws IOException {
+    private LogPosition lostUpTo() throws IOException {
         return new LostEntriesMarker(DataDirectory.of(Path.of("/" + name), ""), disk).end();
     }
 

@@ -113,11 +113,11 @@ final class RepairedLogTest {
 
     @Test
     void aChangeOfMembershipIsNotGuessed() throws Exception {
-        LogRecord founding = records.stream()
+        LogRecord initial = records.stream()
                 .filter(record -> record.index() == 1)
                 .findFirst()
                 .orElseThrow();
-        assertThatThrownBy(() -> OpenedDirectory.open(damaged(founding), newest.copy(), SETTINGS)
+        assertThatThrownBy(() -> OpenedDirectory.open(damaged(initial), newest.copy(), SETTINGS)
                         .close())
                 .isInstanceOf(BootException.class)
                 .hasMessageContaining("a change of membership may be among the lost entries")

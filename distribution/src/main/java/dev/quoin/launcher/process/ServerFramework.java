@@ -61,7 +61,7 @@ public final class ServerFramework {
 
     /** The service that is there while a member serves; by its name, because its class is not ours. */
     private static final String READY = "dev.quoin.api.server.Ready";
-    /** Who mends a member that gives up while a part of it is replaced. */
+    /** Handles the failure of a member while one of its bundles is updated. */
     private static final String FAILURE_HANDLER = "(quoin.role=" + ServiceRoles.FATAL_IN_OPERATION + ")";
 
     private final Path home;
@@ -239,7 +239,7 @@ public final class ServerFramework {
         offer(context, ServiceRoles.RETIRED, retirement::complete);
     }
 
-    /** A part that is just being replaced may fail: then whoever replaces it puts the former one back. */
+    /** A bundle may fail during its update; the running operation then rolls it back. */
     private static boolean takenByOperation(BundleContext context, String reason) {
         try {
             for (ServiceReference<?> reference : context.getServiceReferences(Predicate.class, FAILURE_HANDLER)) {

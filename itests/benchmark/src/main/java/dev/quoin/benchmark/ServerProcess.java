@@ -55,7 +55,7 @@ final class ServerProcess implements AutoCloseable {
     /**
      * Starts a member of a cluster, and waits for nothing.
      *
-     * @param membership the flags that say which cluster it founds or joins
+     * @param membership the flags that say which cluster it bootstraps or joins
      */
     static ServerProcess launch(
             Subject subject, String cpus, int port, boolean tls, String name, List<String> membership)

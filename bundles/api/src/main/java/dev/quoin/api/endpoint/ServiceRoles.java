@@ -43,6 +43,9 @@ public final class ServiceRoles {
     /** {@code io.grpc.Channel}, and {@code dev.quoin.client.Client}: calls this process's member while it serves. */
     public static final String MEMBER = "member";
 
+    /** {@code dev.quoin.client.Client}, from a configuration: calls the members of any cluster. */
+    public static final String REMOTE = "remote";
+
     /** {@code io.grpc.Channel}, from {@code v3}: always registered, and answers as the client port does. */
     public static final String API = "api";
 

@@ -4,7 +4,7 @@ import dev.quoin.rpc.mvccpb.KeyValue;
 import java.util.List;
 
 /**
- * Answer to a range.
+ * The result of a range.
  *
  * @param revision the store's revision when the range was read (not the one asked for)
  * @param count keys in the range, whatever the limit

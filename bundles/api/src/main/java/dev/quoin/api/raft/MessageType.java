@@ -10,17 +10,17 @@ public enum MessageType {
     PROP(2, "MsgProp"),
     /** AppendEntries (paper §5.3): entries after (index, logTerm), and the commit index. */
     APP(3, "MsgApp"),
-    /** Answer to {@link #APP} and {@link #SNAP}; a rejection hints at (rejectHint, logTerm). */
+    /** Response to {@link #APP} and {@link #SNAP}; a rejection hints at (rejectHint, logTerm). */
     APP_RESP(4, "MsgAppResp"),
     /** RequestVote (paper §5.2) with the candidate's last (index, logTerm). */
     VOTE(5, "MsgVote"),
-    /** Answer to {@link #VOTE}. */
+    /** Response to {@link #VOTE}. */
     VOTE_RESP(6, "MsgVoteResp"),
     /** InstallSnapshot (paper §7). */
     SNAP(7, "MsgSnap"),
     /** Leader's heartbeat: a commit index the follower surely has, and a read-index context. */
     HEARTBEAT(8, "MsgHeartbeat"),
-    /** Answer to {@link #HEARTBEAT}, returning its context. */
+    /** Response to {@link #HEARTBEAT}, returning its context. */
     HEARTBEAT_RESP(9, "MsgHeartbeatResp"),
     /** Local: the transport could not reach a peer. */
     UNREACHABLE(10, "MsgUnreachable"),
@@ -34,11 +34,11 @@ public enum MessageType {
     TIMEOUT_NOW(14, "MsgTimeoutNow"),
     /** Ask for a read index (thesis §6.4), local or forwarded to the leader; the context is in the first entry. */
     READ_INDEX(15, "MsgReadIndex"),
-    /** Answer to {@link #READ_INDEX}. */
+    /** Response to {@link #READ_INDEX}. */
     READ_INDEX_RESP(16, "MsgReadIndexResp"),
     /** Would you vote for me in this later term? (thesis §9.6). */
     PRE_VOTE(17, "MsgPreVote"),
-    /** Answer to {@link #PRE_VOTE}; granted in the asked term, refused in the answerer's. */
+    /** Response to {@link #PRE_VOTE}; granted in the asked term, refused in the responder's. */
     PRE_VOTE_RESP(18, "MsgPreVoteResp"),
     /** Reserved by {@code raftpb}; never sent. */
     STORAGE_APPEND(19, "MsgStorageAppend"),

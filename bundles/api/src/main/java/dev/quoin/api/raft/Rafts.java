@@ -15,10 +15,10 @@ public interface Rafts {
     Raft start(RaftConfig config, RaftStart start, SnapshotSource snapshots);
 
     /**
-     * Founds a cluster: the log begins with one ADD_NODE entry a peer in term 1, committed from the start, as etcd's
-     * founding members have it. The first {@link Ready} holds these entries both to persist and to apply.
+     * Bootstraps a cluster: the log begins with one ADD_NODE entry a peer in term 1, committed from the start, as etcd's
+     * initial members have it. The first {@link Ready} holds these entries both to persist and to apply.
      *
-     * @param peers all founding members, in the same order on each
+     * @param peers all initial members, in the same order on each
      */
     Raft bootstrap(RaftConfig config, List<BootstrapPeer> peers, SnapshotSource snapshots);
 

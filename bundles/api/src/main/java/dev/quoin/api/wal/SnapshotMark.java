@@ -17,18 +17,18 @@ public record SnapshotMark(long index, long term, @Nullable ConfState confState)
     public static final SnapshotMark NONE = new SnapshotMark(0, 0, null);
 
     /** The term of the entries that found a cluster; no leader is ever elected in it. */
-    private static final long FOUNDING_TERM = 1;
+    private static final long BOOTSTRAP_TERM = 1;
 
     /**
      * Whether the entries of a log are enough to build the member's state from nothing.
      *
-     * <p>To reach back to the first entry is not enough. etcd's {@code snapshot restore} begins a new log with the founding
+     * <p>To reach back to the first entry is not enough. etcd's {@code snapshot restore} begins a new log with the initial
      * entries and a snapshot of them; all keys are in the database beside it, and in no entry.
      *
      * @param marks all that the log has, as {@link WriteAheadLogs#marks} returns them
      */
     public static boolean wholeHistory(List<SnapshotMark> marks) {
         return marks.stream().anyMatch(mark -> mark.index == 0)
-                && marks.stream().noneMatch(mark -> mark.term == FOUNDING_TERM);
+                && marks.stream().noneMatch(mark -> mark.term == BOOTSTRAP_TERM);
     }
 }

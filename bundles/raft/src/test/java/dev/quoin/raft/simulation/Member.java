@@ -24,7 +24,7 @@ final class Member {
     private final long id;
     private final Simulation simulation;
     private final Random random;
-    private final List<BootstrapPeer> founders;
+    private final List<BootstrapPeer> initialMembers;
     private final RaftCores rafts = new RaftCores();
     private final SimulatedDisk disk = new SimulatedDisk();
     private final int tickPeriod;
@@ -42,12 +42,12 @@ final class Member {
     private int diskLatencyMax = 4;
     private int crashAfterWrites;
 
-    /** A founder if it is among the founders, else one that waits to be added. */
-    Member(long id, Simulation simulation, Random random, List<BootstrapPeer> founders) {
+    /** Bootstraps if it is an initial member, else one that waits to be added. */
+    Member(long id, Simulation simulation, Random random, List<BootstrapPeer> initialMembers) {
         this.id = id;
         this.simulation = simulation;
         this.random = random;
-        this.founders = founders;
+        this.initialMembers = initialMembers;
         this.tickPeriod = TICK - 1 + random.nextInt(3); // clocks differ
         this.hurries = random.nextBoolean();
         this.applyLagMax = random.nextBoolean() ? 0 : 1 + random.nextInt(100);
@@ -61,9 +61,9 @@ final class Member {
         RaftConfig config = simulation.config(id, random);
         state = new StateMachine();
         applyQueue.clear();
-        boolean founds = founders.stream().anyMatch(peer -> peer.id() == id);
-        if (disk.isEmpty() && founds) {
-            raft = rafts.bootstrap(config, founders, this::currentSnapshot);
+        boolean bootstraps = initialMembers.stream().anyMatch(peer -> peer.id() == id);
+        if (disk.isEmpty() && bootstraps) {
+            raft = rafts.bootstrap(config, initialMembers, this::currentSnapshot);
         } else {
             Snapshot snapshot = disk.snapshot();
             if (snapshot != null) {

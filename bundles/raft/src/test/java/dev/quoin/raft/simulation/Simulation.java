@@ -46,7 +46,7 @@ final class Simulation {
         this(seed, 0, MEMBERS);
     }
 
-    private Simulation(long seed, int founding, int all) {
+    private Simulation(long seed, int initial, int all) {
         random = new Random(seed);
         preVote = random.nextBoolean();
         checkQuorum = random.nextInt(4) > 0;
@@ -54,9 +54,9 @@ final class Simulation {
         router = new Router(this, random);
         workload = new Workload(this, random);
         nemesis = new Nemesis(this, router, random);
-        int founders = founding > 0 ? founding : 2 + random.nextInt(4);
+        int initialMembers = initial > 0 ? initial : 2 + random.nextInt(4);
         List<BootstrapPeer> peers = new ArrayList<>();
-        for (long id = 1; id <= founders; id++) {
+        for (long id = 1; id <= initialMembers; id++) {
             peers.add(new BootstrapPeer(id, new byte[0]));
         }
         for (long id = 1; id <= all; id++) {

@@ -23,10 +23,10 @@ final class Subscription {
 
     private record Scope(String text, Filter filter) {}
 
-    private record Told(EndpointDescription endpoint, String filter) {}
+    private record Announced(EndpointDescription endpoint, String filter) {}
 
     private final EndpointEventListener listener;
-    private final Map<String, Told> told = new HashMap<>();
+    private final Map<String, Announced> announced = new HashMap<>();
     private volatile List<Scope> scopes = List.of();
 
     Subscription(EndpointEventListener listener) {
@@ -53,27 +53,27 @@ final class Subscription {
 
     /** Sends the events that lead to these endpoints, by ID. One thread at a time. */
     void report(Map<String, EndpointDescription> endpoints) {
-        for (Told former : List.copyOf(told.values())) {
+        for (Announced former : List.copyOf(announced.values())) {
             EndpointDescription now = endpoints.get(former.endpoint().getId());
             if (now == null
                     || !Objects.equals(now.getFrameworkUUID(), former.endpoint().getFrameworkUUID())) {
-                told.remove(former.endpoint().getId());
+                announced.remove(former.endpoint().getId());
                 send(EndpointEvent.REMOVED, former.endpoint(), former.filter());
             }
         }
         endpoints.forEach((id, endpoint) -> {
-            Told former = told.get(id);
+            Announced former = announced.get(id);
             String match = firstMatch(endpoint);
             if (former == null) {
                 if (match != null) {
-                    told.put(id, new Told(endpoint, match));
+                    announced.put(id, new Announced(endpoint, match));
                     send(EndpointEvent.ADDED, endpoint, match);
                 }
             } else if (match == null) {
-                told.remove(id);
+                announced.remove(id);
                 send(EndpointEvent.MODIFIED_ENDMATCH, endpoint, former.filter());
             } else if (!sameProperties(former.endpoint(), endpoint)) {
-                told.put(id, new Told(endpoint, former.filter()));
+                announced.put(id, new Announced(endpoint, former.filter()));
                 send(EndpointEvent.MODIFIED, endpoint, former.filter());
             }
         });

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a member starts from, opened.
  *
- * @param founders the founding members of a new cluster, empty when restarting
+ * @param initialPeers the initial members of a new cluster, empty when restarting
  * @param snapshot where the replay begins
  * @param tree the v2 tree at that point
  * @param acknowledged what this member acknowledged and has lost since reaches up to here
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public record Booted(
         long memberId,
         long clusterId,
-        List<BootstrapPeer> founders,
+        List<BootstrapPeer> initialPeers,
         HardState hardState,
         SnapshotMetadata snapshot,
         List<Entry> entries,
@@ -44,8 +44,8 @@ public record Booted(
         @Nullable RemoteCluster remote) {
 
     /** Whether the cluster is founded now. */
-    public boolean founding() {
-        return !founders.isEmpty();
+    public boolean isNewCluster() {
+        return !initialPeers.isEmpty();
     }
 
     /** The version of the cluster: as the directory has it, or else of the one that is being joined. */

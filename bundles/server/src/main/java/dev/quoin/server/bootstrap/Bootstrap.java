@@ -39,7 +39,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a member's directory: founds a cluster in an empty one, or finds the newest point from which the log can be
+ * Opens a member's directory: bootstraps a cluster in an empty one, or finds the newest point from which the log can be
  * replayed, rebuilding the backend where it is lost.
  *
  * <p>What must hold when it returns: the store's consistent index is at or above the snapshot's index (the entries between
@@ -58,7 +58,7 @@ public final class Bootstrap {
     private final ReceivedDatabases received;
     private final FetchedDatabase fetched;
     private final EtcdDatabase etcdDatabase;
-    private final LostEntriesMarker owed;
+    private final LostEntriesMarker lostEntries;
     private final EarlierRelease earlier;
 
     /** @param closing whether to stop waiting for discovery */
@@ -72,7 +72,7 @@ public final class Bootstrap {
         this.received = new ReceivedDatabases(directory, dependencies.disk(), dependencies.images());
         this.fetched = new FetchedDatabase(directory, dependencies);
         this.etcdDatabase = new EtcdDatabase(directory, dependencies);
-        this.owed = new LostEntriesMarker(directory, dependencies.disk());
+        this.lostEntries = new LostEntriesMarker(directory, dependencies.disk());
         this.earlier = new EarlierRelease(dependencies.disk(), directory.snap());
     }
 
@@ -131,13 +131,13 @@ public final class Bootstrap {
         if (options.initialClusterState().equals("existing")) {
             return join();
         }
-        InitialCluster founding = source.founding(true);
+        InitialCluster initial = source.initialCluster(true);
         createDirectories();
-        if (founding.members().size() > 1
-                && lookup("--initial-cluster names several members").bootstrapped(founding)) {
-            throw new BootException("member " + MemberIds.hex(founding.memberId()) + " has already been bootstrapped");
+        if (initial.members().size() > 1
+                && lookup("--initial-cluster names several members").bootstrapped(initial)) {
+            throw new BootException("member " + MemberIds.hex(initial.memberId()) + " has already been bootstrapped");
         }
-        return begin(founding.memberId(), founding.clusterId(), founding.peers(), null);
+        return begin(initial.memberId(), initial.clusterId(), initial.peers(), null);
     }
 
     private Booted join() throws IOException, BootException {
@@ -154,7 +154,8 @@ public final class Bootstrap {
     }
 
     /** A new log, and after it a new store: a backend without a log is what a lost log looks like. */
-    private Booted begin(long memberId, long clusterId, List<BootstrapPeer> founders, @Nullable RemoteCluster joined)
+    private Booted begin(
+            long memberId, long clusterId, List<BootstrapPeer> initialPeers, @Nullable RemoteCluster joined)
             throws IOException {
         WriteAheadLog log = dependencies.logs().create(directory.wal(), InitialCluster.metadata(memberId, clusterId));
         try {
@@ -167,7 +168,7 @@ public final class Bootstrap {
             return new Booted(
                     memberId,
                     clusterId,
-                    founders,
+                    initialPeers,
                     HardState.EMPTY,
                     SnapshotMetadata.EMPTY,
                     List.of(),
@@ -362,8 +363,8 @@ public final class Bootstrap {
         LogContent content = log.takeContent();
         Metadata metadata = Metadata.parseFrom(content.metadata());
         boolean begun = start.isPresent() || !content.hardState().isEmpty();
-        List<BootstrapPeer> founders = begun ? List.of() : unfinished(metadata);
-        List<Entry> entries = founders.isEmpty() ? content.entries() : List.of();
+        List<BootstrapPeer> initialPeers = begun ? List.of() : unfinished(metadata);
+        List<Entry> entries = initialPeers.isEmpty() ? content.entries() : List.of();
         HardState hardState = new AppliedCommit(directory, dependencies.disk())
                 .raised(content.hardState(), point.index(), entries, store);
         if (hardState.commit() > content.hardState().commit()) {
@@ -374,7 +375,7 @@ public final class Bootstrap {
             ForcedCluster forced = ForcedCluster.of(
                     metadata.getNodeID(), point.confState(), hardState, entries, dependencies.rafts(), log);
             // Nobody is left who could send what is missing.
-            owed.clear();
+            lostEntries.clear();
             entries = forced.entries();
             hardState = forced.hardState();
         } else if (ForcedCluster.members(point.confState(), entries, dependencies.rafts())
@@ -391,33 +392,33 @@ public final class Bootstrap {
         return new Booted(
                 metadata.getNodeID(),
                 metadata.getClusterID(),
-                founders,
+                initialPeers,
                 hardState,
                 point,
                 entries,
                 log,
                 store,
                 tree,
-                owed.end(),
+                lostEntries.end(),
                 earlier.endAt(hardState.commit()),
                 null);
     }
 
     /**
-     * The founders, where the member was killed before it had saved the founding: it has told and promised nothing yet. One
+     * The initial members, where this one was killed before it had saved their entries: it has sent no message yet. One
      * that joins a cluster begins with an empty log and has none.
      */
     private List<BootstrapPeer> unfinished(Metadata metadata) throws BootException {
         if (options.initialClusterState().equals("existing")) {
             return List.of();
         }
-        InitialCluster founding = source.founding(false);
-        if (founding.memberId() != metadata.getNodeID() || founding.clusterId() != metadata.getClusterID()) {
+        InitialCluster initial = source.initialCluster(false);
+        if (initial.memberId() != metadata.getNodeID() || initial.clusterId() != metadata.getClusterID()) {
             throw new BootException("the log in " + directory.wal() + " was begun for member "
                     + MemberIds.hex(metadata.getNodeID()) + " of cluster " + MemberIds.hex(metadata.getClusterID())
                     + " but never used; give the --initial-cluster of that start, or an empty --data-dir");
         }
-        return founding.peers();
+        return initial.peers();
     }
 
     private static long indexOf(Optional<StoredSnapshot> snapshot) {

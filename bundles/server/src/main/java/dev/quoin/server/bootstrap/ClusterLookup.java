@@ -81,13 +81,13 @@ final class ClusterLookup {
     }
 
     /** Whether the cluster that is to be founded runs already and knows this member as one that has served. */
-    boolean bootstrapped(InitialCluster founding) {
-        return founding.otherUrls().stream()
+    boolean bootstrapped(InitialCluster initial) {
+        return initial.otherUrls().stream()
                 .map(url -> ask(url, FOUND_TIMEOUT, false))
                 .flatMap(Optional::stream)
                 .findFirst()
                 .map(cluster -> cluster.members().stream()
-                        .anyMatch(member -> member.id() == founding.memberId()
+                        .anyMatch(member -> member.id() == initial.memberId()
                                 && !member.clientUrls().isEmpty()))
                 .orElse(false);
     }

@@ -41,9 +41,9 @@ final class ClusterSource {
     }
 
     /** @param register false for a member that has registered before */
-    InitialCluster founding(boolean register) throws BootException {
+    InitialCluster initialCluster(boolean register) throws BootException {
         String token = settings.clusterToken(options.initialClusterToken());
-        long id = MemberIds.founding(options.advertisePeerUrls(), token);
+        long id = MemberIds.initial(options.advertisePeerUrls(), token);
         String members = register && settings.usesService()
                 ? await(service().join(settings, id, options.name(), options.advertisePeerUrls()))
                 : members();

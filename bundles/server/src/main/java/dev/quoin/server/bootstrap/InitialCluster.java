@@ -41,11 +41,11 @@ public record InitialCluster(long memberId, long clusterId, List<ClusterMember> 
         }
         List<ClusterMember> members = new ArrayList<>();
         urlsByName.forEach((memberName, urls) -> members.add(new ClusterMember(
-                MemberIds.founding(urls, token), urls.stream().sorted().toList(), false, memberName, List.of())));
+                MemberIds.initial(urls, token), urls.stream().sorted().toList(), false, memberName, List.of())));
         members.sort(Comparator.comparing(ClusterMember::id, Long::compareUnsigned));
         long clusterId =
                 MemberIds.cluster(members.stream().map(ClusterMember::id).toList());
-        return new InitialCluster(MemberIds.founding(own, token), clusterId, members);
+        return new InitialCluster(MemberIds.initial(own, token), clusterId, members);
     }
 
     /**

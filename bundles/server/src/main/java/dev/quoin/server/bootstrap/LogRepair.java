@@ -52,13 +52,13 @@ final class LogRepair {
     private final MemberDependencies dependencies;
     private final DataDirectory directory;
     private final Checkpoints checkpoints;
-    private final LostEntriesMarker owed;
+    private final LostEntriesMarker lostEntries;
 
     LogRepair(MemberDependencies dependencies, DataDirectory directory, Checkpoints checkpoints) {
         this.dependencies = dependencies;
         this.directory = directory;
         this.checkpoints = checkpoints;
-        this.owed = new LostEntriesMarker(directory, dependencies.disk());
+        this.lostEntries = new LostEntriesMarker(directory, dependencies.disk());
     }
 
     /** Repairs the log, or throws what tells why not. The store must not be open. */
@@ -83,8 +83,8 @@ final class LogRepair {
             }
             RepairedMembership members =
                     RepairedMembership.of(store, point, found.entries(), index, dependencies.rafts());
-            boolean owes = index < found.wholeFrom() - 1;
-            if (owes && !hasOthers(found, members.confState())) {
+            boolean losesEntries = index < found.wholeFrom() - 1;
+            if (losesEntries && !hasOthers(found, members.confState())) {
                 throw new BootException(damage.getMessage() + "; entries up to " + (found.wholeFrom() - 1) + " of "
                         + found.end().index() + " are lost or in doubt, the backend holds only those up to " + index
                         + ", and there is no other member to have them" + HELP);
@@ -95,7 +95,7 @@ final class LogRepair {
                     : dependencies.v2stores().create();
             members.overlay(tree, point.index(), V2Position.read(store));
             keep(store, new SnapshotMetadata(members.confState(), index, mark.term()), tree.snapshot());
-            if (owes) {
+            if (losesEntries) {
                 beginOwing(from, mark, found);
             } else {
                 dependencies.logs().beginAnew(directory.wal(), from, mark);
@@ -111,7 +111,7 @@ final class LogRepair {
 
     /** The note comes first: without it a log that ends too early must never be opened. */
     private void beginOwing(SnapshotMark from, SnapshotMark snapshot, SalvagedLog found) throws IOException {
-        owed.add(found.end());
+        lostEntries.add(found.end());
         dependencies.logs().beginBehind(directory.wal(), from, snapshot);
         LOG.atError()
                 .addKeyValue("index", snapshot.index())

@@ -5,7 +5,7 @@ import dev.quoin.api.raft.RaftConfig;
 import dev.quoin.api.server.CompatibilityLevel;
 import java.util.random.RandomGenerator;
 
-/** What the parts are told: the operator's options where they say something, the level's defaults where they do not. */
+/** The settings of the other bundles: the operator's options where they are set, and otherwise the level's defaults. */
 public record LevelSettings(MemberOptions options, CompatibilityLevel level) {
 
     private static final long SNAPSHOT_COUNT = 100_000;

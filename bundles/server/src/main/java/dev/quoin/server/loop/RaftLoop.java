@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Owns the Raft state machine and does what its {@link Ready} says: send at once, persist, then send the promises, apply
+ * Owns the Raft state machine and does what its {@link Ready} says: send at once, persist, then send acks and votes, apply
  * what is committed, advance.
  *
  * <p>At most one Ready is outstanding; what is proposed while it is being persisted goes into the next one, and so into the
@@ -111,7 +111,7 @@ public final class RaftLoop {
 
     /**
      * Lets this member elect itself as soon as it is the only voter: nobody else could win, so there is nothing to wait for.
-     * Raft does not campaign while a change of the configuration waits to be applied, so a founding member, or one that
+     * Raft does not campaign while a change of the configuration waits to be applied, so an initial member, or one that
      * replays its log, tries again after each.
      */
     public void electWhenAlone() {

@@ -12,18 +12,18 @@ public final class MemberIds {
 
     private MemberIds() {}
 
-    /** Id of a founding member: its sorted peer URLs and the cluster's token. */
-    public static long founding(Collection<String> peerUrls, String clusterToken) {
+    /** Id of an initial member: its sorted peer URLs and the cluster's token. */
+    public static long initial(Collection<String> peerUrls, String clusterToken) {
         String text = String.join("", peerUrls.stream().sorted().toList()) + clusterToken;
         return firstEightBytes(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Id of a member added at run time: its sorted peer URLs and the time. */
     public static long added(Collection<String> peerUrls, long unixSeconds) {
-        return founding(peerUrls, Long.toString(unixSeconds));
+        return initial(peerUrls, Long.toString(unixSeconds));
     }
 
-    /** Id of a cluster: its founding members' ids in ascending order. */
+    /** Id of a cluster: its initial members' ids in ascending order. */
     public static long cluster(Collection<Long> memberIds) {
         List<Long> sorted = memberIds.stream().sorted(Long::compareUnsigned).toList();
         ByteBuffer bytes = ByteBuffer.allocate(8 * sorted.size());

@@ -54,7 +54,7 @@ public final class Transfers {
     }
 
     /**
-     * Hands over to the voter that has been reachable for longest, if this member leads and there is one. Where that one goes
+     * Transfers leadership to the voter that has been reachable for longest, if this member leads and there is one. Where that one goes
      * meanwhile, as in a cluster that ends as a whole, it is not waited for, and the next one is asked.
      *
      * @param done run when that is over, however it ended
@@ -78,7 +78,7 @@ public final class Transfers {
         });
     }
 
-    /** Hands over to a member, and then tells null, or why not. */
+    /** Transfers leadership to a member. The listener gets null, or the error. */
     public void to(long target, Consumer<@Nullable EtcdError> listener) {
         if (!loop.leading()) {
             listener.accept(EtcdError.NOT_LEADER);

@@ -12,19 +12,19 @@ class MemberIdsTest {
 
     @Test
     void givesAFoundingMemberTheIdThatEtcdGivesIt() {
-        assertThat(MemberIds.hex(MemberIds.founding(URLS, "etcd-cluster"))).isEqualTo("ddd67b312462fd7b");
+        assertThat(MemberIds.hex(MemberIds.initial(URLS, "etcd-cluster"))).isEqualTo("ddd67b312462fd7b");
     }
 
     @Test
     void givesAClusterTheIdThatEtcdGivesIt() {
-        long member = MemberIds.founding(URLS, "etcd-cluster");
+        long member = MemberIds.initial(URLS, "etcd-cluster");
         assertThat(MemberIds.hex(MemberIds.cluster(List.of(member)))).isEqualTo("a7ef944b95711739");
     }
 
     @Test
     void doesNotCareAboutTheOrderOfUrlsOrMembers() {
-        assertThat(MemberIds.founding(List.of("http://b:1", "http://a:1"), "t"))
-                .isEqualTo(MemberIds.founding(List.of("http://a:1", "http://b:1"), "t"));
+        assertThat(MemberIds.initial(List.of("http://b:1", "http://a:1"), "t"))
+                .isEqualTo(MemberIds.initial(List.of("http://a:1", "http://b:1"), "t"));
         assertThat(MemberIds.cluster(List.of(-1L, 1L))).isEqualTo(MemberIds.cluster(List.of(1L, -1L)));
     }
 }

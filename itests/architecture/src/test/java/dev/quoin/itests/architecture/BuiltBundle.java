@@ -95,9 +95,9 @@ record BuiltBundle(String folder, Path directory, Manifest manifest) {
         return value == null ? "" : value;
     }
 
-    /** The wall, one requirement or capability a line, sorted. */
-    String wall() {
-        StringBuilder wall = new StringBuilder();
+    /** The manifest, one requirement or capability a line, sorted. */
+    String summary() {
+        StringBuilder text = new StringBuilder();
         for (String name : List.of("Import-Package", "Export-Package", "Provide-Capability", "Require-Capability")) {
             TreeSet<String> lines = new TreeSet<>();
             for (Map.Entry<String, Attrs> clause : header(name).entrySet()) {
@@ -107,9 +107,9 @@ record BuiltBundle(String folder, Path directory, Manifest manifest) {
                 String key = clause.getKey().replaceAll("~+$", "");
                 lines.add("  " + key + (attributes.isEmpty() ? "" : " " + attributes));
             }
-            wall.append(name).append('\n');
-            lines.forEach(line -> wall.append(line).append('\n'));
+            text.append(name).append('\n');
+            lines.forEach(line -> text.append(line).append('\n'));
         }
-        return wall.toString();
+        return text.toString();
     }
 }

@@ -63,7 +63,7 @@ final class ManifestTest {
     @MethodSource("bundles")
     void wallIsAsReviewed(BuiltBundle bundle) throws IOException {
         new Golden(GOLDEN.resolve(bundle.folder() + ".txt"))
-                .check(bundle.wall().lines().toList());
+                .check(bundle.summary().lines().toList());
     }
 
     @Test

@@ -20,13 +20,13 @@ final class Hashes {
     private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
     private static final int CALL_MINUTES_MAX = 30;
 
-    private @Nullable CompletableFuture<Answer> call;
+    private @Nullable CompletableFuture<TimedResponse> call;
     private @Nullable Client asked;
     private long callBase;
     private long notBefore = System.nanoTime();
     private Manifest.@Nullable Hash recorded;
 
-    private record Answer(HashKVResponse response, long nanos) {}
+    private record TimedResponse(HashKVResponse response, long nanos) {}
 
     Hashes(Manifest.@Nullable Hash recorded) {
         this.recorded = recorded;
@@ -56,13 +56,13 @@ final class Hashes {
             callBase = base.last();
             CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(CALL_MINUTES_MAX, TimeUnit.MINUTES);
             call = member.call(MaintenanceGrpc.getHashKVMethod(), HashKVRequest.getDefaultInstance(), options)
-                    .thenApply(response -> new Answer(response, System.nanoTime() - began));
+                    .thenApply(response -> new TimedResponse(response, System.nanoTime() - began));
         }
     }
 
     /** The stored log has reached the state of the answer. */
     void accept() {
-        CompletableFuture<Answer> ended = Objects.requireNonNull(call);
+        CompletableFuture<TimedResponse> ended = Objects.requireNonNull(call);
         call = null;
         if (ended.isCompletedExceptionally()) {
             notBefore = System.nanoTime() + RETRY_NANOS;

@@ -74,7 +74,7 @@ abstract class OfflineCommand implements Callable<Integer> {
         if (!level.matches("(3\\.[3-7])?")) {
             throw new CommandException("QUOIN_ETCDCTL_LEVEL must be one of 3.3, 3.4, 3.5, 3.6 and 3.7");
         }
-        return level.isEmpty() ? 5 : level.charAt(2) - '0';
+        return level.isEmpty() ? 5 : Integer.parseInt(level.substring("3.".length()));
     }
 
     /** An empty result in the format of {@code --write-out}. */

@@ -57,7 +57,7 @@ final class Download {
     /** The last bytes of the stream are the sum of those before them, as with {@code etcdctl snapshot save}. */
     private long write(RunningMember from, DiskFile target) throws IOException, CommandException {
         MessageDigest sum = sha256();
-        Iterator<SnapshotResponse> pieces = from.patient().snapshot(SnapshotRequest.getDefaultInstance());
+        Iterator<SnapshotResponse> pieces = from.longRunning().snapshot(SnapshotRequest.getDefaultInstance());
         ByteString held = ByteString.EMPTY;
         long written = 0;
         long lastLine = System.nanoTime();

@@ -54,7 +54,7 @@ final class Replacement {
         long deadline = System.nanoTime() + options.timeout().toNanos();
         progress.accept(
                 "removing member " + lost.getName() + " (" + Long.toHexString(lost.getID()) + ") from the cluster");
-        patiently(
+        withRetries(
                 deadline,
                 () -> through.access()
                         .cluster()
@@ -62,7 +62,7 @@ final class Replacement {
                                 .setID(lost.getID())
                                 .build()));
         progress.accept("adding it again at " + String.join(",", lost.getPeerURLsList()));
-        long id = patiently(
+        long id = withRetries(
                         deadline,
                         () -> through.access()
                                 .cluster()
@@ -77,7 +77,7 @@ final class Replacement {
                 + ". Start it with its usual flags; the leader will send it the data.";
     }
 
-    /** A hard state, even one without a vote, is what tells a member that goes on from one that founds a cluster. */
+    /** A hard state, even one without a vote, is what tells a member that restarts from one that bootstraps a cluster. */
     private void begin(long id, long cluster, long term) throws IOException {
         Metadata metadata =
                 Metadata.newBuilder().setNodeID(id).setClusterID(cluster).build();
@@ -108,7 +108,7 @@ final class Replacement {
     }
 
     /** The cluster refuses a change while the one before it is going on, or members do not know each other long enough. */
-    private <T> T patiently(long deadline, Change<T> change) throws CommandException {
+    private <T> T withRetries(long deadline, Change<T> change) throws CommandException {
         while (true) {
             try {
                 return change.ask();

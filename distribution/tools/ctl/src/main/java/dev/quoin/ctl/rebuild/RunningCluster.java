@@ -112,7 +112,7 @@ final class RunningCluster implements AutoCloseable {
     /** What a member's history hashes to at a revision; null where it cannot tell, or does not answer. */
     static @Nullable History history(RunningMember member, long revision) {
         try {
-            HashKVResponse response = member.patient()
+            HashKVResponse response = member.longRunning()
                     .hashKV(HashKVRequest.newBuilder().setRevision(revision).build());
             return new History(response.getHash(), response.getCompactRevision());
         } catch (StatusRuntimeException e) {

@@ -47,7 +47,7 @@ final class RunningMember implements AutoCloseable {
     }
 
     /** For what takes as long as the database is large. */
-    MaintenanceGrpc.MaintenanceBlockingStub patient() {
+    MaintenanceGrpc.MaintenanceBlockingStub longRunning() {
         return MaintenanceGrpc.newBlockingStub(client.channel()).withDeadlineAfter(SNAPSHOT_HOURS_MAX, TimeUnit.HOURS);
     }
 

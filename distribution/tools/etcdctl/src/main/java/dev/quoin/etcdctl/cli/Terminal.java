@@ -65,7 +65,7 @@ public final class Terminal {
         if (!level.matches("(3\\.[3-7])?")) {
             throw Exit.error(Exit.ERROR, "QUOIN_ETCDCTL_LEVEL must be one of 3.3, 3.4, 3.5, 3.6 and 3.7");
         }
-        return level.isEmpty() ? 5 : level.charAt(2) - '0';
+        return level.isEmpty() ? 5 : Integer.parseInt(level.substring("3.".length()));
     }
 
     public String version() {

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class EndpointCommands {
     static final Option CLUSTER = Option.flag("cluster", "Use the client URLs of all members.");
 
-    private record Answer<R>(String endpoint, R response) {}
+    private record EndpointResponse<R>(String endpoint, R response) {}
 
     private record Health(String endpoint, String took, String error) {}
 
@@ -149,7 +149,7 @@ final class EndpointCommands {
 
     private static void status(Session session) {
         List<String> endpoints = session.clusterEndpoints();
-        List<Answer<StatusResponse>> answers = ask(
+        List<EndpointResponse<StatusResponse>> answers = ask(
                 session, endpoints, "status", MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
         StatusOutput output = new StatusOutput(session.printer, session.level);
         session.printer
@@ -175,7 +175,7 @@ final class EndpointCommands {
         HashKVRequest request = HashKVRequest.newBuilder()
                 .setRevision(session.arguments.number("rev"))
                 .build();
-        List<Answer<HashKVResponse>> answers =
+        List<EndpointResponse<HashKVResponse>> answers =
                 ask(session, endpoints, "hash", MaintenanceGrpc.getHashKVMethod(), request);
         int columns = session.level >= 6 ? 3 : 2;
         Printer printer = session.printer;
@@ -205,7 +205,8 @@ final class EndpointCommands {
         }
     }
 
-    private static <R extends Message> @Nullable Object json(Session session, List<Answer<R>> answers, String name) {
+    private static <R extends Message> @Nullable Object json(
+            Session session, List<EndpointResponse<R>> answers, String name) {
         return answers.isEmpty() && session.level >= 6
                 ? null
                 : answers.stream()
@@ -214,15 +215,15 @@ final class EndpointCommands {
     }
 
     /** The answers of those endpoints that gave one; the others are reported. */
-    private static <Q, R> List<Answer<R>> ask(
+    private static <Q, R> List<EndpointResponse<R>> ask(
             Session session, List<String> endpoints, String what, MethodDescriptor<Q, R> method, Q request) {
         List<CompletableFuture<R>> calls = endpoints.stream()
                 .map(endpoint -> session.start(session.connect(List.of(endpoint), ""), method, request))
                 .toList();
-        List<Answer<R>> answers = new ArrayList<>();
+        List<EndpointResponse<R>> answers = new ArrayList<>();
         for (int i = 0; i < calls.size(); i++) {
             try {
-                answers.add(new Answer<>(endpoints.get(i), session.await(calls.get(i))));
+                answers.add(new EndpointResponse<>(endpoints.get(i), session.await(calls.get(i))));
             } catch (Exit e) {
                 if (e.code() != Exit.ERROR) {
                     throw e;
