@@ -66,7 +66,7 @@ final class BackgroundTasks implements AutoCloseable {
                         requests.proposals,
                         requests.reads,
                         options.cluster().leaseCheckpoint(),
-                        () -> requests.guard.entry(Caller.LOCAL),
+                        () -> requests.guard.revocationEntry(Caller.LOCAL),
                         dependencies.meters()));
         ticker.every(
                 V2Expiry.INTERVAL_MILLIS,

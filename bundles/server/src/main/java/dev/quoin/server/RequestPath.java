@@ -40,6 +40,7 @@ import dev.quoin.server.membership.Connections;
 import dev.quoin.server.membership.Membership;
 import dev.quoin.server.membership.Reconfiguration;
 import dev.quoin.server.peers.AppendTraffic;
+import dev.quoin.server.policy.Authorizer;
 import dev.quoin.server.request.CaughtUp;
 import dev.quoin.server.request.ClusterService;
 import dev.quoin.server.request.Downgrades;
@@ -122,7 +123,9 @@ final class RequestPath {
         RequestIds ids = new RequestIds(headers.memberId(), clock.wallMillis());
         long timeoutMillis = options.requestTimeoutMillis();
         long electionMillis = options.raft().electionMillis();
-        guard = new Guard(() -> membership.learner(headers.memberId()), level, state.authorizer()::identity);
+        Authorizer authorizer = state.authorizer();
+        guard = new Guard(
+                () -> membership.learner(headers.memberId()), level, authorizer::identity, authorizer::revoker);
         workers = new Workers(dependencies.executors());
         ticker = new Ticker(dependencies.executors());
         connections = new Connections(headers.memberId(), peers.transport(), clock);
@@ -133,12 +136,7 @@ final class RequestPath {
         proposals = new Proposals(loop, state.applied(), ids, clock, timeoutMillis, sizes, entries, timeouts, meters);
         reads = new ReadIndexes(loop, state.applied(), ids, clock, timeoutMillis, meters);
         filter = new AuthorizationFilter(
-                state.authorizer(),
-                reads,
-                state.applied()::get,
-                dependencies.filters(),
-                dependencies.executors(),
-                meters);
+                authorizer, reads, state.applied()::get, dependencies.filters(), dependencies.executors(), meters);
         auth = authCalls(dependencies, level, state, headers);
         noSpace = new NoSpaceAlarm(headers.memberId(), state.alarms(), proposals);
         leader = new LeaderCalls(loop, membership, peers.requests(), ticker, clock, timeoutMillis, electionMillis);
@@ -175,7 +173,7 @@ final class RequestPath {
             MemberDependencies dependencies, CompatibilityLevel level, ReplicatedState state, Headers headers) {
         Supplier<ResponseHeader> header = () -> headers.at(state.keyValues().revision());
         return new AuthCalls(
-                state.authorizer(), filter, guard, proposals, reads, header, level, dependencies.executors());
+                state.authorizer(), filter, guard, proposals, entries, reads, header, level, dependencies.executors());
     }
 
     private MaintenanceService maintenance(

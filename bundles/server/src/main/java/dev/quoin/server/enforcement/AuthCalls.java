@@ -18,6 +18,7 @@ import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.server.enforcement.Call.Kind;
 import dev.quoin.server.loop.MemberExecutors;
+import dev.quoin.server.membership.AllowedEntries;
 import dev.quoin.server.policy.AbsentAuthStore;
 import dev.quoin.server.policy.Authorizer;
 import dev.quoin.server.policy.Requirement;
@@ -61,6 +62,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
             AuthorizationFilter filter,
             Guard guard,
             Proposals proposals,
+            AllowedEntries allowed,
             ReadIndexes reads,
             Supplier<ResponseHeader> header,
             CompatibilityLevel level,
@@ -72,7 +74,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
         this.reads = reads;
         this.header = header;
         this.queries = new AuthQueries(level);
-        this.entries = new AuthEntries(authorizer, level);
+        this.entries = new AuthEntries(authorizer, allowed, level);
         int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
         this.bcrypt = executors.pool("quoin-bcrypt", threads, PASSWORDS_WAITING_MAX);
     }

@@ -16,6 +16,7 @@ import dev.quoin.rpc.etcdserverpb.AuthUserAddRequest;
 import dev.quoin.rpc.etcdserverpb.AuthUserChangePasswordRequest;
 import dev.quoin.rpc.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import dev.quoin.server.membership.AllowedEntries;
 import dev.quoin.server.policy.Authorizer;
 import java.util.List;
 
@@ -31,10 +32,12 @@ final class AuthEntries {
     private static final int FIELD_OVERHEAD_BYTES = 4;
 
     private final Authorizer authorizer;
+    private final AllowedEntries allowed;
     private final CompatibilityLevel level;
 
-    AuthEntries(Authorizer authorizer, CompatibilityLevel level) {
+    AuthEntries(Authorizer authorizer, AllowedEntries allowed, CompatibilityLevel level) {
         this.authorizer = authorizer;
+        this.allowed = allowed;
         this.level = level;
     }
 
@@ -83,9 +86,9 @@ final class AuthEntries {
         return request;
     }
 
-    /** etcd 3.4 members hash the password themselves, so a cluster of that version needs it in the entry. */
+    /** etcd 3.4 members hash the password themselves, so a cluster that may have one needs it in the entry. */
     private String plain(String password) {
-        return authorizer.rules() == CompatibilityLevel.V3_4 ? password : "";
+        return allowed.allowsPasswordHashAlone() ? "" : password;
     }
 
     private String hashed(String password) throws MemberException {

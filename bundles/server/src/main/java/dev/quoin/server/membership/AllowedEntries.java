@@ -48,6 +48,11 @@ public final class AllowedEntries {
         return request.getAllFields().keySet().stream().allMatch(field -> since(field, request) <= minor);
     }
 
+    /** Whether an entry may set a password by its hash alone. Until the version is decided, a member may be of 3.4. */
+    public boolean allowsPasswordHashAlone() {
+        return minor() >= 5;
+    }
+
     /** Whether raw v2 requests may be proposed: etcd 3.6 applies only two of them, and 3.7 panics on all. */
     public boolean allowsV2() {
         return !allowsMembershipAsV3();

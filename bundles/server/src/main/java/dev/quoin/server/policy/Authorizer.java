@@ -10,6 +10,7 @@ import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.server.policy.Access.Scope;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -71,6 +72,21 @@ public final class Authorizer {
     public Identity identity(Caller caller) {
         AuthState state = store.state();
         return state.enabled() ? Objects.requireNonNullElse(identify(state, caller), Identity.NONE) : Identity.NONE;
+    }
+
+    /**
+     * The identity for an entry that revokes a lease. If users or roles change before the entry is applied, etcd 3.4 refuses
+     * root's revocation and later versions carry it out. A revision that never gets old makes members of all versions agree.
+     * Each still checks the user's roles as they are then.
+     */
+    public Identity revoker(Caller caller) {
+        AuthState state = store.state();
+        Identity identity = identity(caller);
+        List<String> roles = state.rolesOf(identity.user());
+        boolean root = roles != null && roles.contains(AuthState.ROOT);
+        return root && identity.revision() >= state.revision()
+                ? new Identity(identity.user(), Long.MAX_VALUE)
+                : identity;
     }
 
     /** Why the caller is refused in this state, or null. */

@@ -31,6 +31,7 @@ public final class Guard {
     private final BooleanSupplier learner;
     private final EtcdError learnerRefusal;
     private final Function<Caller, Identity> identities;
+    private final Function<Caller, Identity> revokers;
     private volatile boolean stopped;
     private volatile boolean fenced;
 
@@ -38,11 +39,16 @@ public final class Guard {
      * @param learner whether this member is a learner now
      */
     public Guard(BooleanSupplier learner, CompatibilityLevel level) {
-        this(learner, level, caller -> Identity.NONE);
+        this(learner, level, caller -> Identity.NONE, caller -> Identity.NONE);
     }
 
-    public Guard(BooleanSupplier learner, CompatibilityLevel level, Function<Caller, Identity> identities) {
+    public Guard(
+            BooleanSupplier learner,
+            CompatibilityLevel level,
+            Function<Caller, Identity> identities,
+            Function<Caller, Identity> revokers) {
         this.identities = identities;
+        this.revokers = revokers;
         this.learner = learner;
         this.learnerRefusal =
                 level.atLeast(CompatibilityLevel.V3_6) ? EtcdError.NOT_FOR_LEARNER_FROM_3_6 : EtcdError.NOT_FOR_LEARNER;
@@ -62,7 +68,15 @@ public final class Guard {
 
     /** An empty log entry whose header names the caller, for the check that every member makes when it is applied. */
     public InternalRaftRequest.Builder entry(Caller caller) {
-        Identity identity = identities.apply(caller);
+        return entry(identities.apply(caller));
+    }
+
+    /** The same for an entry that revokes a lease. */
+    public InternalRaftRequest.Builder revocationEntry(Caller caller) {
+        return entry(revokers.apply(caller));
+    }
+
+    private static InternalRaftRequest.Builder entry(Identity identity) {
         InternalRaftRequest.Builder entry = InternalRaftRequest.newBuilder();
         if (identity.revision() != 0) {
             entry.setHeader(

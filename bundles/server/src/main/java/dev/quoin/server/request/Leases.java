@@ -73,7 +73,7 @@ public final class Leases implements LeaseRequests {
     @Override
     public void revoke(Caller caller, LeaseRevokeRequest request, Reply<LeaseRevokeResponse> reply) {
         if (!refused(caller, reply)) {
-            proposals.propose(guard.entry(caller).setLeaseRevoke(request), LeaseRevokeResponse.class, reply);
+            proposals.propose(guard.revocationEntry(caller).setLeaseRevoke(request), LeaseRevokeResponse.class, reply);
         }
     }
 

@@ -6,10 +6,13 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
 import dev.quoin.api.auth.AuthOptions;
 import dev.quoin.api.auth.AuthStore;
+import dev.quoin.api.auth.Identity;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.mvcc.MvccTxn;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.MemberException;
 import dev.quoin.auth.BucketAuthStores;
 import dev.quoin.rpc.authpb.Permission;
 import dev.quoin.rpc.etcdserverpb.Compare;
@@ -59,6 +62,43 @@ class AuthorizerTest {
             permitted += run(Long.getLong("seed", i % 2 == 0 ? i : commit + i));
         }
         assertThat(permitted).as("both outcomes are common").isBetween(SEEDS * 10, SEEDS * 90);
+    }
+
+    @Test
+    void rootRevokesALeaseAtEveryVersionThoughRolesChangedMeanwhile() throws Exception {
+        String otherChange = "auth_role_add { name: 'other' }";
+        for (CompatibilityLevel version : CompatibilityLevel.values()) {
+            assertThat(revocationAfter(otherChange, version)).as("%s", version).isNull();
+            assertThat(revocationAfter("auth_user_delete { name: 'admin' }", version))
+                    .as("%s", version)
+                    .hasMessage(EtcdError.PERMISSION_DENIED.text());
+        }
+    }
+
+    /** The refusal of an administrator's revocation that is proposed before a change and applied after it. */
+    private MemberException revocationAfter(String change, CompatibilityLevel version) throws Exception {
+        random = new Random(0);
+        ManualClock clock = new ManualClock();
+        try (KeyValueState state = new KeyValueState(clock);
+                AuthStore store = new BucketAuthStores(clock).open(state.store, AuthOptions.DEFAULTS)) {
+            setUp(state, store);
+            apply(state, store, "auth_user_add { name: 'admin' options { no_password: true } }");
+            apply(state, store, "auth_user_grant_role { user: 'admin' role: 'root' }");
+            Authorizer authorizer = new Authorizer(store, () -> state.keyValues.lessor(), true, version::atLeast);
+            assertThat(authorizer.revoker(USER)).isEqualTo(authorizer.identity(USER));
+            Identity admin = authorizer.revoker(new Caller("", "admin"));
+            InternalRaftRequest.Builder entry = InternalRaftRequest.newBuilder();
+            entry.getHeaderBuilder().setUsername(admin.user()).setAuthRevision(admin.revision());
+            entry.getLeaseRevokeBuilder().setID(1);
+            apply(state, store, change);
+            return authorizer.refusalAtApply(entry.build());
+        }
+    }
+
+    private static void apply(KeyValueState state, AuthStore store, String entry) throws Exception {
+        StoreTxn txn = state.store.begin();
+        store.apply(txn, TextFormat.parse(entry, InternalRaftRequest.class), 1, CompatibilityLevel.V3_4);
+        txn.end();
     }
 
     private int run(long seed) throws Exception {

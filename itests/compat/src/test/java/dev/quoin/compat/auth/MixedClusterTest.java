@@ -13,11 +13,12 @@ import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** One etcd member and one Quoin member with authentication enabled. */
+/** Members of etcd and of Quoin with authentication enabled. */
 class MixedClusterTest {
     @TempDir
     private Path directory;
@@ -60,6 +61,26 @@ class MixedClusterTest {
             assertThat(etcd.outcome(old, "KV/Range", "key: '/bob/k'")).contains("invalid auth token");
             assertThat(quoin.outcome(old, "KV/Range", "key: '/bob/k'")).contains("invalid auth token");
             assertThat(hash(quoin, root)).isEqualTo(hash(etcd, root));
+        }
+    }
+
+    @Test
+    void aPasswordIsSetBeforeAllMembersOfANewClusterHaveStarted() throws IOException {
+        List<Kind> kinds = List.of(Kind.QUOIN, Kind.QUOIN, Kind.ETCD);
+        try (Cluster cluster = Cluster.of(directory, kinds, member -> member.flags("--bcrypt-cost=4"))) {
+            Server first = cluster.member(0).at(Release.named("3.5")).launch();
+            cluster.member(1).at(Release.named("3.5")).launch();
+            first.awaitAnswer("/version", "\"etcdcluster\":\"3.0.0\"");
+            try (Rpcs quoin = new Rpcs(first)) {
+                quoin.enable("r");
+            }
+
+            Server late = cluster.member(2).launch();
+            Await.until(
+                    "the login on the late member",
+                    () -> late.etcdctl("--user=root:r", "put", "k", "v").status() == 0);
+            assertThat(late.etcdctl("--user=root:wrong", "put", "k", "v").status())
+                    .isNotZero();
         }
     }
 
