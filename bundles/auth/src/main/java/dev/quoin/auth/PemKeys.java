@@ -23,8 +23,17 @@ final class PemKeys {
 
     private final String algorithm;
 
+    /** For a SEC 1 key that does not name its curve. */
+    private final byte[] curve;
+
     PemKeys(String method) {
         algorithm = method.equals("EdDSA") ? "Ed25519" : method.startsWith("ES") ? "EC" : "RSA";
+        curve = switch (method) {
+            case "ES256" -> Der.identifier("1.2.840.10045.3.1.7");
+            case "ES384" -> Der.identifier("1.3.132.0.34");
+            case "ES512" -> Der.identifier("1.3.132.0.35");
+            default -> new byte[0];
+        };
     }
 
     /** As in etcd, the content tells the form of a key, and the label does not. */
@@ -34,7 +43,7 @@ final class PemKeys {
             // Refuses a key of another algorithm.
             return KeyFactory.getInstance(algorithm)
                     .generatePrivate(
-                            new PKCS8EncodedKeySpec(PrivateKeys.read(der).getEncoded()));
+                            new PKCS8EncodedKeySpec(PrivateKeys.read(der, curve).getEncoded()));
         } catch (IllegalArgumentException | InvalidKeySpecException e) {
             throw new InvalidKeyException("priv-key is not a private key for " + algorithm, e);
         }

@@ -4,11 +4,15 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.gocompat.asn1.Der;
 import dev.quoin.itests.support.Fuzz;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyPairGenerator;
+import java.security.interfaces.ECPrivateKey;
+import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import net.jqwik.api.ForAll;
@@ -61,6 +65,23 @@ class PemKeysTest {
             assertThat(other).isNotEqualTo(file);
             assertThat(sample[0].endsWith(".key") ? keys.privateKey(other) : keys.publicKey(other))
                     .isEqualTo(sample[0].endsWith(".key") ? keys.privateKey(file) : keys.publicKey(file));
+        }
+    }
+
+    @Test
+    void theMethodGivesTheCurveThatAKeyLacks() throws GeneralSecurityException {
+        for (String method : List.of("ES256", "ES384", "ES512")) {
+            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+            generator.initialize(method.equals("ES512") ? 521 : Integer.parseInt(method.substring(2)));
+            ECPrivateKey key = (ECPrivateKey) generator.generateKeyPair().getPrivate();
+            byte[] sec1 = Der.sequence(Der.integer(1), Der.octets(key.getS().toByteArray()));
+            String file = "-----BEGIN EC PRIVATE KEY-----\n%s\n-----END EC PRIVATE KEY-----\n"
+                    .formatted(Base64.getEncoder().encodeToString(sec1));
+
+            ECPrivateKey read = (ECPrivateKey) new PemKeys(method).privateKey(file.getBytes(ISO_8859_1));
+
+            assertThat(read.getS()).isEqualTo(key.getS());
+            assertThat(read.getParams().getCurve()).isEqualTo(key.getParams().getCurve());
         }
     }
 

@@ -34,17 +34,13 @@ public final class PrivateKeys {
         return Optional.empty();
     }
 
-    /** Reads a key in DER. Throws {@link IllegalArgumentException} if its ASN.1 is malformed. */
-    public static PrivateKey read(byte[] key) throws GeneralSecurityException {
-        return read(key, new byte[0]);
-    }
-
     /**
-     * Reads a key by its structure, whatever the label of its block says, as Go does.
+     * Reads a key in DER by its structure, whatever the label of its block says, as Go does.
      *
-     * @param curve the encoded identifier from a block of its own, used where an EC key does not name its curve
+     * @param curve the encoded identifier that is used where an EC key does not name its curve; may be empty
+     * @throws IllegalArgumentException if its ASN.1 is malformed
      */
-    private static PrivateKey read(byte[] key, byte[] curve) throws GeneralSecurityException {
+    public static PrivateKey read(byte[] key, byte[] curve) throws GeneralSecurityException {
         List<DerValue> fields = DerValue.of(key).elements();
         return switch (fields.size() < 2 ? 0 : fields.get(1).tag()) {
             case Der.SEQUENCE -> fromPkcs8(key);
