@@ -104,8 +104,7 @@ final class BucketAuthStore implements AuthStore {
 
     @Override
     public long issuedAt(String token) {
-        long named = SimpleTokens.index(token);
-        return named == 0 || named == Long.MAX_VALUE || identify(token) != null ? named : named + 1;
+        return SimpleTokens.index(token);
     }
 
     @Override

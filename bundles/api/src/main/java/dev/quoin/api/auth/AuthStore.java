@@ -35,7 +35,7 @@ public interface AuthStore extends AutoCloseable {
     @Nullable
     Identity identify(String token);
 
-    /** A log index from which on a member knows a simple token, if it was issued; 0 for any other text. */
+    /** The index of the log entry that a simple token claims to come from; 0 for any other text. */
     long issuedAt(String token);
 
     /** Whether tokens are signed, so that a new one must pass {@link #verify} before it is identified. */

@@ -119,8 +119,15 @@ public final class AuthorizationFilter implements AutoCloseable {
         }
     }
 
+    /** From 3.5 on, a token names the entry before its login, so an unknown one may come from the next entry. */
     private boolean tokenIsAhead(Caller caller) {
-        return !caller.token().isEmpty() && store.issuedAt(Authorizer.token(caller)) > appliedIndex.getAsLong();
+        if (caller.token().isEmpty()) {
+            return false;
+        }
+        String token = Authorizer.token(caller);
+        long named = store.issuedAt(token);
+        long applied = appliedIndex.getAsLong();
+        return named > applied || (named > 0 && named == applied && store.identify(token) == null);
     }
 
     private boolean unverified(Caller caller) {
