@@ -36,8 +36,10 @@ final class GoProcess implements AutoCloseable {
     String read(Predicate<String> reader) throws IOException {
         String other = "";
         for (String line = output.readLine(); line != null; line = output.readLine()) {
-            // The last line of a canceled watch is less telling than the one before.
-            if (!reader.test(line) && !line.contains("watch is canceled by the server")) {
+            // The last line of a canceled watch, or of a stack trace, is less telling than what came before.
+            if (!reader.test(line)
+                    && !line.contains("watch is canceled by the server")
+                    && !other.startsWith("panic:")) {
                 other = line;
             }
         }

@@ -106,11 +106,13 @@ final class TortureTest {
             while (journal.faults() < plan.faultsMin(schedule) || Instant.now().isBefore(end)) {
                 Fault fault = schedule.next();
                 Node node = aim(fault);
-                lock.enqueue(node);
-                journal.begin(fault, node);
+                // Before etcdctl logs in. With JWTs, a change between its login and its watch makes etcdctl 3.4 open a
+                // second stream, and it panics when both are resumed. It does so with etcd too.
                 if (fault.endsProcess()) {
                     workload.awaitVersion(administrator.advance());
                 }
+                lock.enqueue(node);
+                journal.begin(fault, node);
                 long term = term();
                 long timeOuts = GoProcess.timeOuts();
                 injector.inject(fault, node);
