@@ -33,14 +33,14 @@ class MarkAfterStartTest {
 
     @Test
     void aSnapshotTakenAtOnceIsFoundByTheNextStartThoughRaftHadNothingToSay() throws Exception {
-        try (OpenedDirectory founded = OpenedDirectory.open(disk, backend, settings)) {
-            WriteAheadLog log = founded.booted().log();
+        try (OpenedDirectory created = OpenedDirectory.open(disk, backend, settings)) {
+            WriteAheadLog log = created.booted().log();
             log.save(
                     new HardState(1, 1, 1),
                     LongStream.rangeClosed(1, APPLIED)
                             .mapToObj(index -> new Entry(EntryType.NORMAL, 1, index, new byte[0]))
                             .toList());
-            StoreTxn txn = founded.booted().store().begin();
+            StoreTxn txn = created.booted().store().begin();
             txn.put(
                     Bucket.META,
                     "consistent_index".getBytes(StandardCharsets.UTF_8),

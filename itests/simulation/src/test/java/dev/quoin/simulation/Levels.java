@@ -62,7 +62,7 @@ final class Levels {
     boolean refused(Machine machine, Throwable reason) {
         boolean tooLow = !of(machine).equals(highest())
                 && String.valueOf(reason.getMessage()).contains("invalid downgrade");
-        if (tooLow && !machine.founded()) {
+        if (tooLow && !machine.initialMember()) {
             levels.put(machine, highest());
             return true;
         }
@@ -85,7 +85,7 @@ final class Levels {
         for (Machine other : world.machines()) {
             boolean member = members.contains(other.peerUrl());
             // Digits alone, so that their order is that of the versions.
-            if (member && other.founded() && clusterVersion(of(other)).compareTo(version) < 0) {
+            if (member && other.initialMember() && clusterVersion(of(other)).compareTo(version) < 0) {
                 throw Violation.CLUSTER_VERSION.found(machine.name() + " has " + version + " though " + other.name()
                         + " does not allow it\n" + world);
             }

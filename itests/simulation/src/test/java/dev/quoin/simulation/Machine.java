@@ -391,8 +391,8 @@ final class Machine {
         store.lose();
     }
 
-    /** Whether its member founded the cluster, and was not added later. */
-    boolean founded() {
+    /** Whether its member bootstrapped the cluster, and was not added later. */
+    boolean initialMember() {
         return inService && initialState.equals("new");
     }
 

@@ -38,7 +38,7 @@ final class Nemesis {
         }
     }
 
-    /** Begins once the cluster had time to be founded, or, now and then, at once. */
+    /** Begins once the cluster had time to bootstrap, or, now and then, at once. */
     void start() {
         world.scheduler().afterMillis(random.nextInt(4) == 0 ? 1 : CALM_MILLIS, this::next);
     }

@@ -9,7 +9,7 @@ import java.util.Random;
  * What a seed decides about its world before anything happens.
  *
  * @param initialMembers members that bootstrap the cluster
- * @param machines initialMembers and spares
+ * @param machines for the initial members, and spares
  * @param troubleMillis how long things go wrong
  * @param tickAdvance whether the first election may come sooner
  * @param strictReconfiguration whether members refuse changes while the cluster is not well, as it seldom is

@@ -1,7 +1,7 @@
 package dev.quoin.api.raft;
 
 /**
- * A member of a cluster that is founded.
+ * An initial member of a cluster that is being bootstrapped.
  *
  * @param id the member's id
  * @param context what its ADD_NODE entry carries; equal bytes and equal order on all initial members

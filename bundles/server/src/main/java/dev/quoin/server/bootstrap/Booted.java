@@ -43,7 +43,7 @@ public record Booted(
         long earlierReleaseUntil,
         @Nullable RemoteCluster remote) {
 
-    /** Whether the cluster is founded now. */
+    /** Whether the cluster is being bootstrapped. */
     public boolean isNewCluster() {
         return !initialPeers.isEmpty();
     }

@@ -80,7 +80,7 @@ final class ClusterLookup {
                         + String.join(" ", member.peerUrls()) + "]), last resolver error (none)");
     }
 
-    /** Whether the cluster that is to be founded runs already and knows this member as one that has served. */
+    /** Whether the cluster that is to be bootstrapped runs already and knows this member as one that has served. */
     boolean bootstrapped(InitialCluster initial) {
         return initial.otherUrls().stream()
                 .map(url -> ask(url, FOUND_TIMEOUT, false))

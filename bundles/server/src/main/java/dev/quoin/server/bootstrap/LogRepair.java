@@ -96,7 +96,7 @@ final class LogRepair {
             members.overlay(tree, point.index(), V2Position.read(store));
             keep(store, new SnapshotMetadata(members.confState(), index, mark.term()), tree.snapshot());
             if (losesEntries) {
-                beginOwing(from, mark, found);
+                restartWithLostEntries(from, mark, found);
             } else {
                 dependencies.logs().beginAnew(directory.wal(), from, mark);
                 LOG.atWarn()
@@ -110,7 +110,8 @@ final class LogRepair {
     }
 
     /** The note comes first: without it a log that ends too early must never be opened. */
-    private void beginOwing(SnapshotMark from, SnapshotMark snapshot, SalvagedLog found) throws IOException {
+    private void restartWithLostEntries(SnapshotMark from, SnapshotMark snapshot, SalvagedLog found)
+            throws IOException {
         lostEntries.add(found.end());
         dependencies.logs().beginBehind(directory.wal(), from, snapshot);
         LOG.atError()

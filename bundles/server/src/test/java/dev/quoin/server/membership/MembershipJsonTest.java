@@ -10,12 +10,12 @@ import org.junit.jupiter.api.Test;
 
 class MembershipJsonTest {
 
-    private static final ClusterMember FOUNDER =
+    private static final ClusterMember INITIAL =
             new ClusterMember(0xddd67b312462fd7bL, List.of("http://127.0.0.1:12380"), false, "m1", List.of());
 
     @Test
     void writesAFoundingMemberAsEtcdWritesItIntoItsFirstEntry() {
-        assertThat(MembershipJson.member(FOUNDER))
+        assertThat(MembershipJson.member(INITIAL))
                 .isEqualTo("{\"id\":15985099378392235387,\"peerURLs\":[\"http://127.0.0.1:12380\"],\"name\":\"m1\"}");
     }
 
@@ -44,8 +44,8 @@ class MembershipJsonTest {
 
     @Test
     void readsIdsAboveTheSignedRange() throws IOException {
-        assertThat(MembershipJson.parseMembers(MembershipJson.members(List.of(FOUNDER))))
-                .containsExactly(FOUNDER);
+        assertThat(MembershipJson.parseMembers(MembershipJson.members(List.of(INITIAL))))
+                .containsExactly(INITIAL);
     }
 
     @Test

@@ -55,7 +55,7 @@ final class RandomLog {
         auth = Math.floorMod(seed, 4) == 3 ? new RandomAuth(random, release) : null;
         RandomRequests requests = new RandomRequests(random, MEMBER);
         RandomMembers members = new RandomMembers(random, MEMBER, "http://127.0.0.1:2380", release.minor() >= 5);
-        entries.add(founding());
+        entries.add(firstMember());
         entries.add(LoggedEntry.normal(new byte[0], "a leader's first entry"));
         entries.add(attributes(MEMBER, "m", List.of()));
         entries.add(version("3.0.0"));
@@ -143,7 +143,7 @@ final class RandomLog {
         }
     }
 
-    private static LoggedEntry founding() {
+    private static LoggedEntry firstMember() {
         String member = "{\"id\":" + Long.toUnsignedString(MEMBER)
                 + ",\"peerURLs\":[\"http://127.0.0.1:2380\"],\"name\":\"m\"}";
         ConfChange change = ConfChange.newBuilder()

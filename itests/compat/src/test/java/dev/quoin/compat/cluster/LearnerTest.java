@@ -42,16 +42,16 @@ class LearnerTest {
 
     private List<String> life(Kind kind) throws IOException {
         try (Cluster cluster = Cluster.start(Files.createTempDirectory(directory, kind.toString()), List.of(kind))) {
-            Server founder = cluster.members().get(0);
-            cluster.etcdctl(founder, "put", "key", "value");
-            Server learner = cluster.announceLearner(kind, founder);
+            Server initial = cluster.members().get(0);
+            cluster.etcdctl(initial, "put", "key", "value");
+            Server learner = cluster.announceLearner(kind, initial);
             Told names = new Told(cluster);
             List<Output> answers = new ArrayList<>();
             String id = Long.toHexString(
-                    Cluster.entry(learner, founder).orElseThrow().getID());
-            answers.add(cluster.etcdctl(founder, "member", "promote", id));
+                    Cluster.entry(learner, initial).orElseThrow().getID());
+            answers.add(cluster.etcdctl(initial, "member", "promote", id));
             answers.add(
-                    cluster.etcdctl(founder, "member", "add", "other", "--learner", "--peer-urls=http://127.0.0.1:1"));
+                    cluster.etcdctl(initial, "member", "add", "other", "--learner", "--peer-urls=http://127.0.0.1:1"));
 
             cluster.startAnnounced(learner);
             Await.until(
@@ -63,15 +63,15 @@ class LearnerTest {
             answers.add(cluster.etcdctl(learner, "put", "key", "other"));
             answers.add(cluster.etcdctl(learner, "lease", "grant", "100"));
             answers.add(cluster.etcdctl(learner, "member", "list"));
-            answers.add(cluster.etcdctl(founder, "move-leader", id));
+            answers.add(cluster.etcdctl(initial, "move-leader", id));
 
-            cluster.promote(learner, founder);
+            cluster.promote(learner, initial);
             cluster.awaitServing(learner);
             // Two voters may lose each other and elect.
-            answers.add(cluster.askUnder(founder, () -> cluster.etcdctl(learner, "put", "key", "other")));
-            answers.add(cluster.askUnder(founder, () -> cluster.etcdctl(founder, "get", "key")));
-            cluster.awaitClientUrls(founder);
-            answers.add(cluster.etcdctl(founder, "member", "list"));
+            answers.add(cluster.askUnder(initial, () -> cluster.etcdctl(learner, "put", "key", "other")));
+            answers.add(cluster.askUnder(initial, () -> cluster.etcdctl(initial, "get", "key")));
+            cluster.awaitClientUrls(initial);
+            answers.add(cluster.etcdctl(initial, "member", "list"));
             return answers.stream()
                     .map(answer ->
                             names.of("status " + answer.status() + "\n" + Commands.withoutRetries(answer.text())))

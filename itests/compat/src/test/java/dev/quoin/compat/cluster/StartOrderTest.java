@@ -35,11 +35,11 @@ final class StartOrderTest {
                 "--peer-client-cert-auth");
         String first = "https://127.0.0.1:" + Ports.free();
         String second = "https://127.0.0.1:" + Ports.free();
-        try (Server founder = launch("a", first, tls)) {
-            awaitReadyLines(founder);
-            assertThat(founder.etcdctl("--command-timeout=60s", "put", "k", "v").status())
+        try (Server initial = launch("a", first, tls)) {
+            awaitReadyLines(initial);
+            assertThat(initial.etcdctl("--command-timeout=60s", "put", "k", "v").status())
                     .isZero();
-            assertThat(founder.etcdctl(
+            assertThat(initial.etcdctl(
                                     "--command-timeout=60s", "member", "add", "b", "--learner", "--peer-urls=" + second)
                             .status())
                     .isZero();

@@ -35,7 +35,7 @@ class LostLogTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("big");
 
     @Test
-    void isFoundedAgainAfterAKillBeforeItsFirstEntry(@TempDir Path directory) throws Exception {
+    void isBootstrappedAgainAfterAKillBeforeItsFirstEntry(@TempDir Path directory) throws Exception {
         Path data = directory.resolve("data");
         try (Server server = Server.start(Server.Kind.QUOIN, data)) {
             server.stop();

@@ -63,14 +63,14 @@ final class InProcessChannelTest {
         int learnerPort = Ports.free();
         MemberSettings learner =
                 new MemberSettings(data.resolve("learner").toString(), "http://127.0.0.1:" + learnerPort);
-        MemberSettings founder = new MemberSettings(data.resolve("founder").toString(), "http://127.0.0.1:" + port);
-        try (QuoinFramework first = QuoinFramework.started(founder, Map.of(), "quoin");
+        MemberSettings initial = new MemberSettings(data.resolve("initial").toString(), "http://127.0.0.1:" + port);
+        try (QuoinFramework first = QuoinFramework.started(initial, Map.of(), "quoin");
                 Client client = new Client(port)) {
             client.putWhenServed("key", "1");
             client.addLearner(learner.peerUrl());
             Map<String, String> joining = Map.of(
                     "name", "learner",
-                    "initial-cluster", "osgi=" + founder.peerUrl() + ",learner=" + learner.peerUrl(),
+                    "initial-cluster", "osgi=" + initial.peerUrl() + ",learner=" + learner.peerUrl(),
                     "initial-cluster-state", "existing");
             try (QuoinFramework second = QuoinFramework.started(learner, joining, "quoin");
                     Client refused = new Client(learnerPort)) {
