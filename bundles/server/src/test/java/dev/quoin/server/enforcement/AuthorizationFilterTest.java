@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the gate does when permissions change while a read is under way. */
+/** What the filter does when permissions change while a read is under way. */
 class AuthorizationFilterTest {
     private static final Map<String, Long> SERVICE = Map.of("service.id", 1L);
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -31,8 +31,8 @@ class ManualTest {
     @Test
     void gettingStarted() throws Exception {
         Page page = new Page("getting-started.md");
+        page.take("export PATH");
         String output = run(
-                page.take("export PATH"),
                 FREE_PORTS + page.take("bin/etcd") + " &",
                 AWAIT_HEALTH,
                 page.take("etcdctl put"),
@@ -121,12 +121,13 @@ class ManualTest {
                 .contains("prefix: /app/a 1 /app/b 2 /later 3\n", "cluster: /app/a 1 /app/b 2\n");
     }
 
-    /** Runs the lines in one shell, which ends at the first failure. Returns what it printed. */
+    /** Runs the lines in one shell with the manual's PATH. It ends at the first failure. Returns what it printed. */
     private String run(String... lines) throws Exception {
         Path bin = Distribution.program("etcd").getParent().toAbsolutePath();
         Files.createSymbolicLink(directory.resolve("bin"), bin);
         String script = ("trap 'kill -9 $(jobs -p) 2>/dev/null || :; wait' EXIT\n"
                         + "export ETCDCTL_ENDPOINTS=127.0.0.1:2379 ETCDCTL_COMMAND_TIMEOUT=60s ETCDCTL_DIAL_TIMEOUT=60s\n"
+                        + new Page("getting-started.md").take("export PATH") + "\n"
                         + String.join("\n", lines))
                 .replace("etcdctl --endpoints", "env -u ETCDCTL_ENDPOINTS etcdctl --endpoints")
                 .replace("10.0.0.", "127.0.0.")
@@ -140,7 +141,6 @@ class ManualTest {
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
-        builder.environment().merge("PATH", bin.toString(), (path, first) -> first + ":" + path);
         builder.environment().putAll(Map.of("ETCD_LOG_LEVEL", "error", "QUOIN_SHARE_CLASSES", "use", "no_proxy", "*"));
         Process shell = builder.start();
         try {

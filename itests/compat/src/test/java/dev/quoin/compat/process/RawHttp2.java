@@ -34,10 +34,6 @@ final class RawHttp2 implements AutoCloseable {
     @SuppressWarnings("ArrayRecordComponent") // read once by the test that received it
     record Frame(int type, int flags, byte[] payload) {
 
-        boolean isPing() {
-            return type == PING && (flags & ACK) == 0;
-        }
-
         /** The value of a setting, or -1. */
         long setting(int id) {
             ByteBuffer settings = ByteBuffer.wrap(payload);
