@@ -85,6 +85,17 @@ class PemKeysTest {
         }
     }
 
+    /** From {@code openssl ecparam -param_enc explicit}. */
+    @Test
+    void readsAKeyThatSpellsOutItsCurve() throws IOException, GeneralSecurityException {
+        byte[] file = Files.readAllBytes(KEYS.resolve("es256-explicit.key"));
+        assertThat(new PemKeys("ES256").privateKey(file))
+                .extracting(key -> ((ECPrivateKey) key).getS())
+                .isEqualTo(
+                        ((ECPrivateKey) new PemKeys("ES256").privateKey(Files.readAllBytes(KEYS.resolve("es256.key"))))
+                                .getS());
+    }
+
     @Test
     void saysWhyAKeyDoesNotFitTheMethod() throws IOException {
         byte[] p384 = Files.readAllBytes(KEYS.resolve("es384.key"));

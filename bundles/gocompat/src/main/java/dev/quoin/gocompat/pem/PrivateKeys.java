@@ -67,11 +67,12 @@ public final class PrivateKeys {
         return Der.sequence(Der.integer(0), algorithm, Der.octets(key));
     }
 
-    /** ECPrivateKey ::= SEQUENCE { version, privateKey, parameters [0] OPTIONAL, publicKey [1] OPTIONAL }. */
+    /** ECPrivateKey ::= SEQUENCE { version, privateKey, parameters [0] OPTIONAL, publicKey [1] OPTIONAL }. The JDK needs a named curve. */
     private static byte[] curveOf(List<DerValue> fields, byte[] otherwise) {
         return fields.stream()
                 .filter(field -> field.tag() == Der.FIELD_0)
                 .map(DerValue::content)
+                .filter(curve -> curve.length > 0 && curve[0] == Der.OBJECT_IDENTIFIER)
                 .findFirst()
                 .orElse(otherwise);
     }
