@@ -51,7 +51,7 @@ final class ClusterUpdateTest {
                 .filter(name -> listed.contains("dev.quoin." + name))
                 .toList();
         assertThat(installed).containsAll(kinds);
-        return Extent.of(kinds, installed);
+        return Extent.of(kinds, installed).stream().distinct().toList();
     }
 
     private void update(List<LiveMember> members) throws IOException {
