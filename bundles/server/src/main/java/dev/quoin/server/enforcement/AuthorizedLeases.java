@@ -35,8 +35,7 @@ public record AuthorizedLeases(AuthorizationFilter filter, LeaseRequests next) i
 
     @Override
     public void revoke(Caller caller, LeaseRevokeRequest request, Reply<LeaseRevokeResponse> reply) {
-        // The lease's keys are checked when the entry is applied.
-        Call call = new Call(caller, "LeaseRevoke", request, Kind.WRITE, Requirement.USER);
+        Call call = new Call(caller, "LeaseRevoke", request, Kind.WRITE, access -> access.revokeLease(request.getID()));
         filter.admit(call, reply, checked -> next.revoke(caller, request, checked));
     }
 

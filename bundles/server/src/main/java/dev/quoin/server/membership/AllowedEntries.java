@@ -44,7 +44,9 @@ public final class AllowedEntries {
             // Every member has applied the entry that enabled it.
             return true;
         }
-        int minor = minor();
+        // Members are at most one minor version apart, so none of 3.3 is still to come.
+        boolean without33 = request.hasAuthUserAdd() && minor() == 0 && level.atLeast(CompatibilityLevel.V3_5);
+        int minor = without33 ? 4 : minor();
         return request.getAllFields().keySet().stream().allMatch(field -> since(field, request) <= minor);
     }
 

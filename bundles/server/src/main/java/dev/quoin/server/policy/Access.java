@@ -5,6 +5,7 @@ import dev.quoin.api.auth.AuthState;
 import dev.quoin.api.auth.Identity;
 import dev.quoin.api.mvcc.Lease;
 import dev.quoin.api.mvcc.Lessor;
+import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.etcdserverpb.Compare;
@@ -36,14 +37,16 @@ public final class Access {
     private final Identity identity;
     private final Lessor lessor;
     private final Scope scope;
+    private final CompatibilityLevel rules;
     private final @Nullable List<String> roles;
     private final boolean root;
 
-    Access(AuthState state, Identity identity, Lessor lessor, Scope scope) {
+    Access(AuthState state, Identity identity, Lessor lessor, Scope scope, CompatibilityLevel rules) {
         this.state = state;
         this.identity = identity;
         this.lessor = lessor;
         this.scope = scope;
+        this.rules = rules;
         this.roles = state.rolesOf(identity.user());
         this.root = roles != null && roles.contains(AuthState.ROOT);
     }
@@ -114,6 +117,17 @@ public final class Access {
         }
         for (ByteString key : lessor.keys(id)) {
             write(key, ByteString.EMPTY);
+        }
+    }
+
+    /**
+     * Before a revocation is proposed. The lease's keys are checked when it is applied, but root's revision is not: see
+     * {@link Authorizer#revoker}. So what etcd 3.4 refuses for root's old revision is refused here.
+     */
+    public void revokeLease(long id) throws MemberException {
+        authenticated();
+        if (root && rules == CompatibilityLevel.V3_4 && !lessor.keys(id).isEmpty()) {
+            current();
         }
     }
 

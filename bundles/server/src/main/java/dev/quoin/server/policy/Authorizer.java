@@ -77,16 +77,13 @@ public final class Authorizer {
     /**
      * The identity for an entry that revokes a lease. If users or roles change before the entry is applied, etcd 3.4 refuses
      * root's revocation and later versions carry it out. A revision that never gets old makes members of all versions agree.
-     * Each still checks the user's roles as they are then.
+     * Each still checks the user's roles as they are then. {@link Access#revokeLease} refuses a token that is old already.
      */
     public Identity revoker(Caller caller) {
-        AuthState state = store.state();
         Identity identity = identity(caller);
-        List<String> roles = state.rolesOf(identity.user());
+        List<String> roles = store.state().rolesOf(identity.user());
         boolean root = roles != null && roles.contains(AuthState.ROOT);
-        return root && identity.revision() >= state.revision()
-                ? new Identity(identity.user(), Long.MAX_VALUE)
-                : identity;
+        return root ? new Identity(identity.user(), Long.MAX_VALUE) : identity;
     }
 
     /** Why the caller is refused in this state, or null. */
@@ -97,7 +94,7 @@ public final class Authorizer {
         Identity identity = identify(state, caller);
         return identity == null
                 ? new MemberException(EtcdError.INVALID_AUTH_TOKEN)
-                : refusal(new Access(state, identity, lessor.get(), Scope.FULL), requirement);
+                : refusal(new Access(state, identity, lessor.get(), Scope.FULL, rules()), requirement);
     }
 
     /** Why a committed entry is not applied, or null. The apply thread. */
@@ -114,7 +111,8 @@ public final class Authorizer {
                 default -> Scope.APPLY_3_5;
             };
         }
-        return refusal(new Access(state, identity(entry), lessor.get(), scope), access -> check(access, entry));
+        return refusal(
+                new Access(state, identity(entry), lessor.get(), scope, rules()), access -> check(access, entry));
     }
 
     /**
@@ -127,7 +125,8 @@ public final class Authorizer {
             return null;
         }
         return refusal(
-                new Access(state, identity(entry), lessor.get(), Scope.READS), access -> access.txn(entry.getTxn()));
+                new Access(state, identity(entry), lessor.get(), Scope.READS, rules()),
+                access -> access.txn(entry.getTxn()));
     }
 
     /** Whether an entry changes users or roles, or enables or disables authentication. */

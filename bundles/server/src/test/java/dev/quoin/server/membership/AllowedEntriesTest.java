@@ -92,6 +92,14 @@ class AllowedEntriesTest {
                 "3.5.0");
     }
 
+    @ParameterizedTest
+    @CsvSource({"V3_4, 3.0.0, false", "V3_5, 3.0.0, true", "V3_5, 3.3.0, false", "V3_4, 3.4.0, true"})
+    void allowsAUserWithoutAPasswordWhereNoMemberCanBeOf33(CompatibilityLevel level, String version, boolean allowed) {
+        InternalRaftRequest.Builder request = InternalRaftRequest.newBuilder();
+        request.getAuthUserAddBuilder().getOptionsBuilder().setNoPassword(true);
+        assertThat(entries(version, level).allows(request.build())).isEqualTo(allowed);
+    }
+
     /** Members of etcd 3.5 end on it. */
     @Test
     void neverAllowsToRaiseAnAlarmThatNobodyKnows() {

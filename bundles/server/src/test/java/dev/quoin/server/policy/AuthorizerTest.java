@@ -1,6 +1,8 @@
 package dev.quoin.server.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
@@ -30,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -72,6 +75,28 @@ class AuthorizerTest {
             assertThat(revocationAfter("auth_user_delete { name: 'admin' }", version))
                     .as("%s", version)
                     .hasMessage(EtcdError.PERMISSION_DENIED.text());
+        }
+    }
+
+    /** A JWT keeps the revision of its login. */
+    @Test
+    void rootsOldTokenIsRefusedBeforeARevocationIsProposedAtVersion34Alone() throws Exception {
+        random = new Random(0);
+        ManualClock clock = new ManualClock();
+        try (KeyValueState state = new KeyValueState(clock);
+                AuthStore store = new BucketAuthStores(clock).open(state.store, AuthOptions.DEFAULTS)) {
+            setUp(state, store);
+            Identity old = new Identity("root", store.state().revision() - 1);
+            Function<CompatibilityLevel, Access> at =
+                    rules -> new Access(store.state(), old, state.keyValues.lessor(), Access.Scope.FULL, rules);
+
+            assertThatThrownBy(() -> at.apply(CompatibilityLevel.V3_4).revokeLease(1))
+                    .hasMessage(EtcdError.AUTH_OLD_REVISION.text());
+            assertThatCode(() -> at.apply(CompatibilityLevel.V3_4).revokeLease(2))
+                    .as("without keys")
+                    .doesNotThrowAnyException();
+            assertThatCode(() -> at.apply(CompatibilityLevel.V3_5).revokeLease(1))
+                    .doesNotThrowAnyException();
         }
     }
 

@@ -2,10 +2,12 @@ package dev.quoin.server.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.api.auth.Identity;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantResponse;
+import dev.quoin.rpc.etcdserverpb.LeaseRevokeRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.quoin.server.apply.Alarms;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.Test;
 /** What a leader answers about its leases, and where it looks them up. */
 class LeasesTest {
 
+    private static final Identity REVOKER = new Identity("root", Long.MAX_VALUE);
     private static final long LEASE = 5;
     private static final long QUOTA_BYTES = 1 << 20;
 
@@ -60,7 +63,7 @@ class LeasesTest {
                         () -> state.keyValues.lessor(),
                         leader,
                         new Renewals(() -> state.keyValues.lessor(), new LessorTerm(), reads)),
-                new Guard(() -> false, CompatibilityLevel.V3_4),
+                new Guard(() -> false, CompatibilityLevel.V3_4, caller -> Identity.NONE, caller -> REVOKER),
                 new Headers(3, ScriptedLoop.ID, () -> 2),
                 new QuotaCheck(
                         new Quota(QUOTA_BYTES, () -> false, state.store::sizeOnDisk),
@@ -93,6 +96,14 @@ class LeasesTest {
         leases.grant(
                 Caller.ANONYMOUS, LeaseGrantRequest.newBuilder().setTTL(1).build(), new Answer<LeaseGrantResponse>());
         assertThat(scripted.proposed()).singleElement().matches(entry -> entry.hasAlarm());
+    }
+
+    @Test
+    void revokesUnderTheIdentityForRevocations() throws Exception {
+        leases.revoke(Caller.LOCAL, LeaseRevokeRequest.newBuilder().setID(LEASE).build(), new Answer<>());
+        assertThat(scripted.proposed())
+                .singleElement()
+                .matches(entry -> entry.getHeader().getAuthRevision() == REVOKER.revision());
     }
 
     private Answer<LeaseTimeToLiveResponse> timeToLive(boolean keys) {
