@@ -74,6 +74,8 @@ final class BackgroundTasks implements AutoCloseable {
         ticker.every(PURGE_MILLIS, consensus.snapshots()::purgeSoon);
         if (state.authorizer().store().signsTokens()) {
             ticker.every(KEY_RELOAD_MILLIS, requests.filter::reloadKeys);
+        } else {
+            ticker.every(SWEEP_MILLIS, requests.auth::pollPeers);
         }
         ticker.every(VERSION_MILLIS, monitorVersion);
         integrity.start(ticker);

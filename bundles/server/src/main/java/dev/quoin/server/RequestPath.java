@@ -37,6 +37,8 @@ import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.loop.Ticker;
 import dev.quoin.server.membership.AllowedEntries;
 import dev.quoin.server.membership.Connections;
+import dev.quoin.server.membership.EarlierReleasePeers;
+import dev.quoin.server.membership.MemberInquiry;
 import dev.quoin.server.membership.Membership;
 import dev.quoin.server.membership.Reconfiguration;
 import dev.quoin.server.peers.AppendTraffic;
@@ -66,6 +68,7 @@ import dev.quoin.server.request.V2Service;
 import dev.quoin.server.request.Watches;
 import dev.quoin.server.request.Workers;
 import dev.quoin.server.scope.MemberRequests;
+import java.time.Duration;
 import java.util.function.Supplier;
 
 /** From a request to the log or to a read, and from its outcome to the answer. */
@@ -88,6 +91,7 @@ final class RequestPath {
     final WatchRequests watches;
     final ClusterRequests cluster;
     final MaintenanceRequests maintenance;
+    final EarlierReleasePeers earlierPeers;
     final AuthCalls auth;
     final AuthorizationFilter filter;
     final MemberRequests offered;
@@ -137,6 +141,9 @@ final class RequestPath {
         reads = new ReadIndexes(loop, state.applied(), ids, clock, timeoutMillis, meters);
         filter = new AuthorizationFilter(
                 authorizer, reads, state.applied()::get, dependencies.filters(), dependencies.executors(), meters);
+        MemberInquiry inquiry =
+                new MemberInquiry(peers.requests(), headers.clusterId(), Duration.ofMillis(timeoutMillis));
+        earlierPeers = new EarlierReleasePeers(headers.memberId(), membership, inquiry);
         auth = authCalls(dependencies, level, state, headers);
         noSpace = new NoSpaceAlarm(headers.memberId(), state.alarms(), proposals);
         leader = new LeaderCalls(loop, membership, peers.requests(), ticker, clock, timeoutMillis, electionMillis);
@@ -173,7 +180,16 @@ final class RequestPath {
             MemberDependencies dependencies, CompatibilityLevel level, ReplicatedState state, Headers headers) {
         Supplier<ResponseHeader> header = () -> headers.at(state.keyValues().revision());
         return new AuthCalls(
-                state.authorizer(), filter, guard, proposals, entries, reads, header, level, dependencies.executors());
+                state.authorizer(),
+                filter,
+                guard,
+                proposals,
+                entries,
+                earlierPeers,
+                reads,
+                header,
+                level,
+                dependencies.executors());
     }
 
     private MaintenanceService maintenance(

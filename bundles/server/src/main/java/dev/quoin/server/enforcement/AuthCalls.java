@@ -19,6 +19,7 @@ import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.server.enforcement.Call.Kind;
 import dev.quoin.server.loop.MemberExecutors;
 import dev.quoin.server.membership.AllowedEntries;
+import dev.quoin.server.membership.EarlierReleasePeers;
 import dev.quoin.server.policy.AbsentAuthStore;
 import dev.quoin.server.policy.Authorizer;
 import dev.quoin.server.policy.Requirement;
@@ -44,6 +45,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
     private final AuthorizationFilter filter;
     private final Guard guard;
     private final Proposals proposals;
+    private final EarlierReleasePeers earlierPeers;
     private final ReadIndexes reads;
     private final Supplier<ResponseHeader> header;
     private final AuthQueries queries;
@@ -63,6 +65,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
             Guard guard,
             Proposals proposals,
             AllowedEntries allowed,
+            EarlierReleasePeers earlierPeers,
             ReadIndexes reads,
             Supplier<ResponseHeader> header,
             CompatibilityLevel level,
@@ -71,6 +74,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
         this.filter = filter;
         this.guard = guard;
         this.proposals = proposals;
+        this.earlierPeers = earlierPeers;
         this.reads = reads;
         this.header = header;
         this.queries = new AuthQueries(level);
@@ -119,12 +123,8 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
             propose(entry, reply, applied -> {
                 if (authorizer.store().state().revision() == login.revision()) {
                     boolean signed = !login.signedToken().isEmpty();
-                    reply.done(
-                            signed
-                                    ? applied.toBuilder()
-                                            .setToken(login.signedToken())
-                                            .build()
-                                    : applied);
+                    String token = signed ? login.signedToken() : forAllMembers(login, applied.getToken());
+                    reply.done(applied.toBuilder().setToken(token).build());
                 } else if (attempt < LOGIN_ATTEMPTS_MAX) {
                     login(request, reply, attempt + 1);
                 } else {
@@ -132,6 +132,25 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
                 }
             });
         });
+    }
+
+    /**
+     * From 3.5 on, etcd accepts only a simple token that names the entry before its login, and Quoin's release {@code a66e5eef}
+     * only one that names the login's own. This release accepts both.
+     */
+    private String forAllMembers(Login login, String token) {
+        if (authorizer.rules() == CompatibilityLevel.V3_4 || !earlierPeers.any()) {
+            return token;
+        }
+        String earlier = login.tokenPrefix() + "." + (authorizer.store().issuedAt(token) + 1);
+        return authorizer.store().identify(earlier) == null ? token : earlier;
+    }
+
+    /** Keeps track of the form of simple tokens that the other members need. Called several times a second. */
+    public void pollPeers() {
+        if (enabled()) {
+            earlierPeers.poll();
+        }
     }
 
     @Override
