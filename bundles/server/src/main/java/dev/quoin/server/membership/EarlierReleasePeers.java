@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Finds the members that still run Quoin's release {@code a66e5eef} during a rolling upgrade. They refuse a request for
@@ -23,10 +24,15 @@ public final class EarlierReleasePeers {
     private final long self;
     private final Membership membership;
     private final MemberInquiry inquiry;
-    private final Map<Long, Boolean> earlier = new ConcurrentHashMap<>();
+    private final LongUnaryOperator activeSince;
+    private final Map<Long, Answer> answers = new ConcurrentHashMap<>();
     private final Set<Long> asking = ConcurrentHashMap.newKeySet();
 
-    public EarlierReleasePeers(long self, Membership membership, MemberInquiry inquiry) {
+    private record Answer(boolean earlier, long activeSince) {}
+
+    /** @param activeSince since when a member is connected: one that has reconnected may run another release */
+    public EarlierReleasePeers(long self, Membership membership, MemberInquiry inquiry, LongUnaryOperator activeSince) {
+        this.activeSince = activeSince;
         this.self = self;
         this.membership = membership;
         this.inquiry = inquiry;
@@ -34,22 +40,27 @@ public final class EarlierReleasePeers {
 
     /** Whether a member's last answer was that of the earlier release. */
     public boolean any() {
-        return membership.members().stream().anyMatch(member -> earlier.getOrDefault(member.id(), false));
+        return membership.members().stream()
+                .map(member -> answers.get(member.id()))
+                .anyMatch(answer -> answer != null && answer.earlier());
     }
 
-    /** Asks the members that have not answered yet, and those of the earlier release. Does not block. */
+    /** Asks the members that have not answered since they connected, and those of the earlier release. Does not block. */
     @SuppressWarnings("FutureReturnValueIgnored") // an inquiry never fails
     public void poll() {
         for (ClusterMember member : membership.members()) {
             long id = member.id();
-            if (id != self && earlier.getOrDefault(id, true) && asking.add(id)) {
+            long since = activeSince.applyAsLong(id);
+            Answer last = answers.get(id);
+            boolean due = last == null || last.earlier() || last.activeSince() != since;
+            if (id != self && due && asking.add(id)) {
                 inquiry.<Boolean>ask(
                                 member,
                                 QUESTION,
                                 (url, response, failure) ->
                                         Optional.ofNullable(response).flatMap(EarlierReleasePeers::isEarlier))
                         .thenAccept(answer -> {
-                            answer.ifPresent(found -> earlier.put(id, found));
+                            answer.ifPresent(earlier -> answers.put(id, new Answer(earlier, since)));
                             asking.remove(id);
                         });
             }

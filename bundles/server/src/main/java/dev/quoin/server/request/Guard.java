@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether this member can serve a request in its present state, and starts the log entries of its callers.
- * Permissions have been checked before, in the package {@code access}. Alarms do not count here: what they forbid is refused
+ * Permissions have been checked before, in the package {@code enforcement}. Alarms do not count here: what they forbid is refused
  * where entries are applied, so that reads go on as in etcd.
  */
 public final class Guard {

@@ -26,6 +26,7 @@ import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.server.fixture.KeyValueState;
 import dev.quoin.server.fixture.ManualClock;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -90,6 +91,15 @@ class AuthorizerTest {
             Function<CompatibilityLevel, Access> at =
                     rules -> new Access(store.state(), old, state.keyValues.lessor(), Access.Scope.FULL, rules);
 
+            AuthStore withOldTokens = (AuthStore) Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {AuthStore.class},
+                    (proxy, method, arguments) ->
+                            method.getName().equals("identify") ? old : method.invoke(store, arguments));
+            assertThat(new Authorizer(withOldTokens, () -> null, false, level -> true)
+                            .revoker(new Caller("token", ""))
+                            .revision())
+                    .isGreaterThan(store.state().revision());
             assertThatThrownBy(() -> at.apply(CompatibilityLevel.V3_4).revokeLease(1))
                     .hasMessage(EtcdError.AUTH_OLD_REVISION.text());
             assertThatCode(() -> at.apply(CompatibilityLevel.V3_4).revokeLease(2))

@@ -8,6 +8,7 @@ import dev.quoin.itests.support.Http;
 import dev.quoin.itests.support.Release;
 import dev.quoin.itests.support.Server;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ class EarlierReleaseTokenTest {
     @Test
     void aTokenNamesItsOwnEntryUntilTheLastMemberIsUpgraded(@TempDir Path directory) throws IOException {
         AtomicReference<Map<String, List<String>>> headers = new AtomicReference<>(Map.of());
-        HttpServer other = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer other = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         other.createContext("/quoin/hash", exchange -> {
             exchange.getResponseHeaders().putAll(headers.get());
             exchange.sendResponseHeaders(400, -1);

@@ -11,6 +11,7 @@ import dev.quoin.itests.support.Server.Kind;
 import dev.quoin.rpc.etcdserverpb.HashKVResponse;
 import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -61,6 +62,37 @@ class MixedClusterTest {
             assertThat(etcd.outcome(old, "KV/Range", "key: '/bob/k'")).contains("invalid auth token");
             assertThat(quoin.outcome(old, "KV/Range", "key: '/bob/k'")).contains("invalid auth token");
             assertThat(hash(quoin, root)).isEqualTo(hash(etcd, root));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void rootsOldJwtRevokesALeaseWhereItDoesInEtcd(Release release) throws IOException {
+        Path key = Files.writeString(directory.resolve("jwt.key"), "a key for the tokens of this test alone");
+        String jwt = "--auth-token=jwt,sign-method=HS256,ttl=1h,priv-key=" + key;
+        try (Cluster cluster = Cluster.of(
+                                directory,
+                                List.of(Kind.ETCD, Kind.QUOIN),
+                                member -> member.at(release).flags("--bcrypt-cost=4", "--election-timeout=2000", jwt))
+                        .start();
+                Rpcs etcd = new Rpcs(cluster.member(0));
+                Rpcs quoin = new Rpcs(cluster.member(1))) {
+            cluster.member(1).awaitAnswer("/version", "\"etcdcluster\":\"" + release + ".0\"");
+            String old = quoin.enable("r");
+            for (int id = 1; id <= 2; id++) {
+                quoin.call(old, "Lease/LeaseGrant", "TTL: 600 ID: " + id);
+                quoin.call(old, "KV/Put", "key: 'k%1$d' lease: %1$d".formatted(id));
+            }
+            quoin.call(old, "Auth/RoleAdd", "name: 'other'");
+            String root = etcd.login("root", "r");
+
+            boolean revoked = etcd.outcome(old, "Lease/LeaseRevoke", "ID: 1").startsWith("OK");
+            assertThat(quoin.outcome(old, "Lease/LeaseRevoke", "ID: 2"))
+                    .contains(revoked ? "OK" : "revision of auth store is old");
+            for (Rpcs member : List.of(etcd, quoin)) {
+                assertThat(member.outcome(root, "KV/Range", "key: 'k2'").contains("k2"))
+                        .isEqualTo(!revoked);
+            }
         }
     }
 

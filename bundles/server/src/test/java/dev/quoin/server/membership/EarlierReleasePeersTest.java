@@ -1,0 +1,43 @@
+package dev.quoin.server.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.api.peer.PeerResponse;
+import dev.quoin.server.fixture.FakeMembers;
+import dev.quoin.server.fixture.FakePeers;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class EarlierReleasePeersTest {
+    private static final String URL = "http://p:2";
+
+    private final FakePeers peers = new FakePeers();
+    private final EarlierReleasePeers earlier = new EarlierReleasePeers(
+            1,
+            new FakeMembers().voters(1, 2).membership,
+            new MemberInquiry(peers, 0xabc, Duration.ofSeconds(1)),
+            peers::activeSince);
+
+    @Test
+    void followsAMemberThroughItsUpgradeAndBack() {
+        assertThat(afterAnswer(400, Map.of())).isTrue();
+        assertThat(afterAnswer(503, Map.of())).isTrue();
+        assertThat(afterAnswer(400, Map.of(EarlierReleasePeers.HEADER, "2"))).isFalse();
+        peers.active(2, 7);
+        assertThat(afterAnswer(400, Map.of())).isTrue();
+    }
+
+    @Test
+    void asksAMemberOfEtcdOnceForEachConnection() {
+        assertThat(afterAnswer(404, Map.of())).isFalse();
+        earlier.poll();
+        assertThat(peers.asked).hasSize(1);
+    }
+
+    private boolean afterAnswer(int status, Map<String, String> headers) {
+        peers.answers(URL, request -> new PeerResponse(status, headers, new byte[0]));
+        earlier.poll();
+        return earlier.any();
+    }
+}
