@@ -35,11 +35,11 @@ public final class Cluster implements Closeable {
     private final Path logs;
     private int names;
 
-    private Cluster(Path directory, boolean proxied, Consumer<Server> setUp) throws IOException {
+    private Cluster(Path directory, Path logRoot, boolean proxied, Consumer<Server> setUp) throws IOException {
         this.directory = directory;
         this.proxied = proxied;
         this.setUp = setUp;
-        logs = Files.createTempDirectory(Files.createDirectories(LOGS), directory.getFileName() + "-");
+        logs = Files.createTempDirectory(Files.createDirectories(logRoot), directory.getFileName() + "-");
     }
 
     /** Bootstraps a cluster at the level of the system's etcd, with {@link #links} between its members, and waits until it serves. */
@@ -48,7 +48,7 @@ public final class Cluster implements Closeable {
         Consumer<Server> setUp = member -> member.at(Release.INSTALLED)
                 .flags("--strict-reconfig-check=" + Seeds.full())
                 .flags(flags);
-        return new Cluster(directory, true, setUp).plan(kinds).start();
+        return new Cluster(directory, LOGS, true, setUp).plan(kinds).start();
     }
 
     /**
@@ -57,7 +57,13 @@ public final class Cluster implements Closeable {
      * @param setUp gives each new member its release, flags, variables or peer URLs
      */
     public static Cluster of(Path directory, List<Server.Kind> kinds, Consumer<Server> setUp) throws IOException {
-        return new Cluster(directory, false, setUp).plan(kinds);
+        return of(directory, LOGS, kinds, setUp);
+    }
+
+    /** The same, with the logs under another directory than {@code target/cluster}. */
+    public static Cluster of(Path directory, Path logRoot, List<Server.Kind> kinds, Consumer<Server> setUp)
+            throws IOException {
+        return new Cluster(directory, logRoot, false, setUp).plan(kinds);
     }
 
     private Cluster plan(List<Server.Kind> kinds) throws IOException {
@@ -129,7 +135,8 @@ public final class Cluster implements Closeable {
         }
     }
 
-    private void announce(Server added, Server through, boolean asLearner) {
+    /** Adds a member from {@link #newMember} through one that serves, and does not start it. */
+    public void announce(Server added, Server through, boolean asLearner) {
         List<String> command =
                 new ArrayList<>(List.of("member", "add", added.name(), "--peer-urls=" + added.peerUrl()));
         if (asLearner) {

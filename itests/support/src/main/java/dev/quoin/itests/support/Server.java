@@ -35,10 +35,11 @@ public final class Server extends Program {
     private final Map<String, String> variables = new HashMap<>();
     private Kind kind;
     private String name = "m";
+    private String scheme = "http";
     private int clientPort = Ports.free();
     private @Nullable String peerUrl;
     private @Nullable Release release;
-    private @Nullable Path program;
+    private @Nullable List<String> command;
     private @Nullable List<String> commandLine;
     private boolean stoppedOnClose;
 
@@ -112,7 +113,18 @@ public final class Server extends Program {
 
     /** Another {@code etcd} program than that of its kind. */
     public Server program(Path other) {
-        program = other;
+        return command(List.of(other.toString()));
+    }
+
+    /** The words before the flags, such as {@code taskset -c 0 etcd}. */
+    public Server command(List<String> words) {
+        command = List.copyOf(words);
+        return this;
+    }
+
+    /** Gives it {@code https} URLs. The caller adds the certificate flags, and waits for it with a client of its own or by its log. */
+    public Server https() {
+        scheme = "https";
         return this;
     }
 
@@ -145,7 +157,8 @@ public final class Server extends Program {
 
     /** Starts a process, with more flags for this start alone, and does not wait for it. */
     public Server launch(String... once) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(program().toString());
+        ProcessBuilder builder = new ProcessBuilder(
+                new ArrayList<>(command != null ? command : List.of(program().toString())));
         boolean leveled = kind == Kind.QUOIN && release != null;
         if (commandLine == null) {
             builder.command().addAll(memberFlags());
@@ -173,9 +186,6 @@ public final class Server extends Program {
     }
 
     private Path program() {
-        if (program != null) {
-            return program;
-        }
         if (kind == Kind.QUOIN) {
             return Distribution.program("etcd");
         }
@@ -288,13 +298,15 @@ public final class Server extends Program {
         return clientPort;
     }
 
-    /** {@code http://127.0.0.1:port}. */
+    /** {@code http://127.0.0.1:port}, or the same with {@code https}. */
     public String endpoint() {
-        return "http://127.0.0.1:" + clientPort;
+        return scheme + "://127.0.0.1:" + clientPort;
     }
 
     public String peerUrl() {
-        return peerUrl != null ? peerUrl : PEER_URLS.computeIfAbsent(data, key -> "http://127.0.0.1:" + Ports.free());
+        return peerUrl != null
+                ? peerUrl
+                : PEER_URLS.computeIfAbsent(data, key -> scheme + "://127.0.0.1:" + Ports.free());
     }
 
     @Override
