@@ -143,7 +143,8 @@ final class RequestPath {
                 authorizer, reads, state.applied()::get, dependencies.filters(), dependencies.executors(), meters);
         MemberInquiry inquiry =
                 new MemberInquiry(peers.requests(), headers.clusterId(), Duration.ofMillis(timeoutMillis));
-        earlierPeers = new EarlierReleasePeers(headers.memberId(), membership, inquiry, peers.transport()::activeSince);
+        earlierPeers = new EarlierReleasePeers(
+                headers.memberId(), membership, inquiry, peers.transport()::activeSince, clock::nanos);
         auth = authCalls(dependencies, level, state, headers);
         noSpace = new NoSpaceAlarm(headers.memberId(), state.alarms(), proposals);
         leader = new LeaderCalls(loop, membership, peers.requests(), ticker, clock, timeoutMillis, electionMillis);

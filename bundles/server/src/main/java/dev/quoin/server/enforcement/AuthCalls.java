@@ -2,6 +2,7 @@ package dev.quoin.server.enforcement;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import dev.quoin.api.auth.AuthState;
 import dev.quoin.api.auth.Login;
 import dev.quoin.api.filter.RequestFilter;
 import dev.quoin.api.server.AuthRequests;
@@ -146,9 +147,9 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
         return authorizer.store().identify(earlier) == null ? token : earlier;
     }
 
-    /** Keeps track of the form of simple tokens that the other members need. Called several times a second. */
+    /** Keeps track of the form of simple tokens that the other members need, from the time that auth can be enabled. */
     public void pollPeers() {
-        if (enabled()) {
+        if (authorizer.store().state().rolesOf(AuthState.ROOT) != null) {
             earlierPeers.poll();
         }
     }

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 
 /**
@@ -20,18 +21,27 @@ public final class EarlierReleasePeers {
     private static final Question QUESTION = Question.of("/quoin/hash");
     private static final int BAD_REQUEST = 400;
     private static final int NOT_FOUND = 404;
+    private static final long RETRY_NANOS = 1_000_000_000;
 
     private final long self;
     private final Membership membership;
     private final MemberInquiry inquiry;
     private final LongUnaryOperator activeSince;
-    private final Map<Long, Answer> answers = new ConcurrentHashMap<>();
+    private final LongSupplier nanos;
+    private final Map<Long, Peer> peers = new ConcurrentHashMap<>();
     private final Set<Long> asking = ConcurrentHashMap.newKeySet();
 
-    private record Answer(boolean earlier, long activeSince) {}
+    /** @param settled whether it need not be asked again until it reconnects */
+    private record Peer(boolean earlier, boolean settled, long activeSince, long askedAt) {}
 
     /** @param activeSince since when a member is connected: one that has reconnected may run another release */
-    public EarlierReleasePeers(long self, Membership membership, MemberInquiry inquiry, LongUnaryOperator activeSince) {
+    public EarlierReleasePeers(
+            long self,
+            Membership membership,
+            MemberInquiry inquiry,
+            LongUnaryOperator activeSince,
+            LongSupplier nanos) {
+        this.nanos = nanos;
         this.activeSince = activeSince;
         this.self = self;
         this.membership = membership;
@@ -41,18 +51,21 @@ public final class EarlierReleasePeers {
     /** Whether a member's last answer was that of the earlier release. */
     public boolean any() {
         return membership.members().stream()
-                .map(member -> answers.get(member.id()))
-                .anyMatch(answer -> answer != null && answer.earlier());
+                .map(member -> peers.get(member.id()))
+                .anyMatch(peer -> peer != null && peer.earlier());
     }
 
-    /** Asks the members that have not answered since they connected, and those of the earlier release. Does not block. */
+    /** Asks a member when it connects, and then once a second while it is silent or of the earlier release. Does not block. */
     @SuppressWarnings("FutureReturnValueIgnored") // an inquiry never fails
     public void poll() {
         for (ClusterMember member : membership.members()) {
             long id = member.id();
             long since = activeSince.applyAsLong(id);
-            Answer last = answers.get(id);
-            boolean due = last == null || last.earlier() || last.activeSince() != since;
+            long now = nanos.getAsLong();
+            Peer last = peers.get(id);
+            boolean due = last == null
+                    || last.activeSince() != since
+                    || (!last.settled() && now - last.askedAt() >= RETRY_NANOS);
             if (id != self && due && asking.add(id)) {
                 inquiry.<Boolean>ask(
                                 member,
@@ -60,7 +73,8 @@ public final class EarlierReleasePeers {
                                 (url, response, failure) ->
                                         Optional.ofNullable(response).flatMap(EarlierReleasePeers::isEarlier))
                         .thenAccept(answer -> {
-                            answer.ifPresent(earlier -> answers.put(id, new Answer(earlier, since)));
+                            boolean earlier = answer.orElse(last != null && last.earlier());
+                            peers.put(id, new Peer(earlier, answer.isPresent() && !earlier, since, now));
                             asking.remove(id);
                         });
             }

@@ -12,12 +12,14 @@ import org.junit.jupiter.api.Test;
 class EarlierReleasePeersTest {
     private static final String URL = "http://p:2";
 
+    private long seconds;
     private final FakePeers peers = new FakePeers();
     private final EarlierReleasePeers earlier = new EarlierReleasePeers(
             1,
             new FakeMembers().voters(1, 2).membership,
             new MemberInquiry(peers, 0xabc, Duration.ofSeconds(1)),
-            peers::activeSince);
+            peers::activeSince,
+            () -> seconds * 1_000_000_000);
 
     @Test
     void followsAMemberThroughItsUpgradeAndBack() {
@@ -31,12 +33,27 @@ class EarlierReleasePeersTest {
     @Test
     void asksAMemberOfEtcdOnceForEachConnection() {
         assertThat(afterAnswer(404, Map.of())).isFalse();
+        seconds++;
         earlier.poll();
         assertThat(peers.asked).hasSize(1);
     }
 
+    @Test
+    void asksASilentMemberOnceASecondAndAtOnceWhenItConnects() {
+        earlier.poll();
+        earlier.poll();
+        assertThat(peers.asked).hasSize(1);
+        seconds++;
+        earlier.poll();
+        assertThat(peers.asked).hasSize(2);
+        peers.active(2, 7);
+        earlier.poll();
+        assertThat(peers.asked).hasSize(3);
+    }
+
     private boolean afterAnswer(int status, Map<String, String> headers) {
         peers.answers(URL, request -> new PeerResponse(status, headers, new byte[0]));
+        seconds++;
         earlier.poll();
         return earlier.any();
     }

@@ -14,6 +14,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,8 +28,10 @@ class EarlierReleaseTokenTest {
     @Test
     void aTokenNamesItsOwnEntryUntilTheLastMemberIsUpgraded(@TempDir Path directory) throws IOException {
         AtomicReference<Map<String, List<String>>> headers = new AtomicReference<>(Map.of());
+        AtomicBoolean asked = new AtomicBoolean();
         HttpServer other = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         other.createContext("/quoin/hash", exchange -> {
+            asked.compareAndSet(false, exchange.getRequestURI().getQuery() == null);
             exchange.getResponseHeaders().putAll(headers.get());
             exchange.sendResponseHeaders(400, -1);
             exchange.close();
@@ -38,6 +41,9 @@ class EarlierReleaseTokenTest {
                 Rpcs rpcs = new Rpcs(server)) {
             String url = "http://127.0.0.1:" + other.getAddress().getPort();
             rpcs.call("", "Cluster/MemberAdd", "peerURLs: '" + url + "' isLearner: true");
+            rpcs.call("", "Auth/UserAdd", "name: 'root' password: 'r'");
+            Await.until("a question before auth is enabled", asked::get);
+            rpcs.call("", "Auth/UserDelete", "name: 'root'");
             rpcs.enable("r");
             Await.until("the earlier form", () -> entriesBeforeLogin(rpcs) == 0);
 
