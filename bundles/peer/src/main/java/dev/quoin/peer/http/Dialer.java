@@ -178,6 +178,7 @@ public final class Dialer {
             if (proxy != null) {
                 ProxyHandlers.forward(channel, proxy, attempt.url.place());
             }
+            channel.pipeline().addLast(new UnhandledErrors());
             finish(attempt, channel);
         } else if (proxy == null) {
             handshake(attempt, channel, engine);
@@ -196,11 +197,9 @@ public final class Dialer {
     private static void handshake(Attempt attempt, Channel channel, SSLEngine engine) {
         SslHandler handler = new SslHandler(engine);
         handler.setHandshakeTimeout(HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS);
-        HandshakeErrors errors = new HandshakeErrors();
-        channel.pipeline().addLast(handler, codec(), errors);
+        channel.pipeline().addLast(handler, codec(), new UnhandledErrors());
         handler.handshakeFuture().addListener(handshake -> {
             if (handshake.isSuccess()) {
-                channel.pipeline().remove(errors);
                 finish(attempt, channel);
             } else {
                 abandon(attempt, channel, handshake.cause());
@@ -226,11 +225,15 @@ public final class Dialer {
         }
     }
 
-    /** The handshake's future reports its failure; without this, Netty would log it again with a stack trace. */
-    private static final class HandshakeErrors extends ChannelInboundHandlerAdapter {
+    /** Closes a connection that fails while no handler follows, in its handshake or idle. Netty would log a stack trace. */
+    private static final class UnhandledErrors extends ChannelInboundHandlerAdapter {
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            ChannelFuture unused = ctx.close();
+            if (equals(ctx.pipeline().last())) {
+                ChannelFuture unused = ctx.close();
+            } else {
+                ctx.fireExceptionCaught(cause);
+            }
         }
     }
 }

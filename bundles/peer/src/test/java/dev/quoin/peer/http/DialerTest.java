@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.api.endpoint.MemberUrl;
 import dev.quoin.api.endpoint.PeerTls;
 import dev.quoin.api.peer.PeerRequest;
 import dev.quoin.api.peer.PeerResponse;
@@ -12,6 +13,7 @@ import dev.quoin.endpoint.PeerPort;
 import dev.quoin.gocompat.net.Address;
 import dev.quoin.gocompat.net.ProxyRules;
 import dev.quoin.gocompat.netty.Gate;
+import io.netty.channel.Channel;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -101,6 +103,17 @@ final class DialerTest {
                 assertThat(response.get(60, SECONDS).body()).asString(US_ASCII).isEqualTo("hi");
             }
         }
+    }
+
+    @Test
+    void anIdleConnectionHandlesItsOwnFailure() throws Exception {
+        Dialer dialer = new Dialer(loops, () -> null, new Gate(), new ProxyRules(Map.of()));
+        Channel idle = dialer.dial(MemberUrl.parse("http://127.0.0.1:" + proxy.getLocalPort()), 60_000)
+                .get(60, SECONDS);
+        idle.eventLoop()
+                .submit(() -> idle.pipeline().fireExceptionCaught(new IOException("Connection reset")))
+                .get();
+        assertThat(idle.isOpen()).isFalse();
     }
 
     @Test
