@@ -18,7 +18,7 @@
     <bnd.skip>true</bnd.skip>
     <maven.install.skip>true</maven.install.skip>
     <!-- Nothing that opens the JDK; without the property Netty keeps the class loaders that LeakTest looks for. -->
-    <container.jvm>${test.compiler} -Xmx768m -XX:+UseSerialGC -Dio.netty.jfr.enabled=false</container.jvm>
+    <container.jvm>${test.compiler} -Xmx768m -XX:+UseSerialGC -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled</container.jvm>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
