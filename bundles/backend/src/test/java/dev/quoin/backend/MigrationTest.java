@@ -75,9 +75,9 @@ class MigrationTest extends ThreeEngines {
         AtomicLong last = new AtomicLong();
         fill(store, last, 100);
         BackendSnapshot pinned = store.pin();
-        List<MoveProgress> told = new ArrayList<>();
+        List<MoveProgress> reports = new ArrayList<>();
         StoreMove move = moves(active).switchTo("other", progress -> {
-            told.add(progress);
+            reports.add(progress);
             writing(store, last).accept(progress);
         });
         MoveProgress end = move.await();
@@ -87,7 +87,7 @@ class MigrationTest extends ThreeEngines {
         assertThat(end.keys()).isEqualTo(end.keysTotal()).isEqualTo(100 - 33 + 1);
         assertThat(end.bytes()).isGreaterThan(100 * 17);
         assertThat(end.bytesPerSecond()).isPositive();
-        assertThat(told)
+        assertThat(reports)
                 .extracting(MoveProgress::step)
                 .containsSubsequence(Step.COPY, Step.CHECK, Step.CATCH_UP, Step.DONE);
         assertThat(store.engine()).isEqualTo("other");

@@ -152,9 +152,9 @@ class MetricsPageTest {
     @Test
     void leavesTheProcessOutWhereThereIsNoProcAndCountsScrapes() throws IOException {
         MetricsPage page = new MetricsPage(registry, proc);
-        Answer first = new Answer();
+        Response first = new Response();
         page.answer(request(Map.of()), first);
-        Answer second = new Answer();
+        Response second = new Response();
         page.answer(request(Map.of()), second);
 
         assertThat(second.headers).containsEntry("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
@@ -168,8 +168,8 @@ class MetricsPageTest {
 
     @Test
     void compressesForThoseWhoAskForIt() throws IOException {
-        Answer plain = scrape(Map.of("accept-encoding", List.of("br, gzip;q=0")));
-        Answer compressed = scrape(Map.of("accept-encoding", List.of("deflate, gzip;q=0.5")));
+        Response plain = scrape(Map.of("accept-encoding", List.of("br, gzip;q=0")));
+        Response compressed = scrape(Map.of("accept-encoding", List.of("deflate, gzip;q=0.5")));
 
         assertThat(plain.headers).doesNotContainKey("Content-Encoding");
         assertThat(compressed.headers).containsEntry("Content-Encoding", "gzip");
@@ -182,8 +182,8 @@ class MetricsPageTest {
         return new String(registry.page().bytes(), StandardCharsets.UTF_8);
     }
 
-    private Answer scrape(Map<String, List<String>> headers) {
-        Answer answer = new Answer();
+    private Response scrape(Map<String, List<String>> headers) {
+        Response answer = new Response();
         new MetricsPage(registry, proc).answer(request(headers), answer);
         return answer;
     }
@@ -193,7 +193,7 @@ class MetricsPageTest {
     }
 
     /** Keeps what was answered. */
-    private static final class Answer implements HttpResponder {
+    private static final class Response implements HttpResponder {
 
         private Map<String, String> headers = Map.of();
         private byte[] body = {};

@@ -22,7 +22,7 @@ final class Inbox {
     private final TermGate termGate;
     private final VoteRequests voteRequests;
     private final Appends appends;
-    private final AppendAnswers appendAnswers;
+    private final AppendResponses appendResponses;
 
     Inbox(Node node, SnapshotSource source) {
         this.node = node;
@@ -38,7 +38,7 @@ final class Inbox {
         termGate = new TermGate(node);
         voteRequests = new VoteRequests(node);
         appends = new Appends(node);
-        appendAnswers = new AppendAnswers(node, replication, commitment);
+        appendResponses = new AppendResponses(node, replication, commitment);
     }
 
     void step(Message message) {
@@ -83,7 +83,7 @@ final class Inbox {
             return;
         }
         switch (message.type()) {
-            case APP_RESP -> appendAnswers.handle(message, progress);
+            case APP_RESP -> appendResponses.handle(message, progress);
             default -> heartbeats.handleAnswer(message, progress);
         }
     }

@@ -39,7 +39,7 @@ final class InitialCheckTest {
     private final KeptBackend backend = new KeptBackend();
 
     /** What the launcher was told. */
-    private final BlockingQueue<String> told = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> reasons = new LinkedBlockingQueue<>();
 
     private long id;
     private long revision;
@@ -73,7 +73,7 @@ final class InitialCheckTest {
         othersAnswer(hash + 1);
         MemberSupervisor run = run();
         run.start(new NoService());
-        assertThat(told.poll(PATIENCE_SECONDS, TimeUnit.SECONDS))
+        assertThat(reasons.poll(PATIENCE_SECONDS, TimeUnit.SECONDS))
                 .isEqualTo("checkInitialHashKV failed: " + MemberIds.hex(id) + " found data inconsistency with peers");
         assertThat(run.status.running()).isNull();
         run.close(NextMember.NONE, TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));
@@ -98,8 +98,8 @@ final class InitialCheckTest {
         MemberSupervisor run = run();
         run.start(new NoService());
         try {
-            Await.until("the start or its failure", () -> run.status.running() != null || !told.isEmpty());
-            assertThat(told).isEmpty();
+            Await.until("the start or its failure", () -> run.status.running() != null || !reasons.isEmpty());
+            assertThat(reasons).isEmpty();
         } finally {
             run.close(NextMember.NONE, TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));
         }
@@ -118,7 +118,7 @@ final class InitialCheckTest {
         settings.put("experimental$_$initial$_$corrupt$_$check", true);
         BundleContext context = proxy(BundleContext.class, (proxy, method, arguments) -> switch (method.getName()) {
             case "getServiceReferences" -> List.of(proxy(ServiceReference.class, (none, of, these) -> null));
-            case "getService" -> (Consumer<String>) told::add;
+            case "getService" -> (Consumer<String>) reasons::add;
             default -> null;
         });
         return new MemberSupervisor(

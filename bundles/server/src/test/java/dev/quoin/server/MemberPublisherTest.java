@@ -86,19 +86,19 @@ class MemberPublisherTest {
 
     @Test
     void publishesAgainUntilItWorks() throws Exception {
-        List<String> told = new ArrayList<>();
-        publication(CompatibilityLevel.V3_4).publish(() -> told.add("published"));
+        List<String> events = new ArrayList<>();
+        publication(CompatibilityLevel.V3_4).publish(() -> events.add("published"));
         long first = Request.parseFrom(onlyEntry()).getID();
         proposals.expire();
         clock.pass(Duration.ofMillis(7_001));
         proposals.expire();
         scripted.settle();
         assertThat(scripted.raft.proposed).hasSize(2);
-        assertThat(told).isEmpty();
+        assertThat(events).isEmpty();
         long second = Request.parseFrom(scripted.raft.proposed.get(1)).getID();
         assertThat(second).isNotEqualTo(first);
         proposals.answer(second, Outcome.NOTHING);
-        assertThat(told).containsExactly("published");
+        assertThat(events).containsExactly("published");
     }
 
     @ParameterizedTest

@@ -111,11 +111,11 @@ final class MemberSupervisorTest {
     }
 
     /** What a proxy answers to every call. */
-    private interface Answer {
+    private interface Result {
         Object to(String method) throws Throwable;
     }
 
-    private static <T> T proxy(Class<T> type, Answer answer) {
+    private static <T> T proxy(Class<T> type, Result answer) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(),
                 new Class<?>[] {type},

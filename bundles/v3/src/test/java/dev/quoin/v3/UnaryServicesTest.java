@@ -158,7 +158,7 @@ class UnaryServicesTest {
                         waiting.add(() -> reply.done(LeaseKeepAliveResponse.newBuilder()
                                 .setID(request.getID())
                                 .build())));
-        Answers<LeaseKeepAliveRequest, LeaseKeepAliveResponse> answers = Answers.flowing();
+        Responses<LeaseKeepAliveRequest, LeaseKeepAliveResponse> answers = Responses.flowing();
         StreamObserver<LeaseKeepAliveRequest> requests =
                 LeaseGrpc.newStub(loopback.channel()).leaseKeepAlive(answers);
         for (long id = 1; id <= 3; id++) {
@@ -176,7 +176,7 @@ class UnaryServicesTest {
 
     @Test
     void endsKeepAliveStreamsThatRequireALeaderWhenItIsLost() throws Exception {
-        Answers<LeaseKeepAliveRequest, LeaseKeepAliveResponse> answers = Answers.flowing();
+        Responses<LeaseKeepAliveRequest, LeaseKeepAliveResponse> answers = Responses.flowing();
         LeaseGrpc.newStub(loopback.channel())
                 .withInterceptors(header("hasleader", "true"))
                 .leaseKeepAlive(answers);
@@ -213,7 +213,7 @@ class UnaryServicesTest {
         var stub = HealthGrpc.newBlockingStub(loopback.channel());
         HealthCheckRequest whole = HealthCheckRequest.getDefaultInstance();
         assertThat(stub.check(whole).getStatus()).isEqualTo(HealthCheckResponse.ServingStatus.NOT_SERVING);
-        Answers<HealthCheckRequest, HealthCheckResponse> answers = Answers.flowing();
+        Responses<HealthCheckRequest, HealthCheckResponse> answers = Responses.flowing();
         HealthGrpc.newStub(loopback.channel()).watch(whole, answers);
         assertThat(answers.next(HealthCheckResponse.class).getStatus())
                 .isEqualTo(HealthCheckResponse.ServingStatus.NOT_SERVING);

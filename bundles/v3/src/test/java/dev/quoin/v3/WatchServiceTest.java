@@ -35,7 +35,7 @@ class WatchServiceTest {
     private final ScriptedMember member = new ScriptedMember();
     private final MemberSlot slot = new MemberSlot();
     private final WatchService service = new WatchService(slot, 100, new WatchSettings(100, 1000));
-    private final Answers<WatchRequest, WatchResponse> answers = Answers.flowing();
+    private final Responses<WatchRequest, WatchResponse> answers = Responses.flowing();
     private Loopback loopback;
     private StreamObserver<WatchRequest> requests;
 
@@ -161,7 +161,7 @@ class WatchServiceTest {
 
     @Test
     void refusesWhatASlowClientDoesNotTakeAndResumes() throws Exception {
-        Answers<WatchRequest, WatchResponse> slow = new Answers<>(true);
+        Responses<WatchRequest, WatchResponse> slow = new Responses<>(true);
         WatchGrpc.newStub(loopback.channel())
                 .watch(slow)
                 .onNext(WatchRequest.newBuilder()
@@ -221,7 +221,7 @@ class WatchServiceTest {
     void endsWhenTheLeaderIsLostForLong() throws Exception {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
-        Answers<WatchRequest, WatchResponse> strict = Answers.flowing();
+        Responses<WatchRequest, WatchResponse> strict = Responses.flowing();
         WatchGrpc.newStub(loopback.channel())
                 .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
                 .watch(strict);

@@ -22,7 +22,7 @@ public final class Call {
     private final long begun;
     private long ended = Long.MAX_VALUE;
     private Outcome outcome = Outcome.UNKNOWN;
-    private @Nullable Answer answer;
+    private @Nullable Response answer;
 
     Call(History history, int client, Operation operation, long begun) {
         this.history = history;
@@ -32,7 +32,7 @@ public final class Call {
     }
 
     /** It was answered; what comes after its end is ignored. */
-    public void ok(Answer itsAnswer) {
+    public void ok(Response itsAnswer) {
         end(Outcome.OK, itsAnswer);
     }
 
@@ -46,7 +46,7 @@ public final class Call {
         end(Outcome.UNKNOWN, null);
     }
 
-    private synchronized void end(Outcome how, @Nullable Answer itsAnswer) {
+    private synchronized void end(Outcome how, @Nullable Response itsAnswer) {
         if (ended == Long.MAX_VALUE) {
             ended = history.nextMoment();
             outcome = how;
@@ -67,7 +67,7 @@ public final class Call {
     }
 
     /** The answer; only of a call that is {@link Outcome#OK}. */
-    public synchronized Answer answer() {
+    public synchronized Response answer() {
         return Objects.requireNonNull(answer, "a call without an answer");
     }
 

@@ -22,14 +22,14 @@ final class Register {
     }
 
     /** Whether a correct store that holds the value could have answered so. */
-    static boolean explains(@Nullable String value, Operation operation, Answer answer) {
-        if (answer instanceof Answer.Found found) {
+    static boolean explains(@Nullable String value, Operation operation, Response answer) {
+        if (answer instanceof Response.Found found) {
             return same(value, found.value());
         }
-        if (answer instanceof Answer.Deleted deleted) {
+        if (answer instanceof Response.Deleted deleted) {
             return deleted.existed() == (value != null);
         }
-        if (answer instanceof Answer.Compared compared && operation instanceof Operation.CompareAndSet swap) {
+        if (answer instanceof Response.Compared compared && operation instanceof Operation.CompareAndSet swap) {
             return compared.succeeded() == same(value, swap.expected());
         }
         return true;

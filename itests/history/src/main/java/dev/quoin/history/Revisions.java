@@ -47,9 +47,9 @@ public final class Revisions {
 
     /** Whether the call made a revision of its own. */
     static boolean wrote(Call call) {
-        Answer answer = call.answer();
-        return answer instanceof Answer.Written
-                || (answer instanceof Answer.Deleted deleted && deleted.existed())
-                || (answer instanceof Answer.Compared compared && compared.succeeded());
+        Response answer = call.answer();
+        return answer instanceof Response.Written
+                || (answer instanceof Response.Deleted deleted && deleted.existed())
+                || (answer instanceof Response.Compared compared && compared.succeeded());
     }
 }

@@ -62,7 +62,7 @@ class LinearizabilityOracleTest {
 
     private static final class Running {
         final Call call;
-        Answer answer;
+        Response answer;
 
         Running(Call call) {
             this.call = call;
@@ -79,19 +79,19 @@ class LinearizabilityOracleTest {
         };
     }
 
-    private static Answer answer(String[] value, Operation operation) {
+    private static Response answer(String[] value, Operation operation) {
         String before = value[0];
         value[0] = Register.after(before, operation);
         if (operation instanceof Operation.Get) {
-            return new Answer.Found(before, 0);
+            return new Response.Found(before, 0);
         }
         if (operation instanceof Operation.Delete) {
-            return new Answer.Deleted(before != null, 0);
+            return new Response.Deleted(before != null, 0);
         }
         if (operation instanceof Operation.CompareAndSet) {
-            Answer won = new Answer.Compared(true, 0);
-            return Register.explains(before, operation, won) ? won : new Answer.Compared(false, 0);
+            Response won = new Response.Compared(true, 0);
+            return Register.explains(before, operation, won) ? won : new Response.Compared(false, 0);
         }
-        return new Answer.Written(0);
+        return new Response.Written(0);
     }
 }

@@ -2,30 +2,30 @@ package dev.quoin.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.history.Answer.Compared;
-import dev.quoin.history.Answer.Found;
-import dev.quoin.history.Answer.Written;
 import dev.quoin.history.Operation.Get;
 import dev.quoin.history.Operation.Put;
+import dev.quoin.history.Response.Compared;
+import dev.quoin.history.Response.Found;
+import dev.quoin.history.Response.Written;
 import org.junit.jupiter.api.Test;
 
 /** Histories of which a person can say whether they are linearizable. */
 class LinearizabilityTest {
 
-    private final Told told = new Told();
+    private final HistoryBuilder given = new HistoryBuilder();
 
     private void good() {
-        assertThat(told.verdict()).isEqualTo(new Verdict.Good());
+        assertThat(given.verdict()).isEqualTo(new Verdict.Good());
     }
 
     private void bad() {
-        assertThat(told.verdict()).isInstanceOf(Verdict.Bad.class);
+        assertThat(given.verdict()).isInstanceOf(Verdict.Bad.class);
     }
 
     @Test
     void acceptsWhatOneClientDoesInOrder() {
-        told.get(null).put("a").get("a").delete(true).delete(false).get(null).swap(null, "b", true);
-        told.swap("a", "c", false).swap("b", "c", true).get("c");
+        given.get(null).put("a").get("a").delete(true).delete(false).get(null).swap(null, "b", true);
+        given.swap("a", "c", false).swap("b", "c", true).get("c");
         good();
     }
 
@@ -36,60 +36,60 @@ class LinearizabilityTest {
 
     @Test
     void refusesStaleRead() {
-        told.put("a").put("b").get("a");
+        given.put("a").put("b").get("a");
         bad();
     }
 
     @Test
     void refusesLostWrite() {
-        told.put("a").get(null);
+        given.put("a").get(null);
         bad();
     }
 
     @Test
     void refusesValueThatNobodyWrote() {
-        told.put("a").get("b");
+        given.put("a").get("b");
         bad();
     }
 
     @Test
     void refusesReadThatIsUndoneByLaterRead() {
-        Call put = told.beginPut("a");
-        told.get("a").get(null);
+        Call put = given.beginPut("a");
+        given.get("a").get(null);
         put.unknown();
         bad();
     }
 
     @Test
     void refusesUncommittedValueThatIsReadAndThenLost() {
-        told.put("a");
-        told.beginPut("b").unknown();
-        told.get("b").get("a");
+        given.put("a");
+        given.beginPut("b").unknown();
+        given.get("b").get("a");
         bad();
     }
 
     @Test
     void refusesValueOfCallThatFailed() {
-        told.beginPut("a").failed();
-        told.get("a");
+        given.beginPut("a").failed();
+        given.get("a");
         bad();
     }
 
     @Test
     void refusesReordering() {
-        Call one = told.beginPut("a");
-        Call two = told.beginPut("b");
+        Call one = given.beginPut("a");
+        Call two = given.beginPut("b");
         one.ok(new Written(0));
         two.ok(new Written(0));
-        told.get("a").get("b");
+        given.get("a").get("b");
         bad();
     }
 
     @Test
     void refusesTwoReadersThatSeeWritesInDifferentOrder() {
-        Call one = told.beginPut("a");
-        Call two = told.beginPut("b");
-        told.get("a").get("b").get("a");
+        Call one = given.beginPut("a");
+        Call two = given.beginPut("b");
+        given.get("a").get("b").get("a");
         one.ok(new Written(0));
         two.ok(new Written(0));
         bad();
@@ -97,15 +97,15 @@ class LinearizabilityTest {
 
     @Test
     void refusesWriteThatIsAppliedTwice() {
-        told.beginPut("a").unknown();
-        told.get("a").put("b").get("a");
+        given.beginPut("a").unknown();
+        given.get("a").put("b").get("a");
         bad();
     }
 
     @Test
     void refusesTwoWinnersOfOneSwap() {
-        Call one = told.beginSwap(null, "a");
-        Call two = told.beginSwap(null, "b");
+        Call one = given.beginSwap(null, "a");
+        Call two = given.beginSwap(null, "b");
         one.ok(new Compared(true, 0));
         two.ok(new Compared(true, 0));
         bad();
@@ -113,58 +113,58 @@ class LinearizabilityTest {
 
     @Test
     void refusesSwapThatFailsThoughNothingStoodAgainstIt() {
-        told.put("a").swap("a", "b", false);
+        given.put("a").swap("a", "b", false);
         bad();
     }
 
     @Test
     void refusesDeletionOfWhatWasNotThere() {
-        told.put("a").delete(true).delete(true);
+        given.put("a").delete(true).delete(true);
         bad();
     }
 
     @Test
     void acceptsEitherOrderOfConcurrentWrites() {
-        Call one = told.beginPut("a");
-        Call two = told.beginPut("b");
+        Call one = given.beginPut("a");
+        Call two = given.beginPut("b");
         one.ok(new Written(0));
         two.ok(new Written(0));
-        told.get("a");
+        given.get("a");
         good();
     }
 
     @Test
     void acceptsReadBesideWriteThatSeesOldOrNew() {
-        told.put("a");
-        Call put = told.beginPut("b");
-        Call old = told.beginGet();
-        told.get("a");
+        given.put("a");
+        Call put = given.beginPut("b");
+        Call old = given.beginGet();
+        given.get("a");
         old.ok(new Found("a", 0));
-        told.get("b");
+        given.get("b");
         put.ok(new Written(0));
         good();
     }
 
     @Test
     void acceptsUnknownWriteThatHappensLate() {
-        told.beginPut("a").unknown();
-        told.put("b").get("b").get("a").get("a");
+        given.beginPut("a").unknown();
+        given.put("b").get("b").get("a").get("a");
         good();
     }
 
     @Test
     void acceptsUnknownWriteThatNeverHappens() {
-        told.beginPut("a").unknown();
-        told.beginDelete().unknown();
-        told.put("b").get("b");
+        given.beginPut("a").unknown();
+        given.beginDelete().unknown();
+        given.put("b").get("b");
         good();
     }
 
     @Test
     void acceptsChainOfUnknownSwaps() {
-        told.beginSwap("b", "c").unknown();
-        told.beginSwap("a", "b").unknown();
-        told.put("a").get("c").swap("c", "d", true);
+        given.beginSwap("b", "c").unknown();
+        given.beginSwap("a", "b").unknown();
+        given.put("a").get("c").swap("c", "d", true);
         good();
     }
 
@@ -182,8 +182,8 @@ class LinearizabilityTest {
 
     @Test
     void namesWhatCannotBeExplained() {
-        told.put("a").put("b").get("a");
-        assertThat(((Verdict.Bad) told.verdict()).why())
+        given.put("a").put("b").get("a");
+        assertThat(((Verdict.Bad) given.verdict()).why())
                 .contains("no order explains\n  [5–6] client 3: Get[key=k] → Found[value=a, revision=0]")
                 .contains("could hold [b]");
     }
@@ -191,10 +191,10 @@ class LinearizabilityTest {
     @Test
     void isQuickWhereManyOutcomesAreUnknown() {
         for (int i = 0; i < 300; i++) {
-            told.beginPut("lost" + i).unknown();
-            told.put("v" + i).get("v" + i);
+            given.beginPut("lost" + i).unknown();
+            given.put("v" + i).get("v" + i);
             if (i % 3 == 0) {
-                told.get("lost" + (i - i % 2));
+                given.get("lost" + (i - i % 2));
             }
         }
         good();
@@ -203,9 +203,9 @@ class LinearizabilityTest {
     @Test
     void givesUpAtItsBound() {
         for (int i = 0; i < 20; i++) {
-            told.beginSwap("v" + i, "v" + (i + 1)).unknown();
+            given.beginSwap("v" + i, "v" + (i + 1)).unknown();
         }
-        told.put("v0").get("v20");
-        assertThat(Linearizability.check(told.history.calls(), 5)).isInstanceOf(Verdict.Undecided.class);
+        given.put("v0").get("v20");
+        assertThat(Linearizability.check(given.history.calls(), 5)).isInstanceOf(Verdict.Undecided.class);
     }
 }

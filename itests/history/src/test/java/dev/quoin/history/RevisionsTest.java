@@ -2,12 +2,12 @@ package dev.quoin.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.history.Answer.Deleted;
-import dev.quoin.history.Answer.Found;
-import dev.quoin.history.Answer.Written;
 import dev.quoin.history.Operation.Delete;
 import dev.quoin.history.Operation.Get;
 import dev.quoin.history.Operation.Put;
+import dev.quoin.history.Response.Deleted;
+import dev.quoin.history.Response.Found;
+import dev.quoin.history.Response.Written;
 import org.junit.jupiter.api.Test;
 
 class RevisionsTest {

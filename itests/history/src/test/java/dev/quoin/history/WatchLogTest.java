@@ -2,8 +2,8 @@ package dev.quoin.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.history.Answer.Written;
 import dev.quoin.history.Operation.Put;
+import dev.quoin.history.Response.Written;
 import dev.quoin.history.WatchLog.Event;
 import org.junit.jupiter.api.Test;
 

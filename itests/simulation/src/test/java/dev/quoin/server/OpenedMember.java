@@ -56,7 +56,7 @@ public final class OpenedMember {
     private final KeptIndex index;
 
     /** What a world gives a member. */
-    public record Surroundings(
+    public record Context(
             Rafts rafts,
             WriteAheadLogs logs,
             Disk disk,
@@ -83,26 +83,26 @@ public final class OpenedMember {
      * @param settings flags by their names in {@link MemberConfig}; defaults for the others
      */
     public static OpenedMember open(
-            Map<String, Object> settings, Surroundings around, Runnable ready, Consumer<Throwable> fatal)
+            Map<String, Object> settings, Context context, Runnable ready, Consumer<Throwable> fatal)
             throws IOException, BootException {
         MemberOptions options = Flags.options(settings);
-        KeptIndex index = new KeptIndex(around.keyValues(), options.directory(), around.disk());
+        KeptIndex index = new KeptIndex(context.keyValues(), options.directory(), context.disk());
         MemberDependencies dependencies = new MemberDependencies(
-                around.rafts(),
-                around.logs(),
-                new DurableSnapshotFiles(around.disk(), around.clock()),
-                new BboltImages(around.disk()),
-                around.backend(),
+                context.rafts(),
+                context.logs(),
+                new DurableSnapshotFiles(context.disk(), context.clock()),
+                new BboltImages(context.disk()),
+                context.backend(),
                 index,
-                new ReplicatedTrees(around.clock()),
-                around.disk(),
-                around.clock(),
+                new ReplicatedTrees(context.clock()),
+                context.disk(),
+                context.clock(),
                 Meters.NONE,
-                around.peers(),
-                around.executors(),
-                around.random(),
+                context.peers(),
+                context.executors(),
+                context.random(),
                 new BucketAuthStores(
-                        around.clock(), () -> new Random(around.clock().nanos())));
+                        context.clock(), () -> new Random(context.clock().nanos())));
         MemberEvents.Observer observer = new MemberEvents.Observer() {
             @Override
             public void ready() {

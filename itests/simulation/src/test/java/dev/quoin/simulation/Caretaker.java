@@ -3,9 +3,9 @@ package dev.quoin.simulation;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
-import dev.quoin.history.Answer;
 import dev.quoin.history.Call;
 import dev.quoin.history.Operation;
+import dev.quoin.history.Response;
 import dev.quoin.rpc.etcdserverpb.AlarmMember;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
@@ -93,7 +93,7 @@ final class Caretaker {
         return world.history().calls().stream()
                 .anyMatch(call -> call.outcome() == Call.Outcome.OK
                         && (call.operation() instanceof Operation.Put
-                                || (call.answer() instanceof Answer.Compared compared && compared.succeeded()))
+                                || (call.answer() instanceof Response.Compared compared && compared.succeeded()))
                         && call.answer().revision() == revision);
     }
 

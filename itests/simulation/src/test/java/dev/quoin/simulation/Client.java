@@ -5,9 +5,9 @@ import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.KeyValueRequests;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
-import dev.quoin.history.Answer;
 import dev.quoin.history.Call;
 import dev.quoin.history.Operation;
+import dev.quoin.history.Response;
 import dev.quoin.rpc.etcdserverpb.Compare;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
@@ -114,7 +114,7 @@ final class Client {
                     RangeRequest.newBuilder().setKey(key).build(),
                     reply(
                             begun,
-                            response -> new Answer.Found(
+                            response -> new Response.Found(
                                     response.getKvsCount() == 0
                                             ? null
                                             : response.getKvs(0).getValue().toStringUtf8(),
@@ -125,14 +125,15 @@ final class Client {
                     put(key, put.value()),
                     reply(
                             begun,
-                            response -> new Answer.Written(response.getHeader().getRevision())));
+                            response ->
+                                    new Response.Written(response.getHeader().getRevision())));
         } else if (operation instanceof Operation.Delete) {
             member.deleteRange(
                     Caller.LOCAL,
                     DeleteRangeRequest.newBuilder().setKey(key).build(),
                     reply(
                             begun,
-                            response -> new Answer.Deleted(
+                            response -> new Response.Deleted(
                                     response.getDeleted() > 0,
                                     response.getHeader().getRevision())));
         } else if (operation instanceof Operation.CompareAndSet swap) {
@@ -144,7 +145,7 @@ final class Client {
                             .build(),
                     reply(
                             begun,
-                            response -> new Answer.Compared(
+                            response -> new Response.Compared(
                                     response.getSucceeded(),
                                     response.getHeader().getRevision())));
         }
@@ -167,11 +168,11 @@ final class Client {
     }
 
     /** The answer travels, too; a failure leaves open whether a write happened. */
-    private <T> Reply<T> reply(Call begun, Function<T, Answer> read) {
+    private <T> Reply<T> reply(Call begun, Function<T, Response> read) {
         return new Reply<>() {
             @Override
             public void done(T response) {
-                Answer answer = read.apply(response);
+                Response answer = read.apply(response);
                 travel(() -> end(begun, () -> answered(begun, answer)));
             }
 
@@ -182,9 +183,9 @@ final class Client {
         };
     }
 
-    private void answered(Call begun, Answer answer) {
+    private void answered(Call begun, Response answer) {
         begun.ok(answer);
-        if (answer instanceof Answer.Found found) {
+        if (answer instanceof Response.Found found) {
             lastSeen.put(begun.operation().key(), found.value());
         }
     }

@@ -113,7 +113,7 @@ final class Machine {
 
     private void open(MemberProcess born) {
         ScheduledExecutors executors = new ScheduledExecutors(world.scheduler(), born, clock, pace);
-        OpenedMember.Surroundings around = new OpenedMember.Surroundings(
+        OpenedMember.Context context = new OpenedMember.Context(
                 new RecordedRafts(world.rafts(), world.settings().messageBytes(), made -> raft = made),
                 java.util.Objects.requireNonNull(logs),
                 disk(),
@@ -132,7 +132,7 @@ final class Machine {
                                     initialCluster,
                                     initialState,
                                     world.levels().of(this)),
-                    around,
+                    context,
                     () -> {},
                     cause -> gaveUp(born, cause));
             if (formerIds.contains(opened.id())) {

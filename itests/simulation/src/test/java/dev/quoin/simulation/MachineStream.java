@@ -77,10 +77,10 @@ final class MachineStream {
         }
     }
 
-    private void answer(Runnable told) {
+    private void answer(Runnable listener) {
         world.network().carry(target, here, false, () -> {
             if (!closed && here.transport() == reader) {
-                told.run();
+                listener.run();
             }
         });
     }

@@ -157,15 +157,15 @@ final class HttpPipelineTest {
     @Test
     void aLongPollLearnsThatItsClientLeft() {
         send(GET);
-        int[] told = new int[1];
+        int[] notified = new int[1];
         HttpResponder poll = open.remove();
-        poll.onDisconnect(() -> told[0]++);
+        poll.onDisconnect(() -> notified[0]++);
         var unused = channel.pipeline().firstContext().close();
         channel.runPendingTasks();
-        assertThat(told[0]).isEqualTo(1);
-        poll.onDisconnect(() -> told[0]++);
+        assertThat(notified[0]).isEqualTo(1);
+        poll.onDisconnect(() -> notified[0]++);
         channel.runPendingTasks();
-        assertThat(told[0]).isEqualTo(2);
+        assertThat(notified[0]).isEqualTo(2);
     }
 
     @Test

@@ -152,10 +152,10 @@ final class CatchUp {
             chunk.add(watcher);
             chosen.add(selection);
             if (chunk.size() == CHUNK || selections.full()) {
-                handOver(chunk, chosen);
+                deliverAll(chunk, chosen);
             }
         }
-        handOver(chunk, chosen);
+        deliverAll(chunk, chosen);
         while (!stuck.isEmpty()) {
             stuck = serveLarge(stuck, from, target);
         }
@@ -208,7 +208,7 @@ final class CatchUp {
     }
 
     /** Hands each watcher its selection, and empties both lists. */
-    private void handOver(List<Watcher> chunk, List<Selections.Selection> chosen) {
+    private void deliverAll(List<Watcher> chunk, List<Selections.Selection> chosen) {
         hub.lock();
         try {
             Selections lastStep = null;

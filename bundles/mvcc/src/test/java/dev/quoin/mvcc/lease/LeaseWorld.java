@@ -95,15 +95,15 @@ final class LeaseWorld implements Clock, StoreTxn {
         return only(StateStore.class, Map.of("pin", arguments -> snapshot));
     }
 
-    private interface Answer {
+    private interface Result {
         Object to(Object[] arguments);
     }
 
     /** An object with some methods of an interface; the others fail. */
-    private static <T> T only(Class<T> type, Map<String, Answer> methods) {
+    private static <T> T only(Class<T> type, Map<String, Result> methods) {
         Object object =
                 Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
-                    Answer answer = methods.get(method.getName());
+                    Result answer = methods.get(method.getName());
                     if (answer == null) {
                         throw new AssertionError("leases do not call " + method);
                     }

@@ -193,7 +193,7 @@ public final class SnapshotReceiver implements HttpUpload {
             unprocessed("cannot process message from removed member");
             return false;
         }
-        handOver(message, path, counted);
+        deliver(message, path, counted);
         return true;
     }
 
@@ -218,7 +218,7 @@ public final class SnapshotReceiver implements HttpUpload {
         ErrorResponses.respond(responder, 500, headers, "failed to save KV snapshot (" + why.getMessage() + ")");
     }
 
-    private void handOver(Message message, Path path, TransferMeters counted) {
+    private void deliver(Message message, Path path, TransferMeters counted) {
         receiver.snapshotReceived(message, envelope.data(), path, failure -> {
             counted.end(failure == null, means.clock.nanos() - begun);
             if (failure == null) {

@@ -7,18 +7,18 @@ import org.junit.jupiter.api.Test;
 
 class AbsenceTest {
 
-    private int told;
-    private final Absence absence = new Absence(() -> told++);
+    private int notified;
+    private final Absence absence = new Absence(() -> notified++);
 
     @Test
     void aMemberIsGoneWhenBothStreamsWereRefused() {
         absence.failed(StreamType.MESSAGE, true, 1);
         absence.failed(StreamType.MESSAGE, true, 1);
-        assertThat(told).isZero();
+        assertThat(notified).isZero();
         absence.failed(StreamType.MSG_APP_V2, true, 1);
-        assertThat(told).isEqualTo(1);
+        assertThat(notified).isEqualTo(1);
         absence.failed(StreamType.MESSAGE, true, 1);
-        assertThat(told).as("told again").isEqualTo(2);
+        assertThat(notified).as("told again").isEqualTo(2);
     }
 
     @Test
@@ -26,9 +26,9 @@ class AbsenceTest {
         absence.failed(StreamType.MESSAGE, true, 2);
         absence.failed(StreamType.MSG_APP_V2, true, 2);
         absence.failed(StreamType.MESSAGE, true, 2);
-        assertThat(told).isZero();
+        assertThat(notified).isZero();
         absence.failed(StreamType.MSG_APP_V2, true, 2);
-        assertThat(told).isEqualTo(1);
+        assertThat(notified).isEqualTo(1);
     }
 
     @Test
@@ -37,7 +37,7 @@ class AbsenceTest {
         absence.failed(StreamType.MSG_APP_V2, false, 1);
         absence.failed(StreamType.MESSAGE, false, 1);
         absence.failed(StreamType.MSG_APP_V2, true, 1);
-        assertThat(told).isZero();
+        assertThat(notified).isZero();
     }
 
     @Test
@@ -45,6 +45,6 @@ class AbsenceTest {
         absence.failed(StreamType.MESSAGE, true, 1);
         absence.connected(StreamType.MESSAGE);
         absence.failed(StreamType.MSG_APP_V2, true, 1);
-        assertThat(told).isZero();
+        assertThat(notified).isZero();
     }
 }

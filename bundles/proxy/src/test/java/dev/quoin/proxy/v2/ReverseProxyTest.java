@@ -38,7 +38,7 @@ final class ReverseProxyTest {
     private final Network network = new Network("test", 1);
     private final AtomicLong now = new AtomicLong();
     private final Director director = new Director(5_000, now::get);
-    private final Answer answer = new Answer();
+    private final Response answer = new Response();
     private Map<String, String> environment = Map.of();
     private ServerSocket first;
     private ServerSocket second;
@@ -201,7 +201,7 @@ final class ReverseProxyTest {
         assertThat(answer.result.join()).isEqualTo("aborted");
     }
 
-    private static final class Answer implements HttpResponder, HttpResponder.HttpBody {
+    private static final class Response implements HttpResponder, HttpResponder.HttpBody {
         final CompletableFuture<String> result = new CompletableFuture<>();
         final CompletableFuture<Runnable> resume = new CompletableFuture<>();
         final AtomicLong streamed = new AtomicLong();

@@ -42,7 +42,7 @@ class ConfChangeApplierTest {
         assertThat(apply(ConfChangeType.ADD_NODE, 3, "{\"id\":3,\"peerURLs\":[\"http://c:1\"]}"))
                 .isEmpty();
         assertThat(members.membership.member(3).peerUrls()).containsExactly("http://c:1");
-        assertThat(peers.told).containsExactly("put 3 [http://c:1]");
+        assertThat(peers.calls).containsExactly("put 3 [http://c:1]");
     }
 
     @Test
@@ -52,7 +52,7 @@ class ConfChangeApplierTest {
                 .isEmpty();
         assertThat(members.membership.member(3))
                 .isEqualTo(new ClusterMember(3, List.of("http://p:3"), false, "m3", List.of()));
-        assertThat(peers.told).isEmpty();
+        assertThat(peers.calls).isEmpty();
     }
 
     @Test
@@ -60,7 +60,7 @@ class ConfChangeApplierTest {
         apply(ConfChangeType.UPDATE_NODE, 2, "{\"id\":2,\"peerURLs\":[\"http://d:1\"]}");
         apply(ConfChangeType.UPDATE_NODE, 1, "{\"id\":1,\"peerURLs\":[\"http://e:1\"]}");
         assertThat(members.membership.member(1).peerUrls()).containsExactly("http://e:1");
-        assertThat(peers.told).containsExactly("put 2 [http://d:1]");
+        assertThat(peers.calls).containsExactly("put 2 [http://d:1]");
     }
 
     @Test
@@ -75,10 +75,10 @@ class ConfChangeApplierTest {
     @Test
     void turnsAwayFromAMemberThatWasRemovedAndSaysSoWhereItIsItself() throws Exception {
         apply(ConfChangeType.REMOVE_NODE, 2, "");
-        assertThat(peers.told).containsExactly("remove 2");
+        assertThat(peers.calls).containsExactly("remove 2");
         assertThat(events).isEmpty();
         apply(ConfChangeType.REMOVE_NODE, 1, "");
-        assertThat(peers.told).hasSize(1);
+        assertThat(peers.calls).hasSize(1);
         assertThat(events).containsExactly("removed");
         assertThat(members.membership.removed(1)).isTrue();
     }
@@ -87,7 +87,7 @@ class ConfChangeApplierTest {
     void tellsRaftToChangeNothingWhereAChangeDoesNotFit() throws Exception {
         assertThat(apply(ConfChangeType.REMOVE_NODE, 9, "")).isEqualTo("membership: ID not found");
         assertThat(raft.get(0).changes().get(0).nodeId()).isZero();
-        assertThat(peers.told).isEmpty();
+        assertThat(peers.calls).isEmpty();
     }
 
     /** No version of etcd goes on behind such an entry: to pass over it would be to know better than all others. */

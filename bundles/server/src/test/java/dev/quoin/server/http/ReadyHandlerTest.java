@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** The lines of {@code /livez} and {@code /readyz}. */
 class ReadyHandlerTest {
 
-    private final Told member = new Told();
+    private final FakeHealth member = new FakeHealth();
     private Optional<Health> present = Optional.of(member);
     private String step = "";
     private String absence = "";
@@ -203,7 +203,7 @@ class ReadyHandlerTest {
     }
 
     /** Health as a test tells it. */
-    private static final class Told implements Health {
+    private static final class FakeHealth implements Health {
         private boolean level35;
         private boolean corrupt;
         private boolean stalled;

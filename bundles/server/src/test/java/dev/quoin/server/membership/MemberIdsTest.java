@@ -11,7 +11,7 @@ class MemberIdsTest {
     private static final List<String> URLS = List.of("http://127.0.0.1:12380");
 
     @Test
-    void givesAFoundingMemberTheIdThatEtcdGivesIt() {
+    void givesAnInitialMemberTheIdThatEtcdGivesIt() {
         assertThat(MemberIds.hex(MemberIds.initial(URLS, "etcd-cluster"))).isEqualTo("ddd67b312462fd7b");
     }
 

@@ -14,7 +14,7 @@ class MembershipJsonTest {
             new ClusterMember(0xddd67b312462fd7bL, List.of("http://127.0.0.1:12380"), false, "m1", List.of());
 
     @Test
-    void writesAFoundingMemberAsEtcdWritesItIntoItsFirstEntry() {
+    void writesAnInitialMemberAsEtcdWritesItIntoItsFirstEntry() {
         assertThat(MembershipJson.member(INITIAL))
                 .isEqualTo("{\"id\":15985099378392235387,\"peerURLs\":[\"http://127.0.0.1:12380\"],\"name\":\"m1\"}");
     }

@@ -19,13 +19,13 @@ import dev.quoin.rpc.etcdserverpb.MemberUpdateRequest;
 import dev.quoin.rpc.etcdserverpb.MemberUpdateResponse;
 import dev.quoin.server.apply.AppliedIndex;
 import dev.quoin.server.apply.Headers;
-import dev.quoin.server.fixture.Answer;
 import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.FakePeers;
 import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.Proposing;
+import dev.quoin.server.fixture.RecordedReply;
 import dev.quoin.server.fixture.ScriptedLoop;
 import dev.quoin.server.loop.Ticker;
 import dev.quoin.server.membership.Connections;
@@ -85,7 +85,7 @@ class ClusterServiceTest {
 
     @Test
     void proposesAMemberUnderAnIdOfItsUrlsAndTheTime() throws Exception {
-        Answer<MemberAddResponse> answer = add(false, " http://z:2", "http://y:1");
+        RecordedReply<MemberAddResponse> answer = add(false, " http://z:2", "http://y:1");
         ConfChange change = onlyChange();
         long id = MemberIds.added(List.of("http://y:1", "http://z:2"), 1_700_000_000L);
         assertThat(change.changes()).containsExactly(new ConfChangeSingle(ConfChangeType.ADD_NODE, id));
@@ -116,7 +116,7 @@ class ClusterServiceTest {
     })
     void answersWhatWasFoundOutWhenTheEntryWasApplied(String refusal, EtcdError.Code code, String text)
             throws Exception {
-        Answer<MemberAddResponse> answer = add(false, "http://z:2");
+        RecordedReply<MemberAddResponse> answer = add(false, "http://z:2");
         proposing.proposals.answerConfChange(onlyChange().id(), refusal);
         assertThat(answer.failure()).isEqualTo(text);
         assertThat(answer.code()).isEqualTo(code);
@@ -142,7 +142,7 @@ class ClusterServiceTest {
                 .setID(2)
                 .addPeerURLs("http://x:1")
                 .build();
-        clusters.update(Caller.ANONYMOUS, update, new Answer<>());
+        clusters.update(Caller.ANONYMOUS, update, new RecordedReply<>());
         scripted.leads(ScriptedLoop.ID);
         scripted.raft.matches.put(1L, 1_000L);
         scripted.raft.matches.put(4L, 1_000L);
@@ -156,7 +156,7 @@ class ClusterServiceTest {
 
     @Test
     void keepsALearnerOneWhenItsUrlsChange() throws Exception {
-        Answer<MemberUpdateResponse> answer = new Answer<>();
+        RecordedReply<MemberUpdateResponse> answer = new RecordedReply<>();
         clusters.update(
                 Caller.ANONYMOUS,
                 MemberUpdateRequest.newBuilder()
@@ -174,12 +174,12 @@ class ClusterServiceTest {
         scripted.leads(ScriptedLoop.ID);
         scripted.raft.matches.put(1L, 1_000L);
         scripted.raft.matches.put(4L, 899L);
-        Answer<MemberPromoteResponse> tooEarly = promote(4);
+        RecordedReply<MemberPromoteResponse> tooEarly = promote(4);
         scripted.settle();
         assertThat(tooEarly.failure()).isEqualTo(EtcdError.LEARNER_NOT_READY.text());
         assertThat(meters.count("etcd_server_learner_promote_failures")).isEqualTo(1);
         scripted.raft.matches.put(4L, 900L);
-        Answer<MemberPromoteResponse> answer = promote(4);
+        RecordedReply<MemberPromoteResponse> answer = promote(4);
         assertThat(context(onlyChange())).isEqualTo("{\"id\":4,\"peerURLs\":null,\"isPromote\":true}");
         assertThat(onlyChange().changes()).containsExactly(new ConfChangeSingle(ConfChangeType.ADD_NODE, 4));
         proposing.proposals.answerConfChange(onlyChange().id(), "");
@@ -204,21 +204,21 @@ class ClusterServiceTest {
     @Test
     void asksAgainUntilTheLeaderAnswersOrTheTimeIsOver() throws Exception {
         scripted.leads(2);
-        Answer<MemberPromoteResponse> answered = promote(4);
+        RecordedReply<MemberPromoteResponse> answered = promote(4);
         executors.pass(Duration.ofSeconds(1));
         assertThat(answered.answered()).isFalse();
         peers.answers("http://p:2", 200, "[]");
         executors.pass(Duration.ofSeconds(1));
         assertThat(answered.response()).isNotNull();
         peers.answers("http://p:2", 500, "");
-        Answer<MemberPromoteResponse> late = promote(4);
+        RecordedReply<MemberPromoteResponse> late = promote(4);
         executors.pass(Duration.ofSeconds(8));
         assertThat(late.failure()).isEqualTo("etcdserver: request timed out");
     }
 
     @Test
     void saysThatThereIsNoLeaderWhereNoneComes() {
-        Answer<MemberPromoteResponse> answer = promote(4);
+        RecordedReply<MemberPromoteResponse> answer = promote(4);
         executors.pass(Duration.ofMillis(6_999));
         assertThat(answer.answered()).isFalse();
         executors.pass(Duration.ofMillis(1));
@@ -227,7 +227,7 @@ class ClusterServiceTest {
 
     @Test
     void failsWhatWaitsWhenTheMemberStops() {
-        Answer<MemberPromoteResponse> waiting = promote(4);
+        RecordedReply<MemberPromoteResponse> waiting = promote(4);
         leader.stopped();
         assertThat(waiting.failure()).isEqualTo(EtcdError.STOPPED.text());
         assertThat(promote(4).failure()).isEqualTo(EtcdError.STOPPED.text());
@@ -241,8 +241,8 @@ class ClusterServiceTest {
         assertThat(scripted.raft.changes).isEmpty();
     }
 
-    private Answer<MemberAddResponse> add(boolean learns, String... urls) {
-        Answer<MemberAddResponse> answer = new Answer<>();
+    private RecordedReply<MemberAddResponse> add(boolean learns, String... urls) {
+        RecordedReply<MemberAddResponse> answer = new RecordedReply<>();
         MemberAddRequest.Builder request = MemberAddRequest.newBuilder().setIsLearner(learns);
         for (String url : urls) {
             request.addPeerURLs(url);
@@ -251,15 +251,15 @@ class ClusterServiceTest {
         return answer;
     }
 
-    private Answer<MemberRemoveResponse> remove(long id) {
-        Answer<MemberRemoveResponse> answer = new Answer<>();
+    private RecordedReply<MemberRemoveResponse> remove(long id) {
+        RecordedReply<MemberRemoveResponse> answer = new RecordedReply<>();
         clusters.remove(
                 Caller.ANONYMOUS, MemberRemoveRequest.newBuilder().setID(id).build(), answer);
         return answer;
     }
 
-    private Answer<MemberPromoteResponse> promote(long id) {
-        Answer<MemberPromoteResponse> answer = new Answer<>();
+    private RecordedReply<MemberPromoteResponse> promote(long id) {
+        RecordedReply<MemberPromoteResponse> answer = new RecordedReply<>();
         clusters.promote(
                 Caller.ANONYMOUS, MemberPromoteRequest.newBuilder().setID(id).build(), answer);
         return answer;

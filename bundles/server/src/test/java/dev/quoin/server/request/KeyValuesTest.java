@@ -25,12 +25,12 @@ import dev.quoin.server.apply.Outcome;
 import dev.quoin.server.apply.Quota;
 import dev.quoin.server.apply.SlowRequests;
 import dev.quoin.server.apply.TxnApplier;
-import dev.quoin.server.fixture.Answer;
 import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.KeyValueState;
 import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.Proposing;
+import dev.quoin.server.fixture.RecordedReply;
 import dev.quoin.server.fixture.ScriptedLoop;
 import dev.quoin.server.loop.ThreadExecutors;
 import java.io.IOException;
@@ -97,7 +97,7 @@ class KeyValuesTest {
     @Test
     void raisesTheAlarmInsteadOfProposingAPutThatDoesNotFitAndAnswersOnceItIsRaised() throws Exception {
         state.store.pretendSize(QUOTA_BYTES - COST_BYTES);
-        Answer<PutResponse> answer = put();
+        RecordedReply<PutResponse> answer = put();
         List<InternalRaftRequest> proposed = scripted.proposed();
         assertThat(proposed).hasSize(1);
         assertThat(proposed.get(0).getAlarm().getAction()).isEqualTo(AlarmAction.ACTIVATE);
@@ -111,7 +111,7 @@ class KeyValuesTest {
     @Test
     void judgesATransactionByTheDearerOfItsBranches() throws Exception {
         state.store.pretendSize(QUOTA_BYTES - COST_BYTES);
-        Answer<TxnResponse> answer = new Answer<>();
+        RecordedReply<TxnResponse> answer = new RecordedReply<>();
         RequestOp.Builder delete = RequestOp.newBuilder()
                 .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(PUT.getKey()));
         TxnRequest deleting = TxnRequest.newBuilder().addSuccess(delete).build();
@@ -130,13 +130,13 @@ class KeyValuesTest {
         keyValues.deleteRange(
                 Caller.ANONYMOUS,
                 DeleteRangeRequest.newBuilder().setKey(PUT.getKey()).build(),
-                new Answer<DeleteRangeResponse>());
+                new RecordedReply<DeleteRangeResponse>());
         assertThat(scripted.proposed().get(0).hasDeleteRange()).isTrue();
     }
 
     @Test
     void refusesBeforeItProposesATransactionThatReadsTheFuture() throws Exception {
-        Answer<TxnResponse> answer = new Answer<>();
+        RecordedReply<TxnResponse> answer = new RecordedReply<>();
         RangeRequest future =
                 RangeRequest.newBuilder().setKey(PUT.getKey()).setRevision(99).build();
         TxnRequest request = TxnRequest.newBuilder()
@@ -151,7 +151,7 @@ class KeyValuesTest {
     @Test
     void readsOneKeyOnTheCallersThreadAndAsksNobodyWhereItMayBeStale() throws Exception {
         state.put("k", "v");
-        Answer<RangeResponse> answer = new Answer<>();
+        RecordedReply<RangeResponse> answer = new RecordedReply<>();
         keyValues.range(
                 Caller.ANONYMOUS,
                 RangeRequest.newBuilder()
@@ -171,8 +171,8 @@ class KeyValuesTest {
         assertThat(scripted.proposed()).isEmpty();
     }
 
-    private Answer<PutResponse> put() {
-        Answer<PutResponse> answer = new Answer<>();
+    private RecordedReply<PutResponse> put() {
+        RecordedReply<PutResponse> answer = new RecordedReply<>();
         keyValues.put(Caller.ANONYMOUS, PUT, answer);
         return answer;
     }

@@ -14,13 +14,13 @@ import dev.quoin.server.apply.Alarms;
 import dev.quoin.server.apply.AppliedIndex;
 import dev.quoin.server.apply.Headers;
 import dev.quoin.server.apply.Quota;
-import dev.quoin.server.fixture.Answer;
 import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.KeyValueState;
 import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.Proposing;
+import dev.quoin.server.fixture.RecordedReply;
 import dev.quoin.server.fixture.ScriptedLoop;
 import dev.quoin.server.loop.Ticker;
 import java.io.IOException;
@@ -84,7 +84,7 @@ class LeasesTest {
         executors.busyPools();
         assertThat(Objects.requireNonNull(timeToLive(false).response()).getTTL())
                 .isEqualTo(60);
-        Answer<LeaseTimeToLiveResponse> withKeys = timeToLive(true);
+        RecordedReply<LeaseTimeToLiveResponse> withKeys = timeToLive(true);
         assertThat(withKeys.answered()).isFalse();
         executors.freePools();
         assertThat(Objects.requireNonNull(withKeys.response()).getTTL()).isEqualTo(60);
@@ -94,20 +94,22 @@ class LeasesTest {
     void grantsNoLeaseThatTheDatabaseHasNoRoomFor() throws Exception {
         state.store.pretendSize(QUOTA_BYTES);
         leases.grant(
-                Caller.ANONYMOUS, LeaseGrantRequest.newBuilder().setTTL(1).build(), new Answer<LeaseGrantResponse>());
+                Caller.ANONYMOUS,
+                LeaseGrantRequest.newBuilder().setTTL(1).build(),
+                new RecordedReply<LeaseGrantResponse>());
         assertThat(scripted.proposed()).singleElement().matches(entry -> entry.hasAlarm());
     }
 
     @Test
     void revokesUnderTheIdentityForRevocations() throws Exception {
-        leases.revoke(Caller.LOCAL, LeaseRevokeRequest.newBuilder().setID(LEASE).build(), new Answer<>());
+        leases.revoke(Caller.LOCAL, LeaseRevokeRequest.newBuilder().setID(LEASE).build(), new RecordedReply<>());
         assertThat(scripted.proposed())
                 .singleElement()
                 .matches(entry -> entry.getHeader().getAuthRevision() == REVOKER.revision());
     }
 
-    private Answer<LeaseTimeToLiveResponse> timeToLive(boolean keys) {
-        Answer<LeaseTimeToLiveResponse> answer = new Answer<>();
+    private RecordedReply<LeaseTimeToLiveResponse> timeToLive(boolean keys) {
+        RecordedReply<LeaseTimeToLiveResponse> answer = new RecordedReply<>();
         leases.timeToLive(
                 Caller.ANONYMOUS,
                 LeaseTimeToLiveRequest.newBuilder().setID(LEASE).setKeys(keys).build(),

@@ -7,11 +7,11 @@ import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
 import dev.quoin.server.apply.Outcome;
-import dev.quoin.server.fixture.Answer;
 import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.Proposing;
+import dev.quoin.server.fixture.RecordedReply;
 import dev.quoin.server.fixture.ScriptedLoop;
 import java.io.IOException;
 import java.time.Duration;
@@ -34,7 +34,7 @@ class OutstandingProposalsTest {
     @Test
     void isNeitherProposedAgainNorAnsweredWhenAnotherLeadsAndEndsAsUnknownAfterItsTime() throws Exception {
         scripted.leads(ScriptedLoop.ID);
-        Answer<PutResponse> answer = new Answer<>();
+        RecordedReply<PutResponse> answer = new RecordedReply<>();
         PutRequest put =
                 PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
         proposing.proposals.propose(InternalRaftRequest.newBuilder().setPut(put), PutResponse.class, answer);
@@ -51,7 +51,7 @@ class OutstandingProposalsTest {
     @Test
     void isAnsweredWhereTheOtherLeaderCommitsIt() throws Exception {
         scripted.leads(ScriptedLoop.ID);
-        Answer<PutResponse> answer = new Answer<>();
+        RecordedReply<PutResponse> answer = new RecordedReply<>();
         PutRequest put =
                 PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
         proposing.proposals.propose(InternalRaftRequest.newBuilder().setPut(put), PutResponse.class, answer);

@@ -17,12 +17,12 @@ import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.etcdserverpb.TxnResponse;
 import dev.quoin.server.apply.AppliedIndex;
 import dev.quoin.server.apply.Outcome;
-import dev.quoin.server.fixture.Answer;
 import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.FakePeers;
 import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.Proposing;
+import dev.quoin.server.fixture.RecordedReply;
 import dev.quoin.server.fixture.ScriptedLoop;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
@@ -53,7 +53,7 @@ class ProposalsTest {
 
     @Test
     void answersOnceItsEntryIsApplied() throws Exception {
-        Answer<PutResponse> answer = put("v");
+        RecordedReply<PutResponse> answer = put("v");
         assertThat(meters.gauge("etcd_server_proposals_pending")).isEqualTo(1);
         InternalRaftRequest entry = scripted.proposed().get(0);
         long id = entry.getHeader().getID();
@@ -68,7 +68,7 @@ class ProposalsTest {
     void givesUpWhenTheTimeIsOver() throws Exception {
         scripted.leads(2);
         peers.active(2, -1);
-        Answer<PutResponse> answer = put("v");
+        RecordedReply<PutResponse> answer = put("v");
         clock.pass(Duration.ofMillis(TIMEOUT_MILLIS));
         proposals.expire();
         assertThat(answer.answered()).as("the deadline has not passed").isFalse();
@@ -81,7 +81,7 @@ class ProposalsTest {
     @Test
     void saysThatNoLeaderTookItInTheWordsOfTheLevel() throws Exception {
         scripted.raft.dropping = true;
-        Answer<PutResponse> answer = put("v");
+        RecordedReply<PutResponse> answer = put("v");
         scripted.settle();
         clock.pass(Duration.ofMillis(TIMEOUT_MILLIS + 1));
         proposals.expire();
@@ -152,7 +152,7 @@ class ProposalsTest {
         assertThat(scripted.proposed()).as("together longer, each short enough").hasSize(1);
 
         valueBytesMax = 500;
-        Answer<TxnResponse> nested = new Answer<>();
+        RecordedReply<TxnResponse> nested = new RecordedReply<>();
         TxnRequest around = TxnRequest.newBuilder()
                 .addFailure(RequestOp.newBuilder().setRequestTxn(two))
                 .build();
@@ -164,7 +164,7 @@ class ProposalsTest {
     @Test
     void letsRequestsWaitWhileTooMuchIsCommittedAndNotApplied() throws Exception {
         behindBy(Proposals.APPLY_LAG_MAX + 1);
-        Answer<PutResponse> answer = put("v");
+        RecordedReply<PutResponse> answer = put("v");
         assertThat(scripted.proposed()).isEmpty();
         applied.reached(1);
         assertThat(scripted.proposed()).hasSize(1);
@@ -176,7 +176,7 @@ class ProposalsTest {
     @Test
     void refusesWhatWaitedTooLongForEntriesBeforeItAndNeverProposesItThen() throws Exception {
         behindBy(Proposals.APPLY_LAG_MAX + 1);
-        Answer<PutResponse> answer = put("v");
+        RecordedReply<PutResponse> answer = put("v");
         clock.pass(Duration.ofNanos(Proposals.DELAY_NANOS_MAX));
         proposals.expire();
         assertThat(answer.answered()).isFalse();
@@ -212,7 +212,7 @@ class ProposalsTest {
     @Test
     void proposesAgainUnderTheSameIdWhatWasDroppedForWantOfALeader() throws Exception {
         scripted.raft.dropping = true;
-        Answer<PutResponse> answer = put("v");
+        RecordedReply<PutResponse> answer = put("v");
         scripted.settle();
         assertThat(answer.answered()).isFalse();
         assertThat(scripted.proposed()).isEmpty();
@@ -240,7 +240,7 @@ class ProposalsTest {
 
     @Test
     void answersWhatIsUnderWayAsUnknownWhenItStopsAndRefusesTheRest() {
-        Answer<PutResponse> underWay = put("v");
+        RecordedReply<PutResponse> underWay = put("v");
         proposals.close();
         assertThat(underWay.answered()).isFalse();
         assertThat(put("w").failure()).isEqualTo(EtcdError.STOPPED.text());
@@ -280,8 +280,8 @@ class ProposalsTest {
         proposals = proposals(scripted);
     }
 
-    private Answer<PutResponse> put(String value) {
-        Answer<PutResponse> answer = new Answer<>();
+    private RecordedReply<PutResponse> put(String value) {
+        RecordedReply<PutResponse> answer = new RecordedReply<>();
         PutRequest request = PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("k"))
                 .setValue(ByteString.copyFromUtf8(value))

@@ -44,7 +44,7 @@ class EtcdctlTest {
     static Path directory;
 
     private final Map<Kind, Cluster> clusters = new TreeMap<>();
-    private final Map<Kind, Told> told = new TreeMap<>();
+    private final Map<Kind, Placeholders> placeholders = new TreeMap<>();
 
     @BeforeAll
     void startBoth() throws IOException {
@@ -52,7 +52,7 @@ class EtcdctlTest {
             Cluster cluster =
                     Cluster.start(Files.createTempDirectory(directory, kind.toString()), List.of(kind, kind, kind));
             clusters.put(kind, cluster);
-            told.put(kind, new Told(cluster));
+            placeholders.put(kind, new Placeholders(cluster));
             for (Server member : cluster.members()) {
                 cluster.awaitClientUrls(member);
             }
@@ -134,7 +134,7 @@ class EtcdctlTest {
                 cluster.etcdctl(leader, "lease", "grant", "3600");
                 return cluster.etcdctl(leader, "lease", "list");
             });
-            texts.put(kind, told.get(kind).of(listed.toString()));
+            texts.put(kind, placeholders.get(kind).of(listed.toString()));
         }
         assertThat(texts.get(Kind.ETCD)).contains("found 2 leases");
         assertThat(texts.get(Kind.QUOIN)).isEqualTo(texts.get(Kind.ETCD));
@@ -163,7 +163,7 @@ class EtcdctlTest {
                 right.add(0, cluster.etcdctl(leader, "move-leader", id));
                 return right.get(0).status() == 0;
             });
-            texts.put(kind, told.get(kind).of(wrong + "\n" + right.get(0)));
+            texts.put(kind, placeholders.get(kind).of(wrong + "\n" + right.get(0)));
         }
         assertThat(texts.get(Kind.QUOIN)).isEqualTo(texts.get(Kind.ETCD));
     }
@@ -186,7 +186,7 @@ class EtcdctlTest {
                 text.append(cluster.commands().print(asked, "member", "update", id, "--peer-urls=" + url));
                 text.append(cluster.commands().print(asked, "member", "list"));
             }
-            texts.put(kind, told.get(kind).of(text.toString().replace(other, "OTHER-URL")));
+            texts.put(kind, placeholders.get(kind).of(text.toString().replace(other, "OTHER-URL")));
             // The next test may ask any member for its URLs, and each applies the change in its own time.
             cluster.awaitServing();
         }
@@ -229,7 +229,7 @@ class EtcdctlTest {
                     assertThat(second.log()).isEmpty();
                     assertThat(first.stop()).isZero();
                     String texts2 = Tool.awaitLines(second, 2);
-                    texts.put(kind, told.get(kind).of(texts1 + texts2 + Tool.awaitLines(observer, 4)));
+                    texts.put(kind, placeholders.get(kind).of(texts1 + texts2 + Tool.awaitLines(observer, 4)));
                     assertThat(second.stop()).isZero();
                     assertThat(observer.stop()).isZero();
                 }
@@ -244,7 +244,7 @@ class EtcdctlTest {
             List<Server> members = clusters.get(kind).members();
             try (Program first = Tool.start(directory, members.get(0).endpoint(), "lock", "gate")) {
                 String key = Tool.awaitLines(first, 1);
-                assertThat(told.get(kind).of(key)).isEqualTo("gate/LEASE");
+                assertThat(placeholders.get(kind).of(key)).isEqualTo("gate/LEASE");
                 try (Program second = Tool.start(directory, members.get(1).endpoint(), "lock", "gate")) {
                     Cluster cluster = clusters.get(kind);
                     Await.until(
@@ -345,7 +345,9 @@ class EtcdctlTest {
             // Some tell who leads.
             Output output = cluster.askUnder(
                     cluster.members().get(0), () -> cluster.commands().run(endpoints, command));
-            texts.put(kind, "status " + output.status() + "\n" + told.get(kind).of(output.text()));
+            texts.put(
+                    kind,
+                    "status " + output.status() + "\n" + placeholders.get(kind).of(output.text()));
         }
         assertThat(texts.get(Kind.QUOIN)).isEqualTo(texts.get(Kind.ETCD));
     }

@@ -65,9 +65,9 @@ class FaultRoundsTest {
                 Fault fault = FAULTS.get(Math.floorMod(seeds[i], FAULTS.size()));
                 long begun = System.nanoTime();
                 try {
-                    String told = round(cluster, fault, "round" + i, seeds[i]);
+                    String summary = round(cluster, fault, "round" + i, seeds[i]);
                     System.out.printf(
-                            "round %d, %s: %d ms, %s%n", i, fault, (System.nanoTime() - begun) / 1_000_000, told);
+                            "round %d, %s: %d ms, %s%n", i, fault, (System.nanoTime() - begun) / 1_000_000, summary);
                 } catch (IOException | RuntimeException | AssertionError e) {
                     throw new AssertionError(
                             "-Dtest=FaultRoundsTest -Dseed=" + seeds[i] + ", round " + i + ", " + fault + ": "

@@ -45,13 +45,13 @@ class LeadershipTransferTest {
                 Server leader = cluster.members().get(0);
                 cluster.moveLeaderTo(leader);
                 long term = cluster.term();
-                String told = "[term " + term + "] received MsgTimeoutNow";
+                String logged = "[term " + term + "] received MsgTimeoutNow";
                 leader.stop();
                 List<Server> others = cluster.members().subList(1, 3);
                 Await.until("another leader", () -> cluster.leader() != leader);
                 long count = 0;
                 for (Server other : others) {
-                    count += other.lines(TOLD).stream().filter(told::equals).count();
+                    count += other.lines(TOLD).stream().filter(logged::equals).count();
                 }
                 ends.put(kind, "told " + count + ", terms " + (cluster.term() - term));
             }

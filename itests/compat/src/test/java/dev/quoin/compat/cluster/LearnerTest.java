@@ -29,15 +29,15 @@ class LearnerTest {
 
     @Test
     void isAloneServesNoClientsAndIsPromotedWhenItHasCaughtUp() throws IOException {
-        Map<Kind, List<String>> told = new TreeMap<>();
+        Map<Kind, List<String>> outputs = new TreeMap<>();
         for (Kind kind : Kind.values()) {
-            told.put(kind, life(kind));
+            outputs.put(kind, life(kind));
         }
-        assertThat(told.get(Kind.ETCD))
+        assertThat(outputs.get(Kind.ETCD))
                 .anyMatch(text -> text.contains("can only promote a learner member which is in sync with leader"))
                 .anyMatch(text -> text.contains("too many learner members in cluster"))
                 .anyMatch(text -> text.contains("rpc not supported for learner"));
-        assertThat(told.get(Kind.QUOIN)).isEqualTo(told.get(Kind.ETCD));
+        assertThat(outputs.get(Kind.QUOIN)).isEqualTo(outputs.get(Kind.ETCD));
     }
 
     private List<String> life(Kind kind) throws IOException {
@@ -45,7 +45,7 @@ class LearnerTest {
             Server initial = cluster.members().get(0);
             cluster.etcdctl(initial, "put", "key", "value");
             Server learner = cluster.announceLearner(kind, initial);
-            Told names = new Told(cluster);
+            Placeholders names = new Placeholders(cluster);
             List<Output> answers = new ArrayList<>();
             String id = Long.toHexString(
                     Cluster.entry(learner, initial).orElseThrow().getID());

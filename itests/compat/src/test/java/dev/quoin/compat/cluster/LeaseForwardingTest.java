@@ -31,7 +31,7 @@ class LeaseForwardingTest {
 
     @Test
     void aLeaseIsTheSameThroughEachMemberWhicheverLeads() throws IOException {
-        Map<String, String> told = new LinkedHashMap<>();
+        Map<String, String> outputs = new LinkedHashMap<>();
         try (Cluster cluster = Cluster.start(directory, List.of(Kind.ETCD, Kind.ETCD, Kind.QUOIN))) {
             for (Server leader :
                     List.of(cluster.members().get(0), cluster.members().get(2))) {
@@ -42,13 +42,13 @@ class LeaseForwardingTest {
                         revokeAll(cluster.commands(), asked);
                         return life(cluster, asked);
                     });
-                    told.put(asked.name() + " " + asked.kind() + " under " + leader.kind(), text);
+                    outputs.put(asked.name() + " " + asked.kind() + " under " + leader.kind(), text);
                 }
             }
         }
-        String etcds = told.get("m2 ETCD under ETCD");
+        String etcds = outputs.get("m2 ETCD under ETCD");
         assertThat(etcds).contains("attached keys([held])", "keepalived with TTL(100)", "revoked", "already expired");
-        assertThat(told).allSatisfy((where, text) -> assertThat(text).isEqualTo(etcds));
+        assertThat(outputs).allSatisfy((where, text) -> assertThat(text).isEqualTo(etcds));
     }
 
     /** An election may have cut a life short, and left its lease. */
@@ -74,6 +74,6 @@ class LeaseForwardingTest {
         all += commands.run(asked.endpoint(), "lease", "keep-alive", "--once", id);
         all += commands.run(asked.endpoint(), "lease", "revoke", "1234");
         all = all.replace(id, "ID").replace(asked.endpoint().substring("http://".length()), "ADDRESS");
-        return REMAINING.matcher(Told.withoutTimes(all)).replaceAll("remaining");
+        return REMAINING.matcher(Placeholders.withoutTimes(all)).replaceAll("remaining");
     }
 }

@@ -1,9 +1,9 @@
 package dev.quoin.compat.cluster;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.history.Answer;
 import dev.quoin.history.Call;
 import dev.quoin.history.Operation;
+import dev.quoin.history.Response;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Client;
 import dev.quoin.rpc.etcdserverpb.Compare;
@@ -127,21 +127,21 @@ final class LoadClient {
         return false;
     }
 
-    private Answer send(KVGrpc.KVBlockingStub member, Operation operation) {
+    private Response send(KVGrpc.KVBlockingStub member, Operation operation) {
         if (operation instanceof Operation.Put put) {
-            return new Answer.Written(
+            return new Response.Written(
                     member.put(put(put.key(), put.value())).getHeader().getRevision());
         } else if (operation instanceof Operation.Delete delete) {
             DeleteRangeResponse response = member.deleteRange(
                     DeleteRangeRequest.newBuilder().setKey(bytes(delete.key())).build());
-            return new Answer.Deleted(
+            return new Response.Deleted(
                     response.getDeleted() > 0, response.getHeader().getRevision());
         } else if (operation instanceof Operation.CompareAndSet swap) {
             TxnResponse response = member.txn(TxnRequest.newBuilder()
                     .addCompare(compare(swap))
                     .addSuccess(RequestOp.newBuilder().setRequestPut(put(swap.key(), swap.value())))
                     .build());
-            return new Answer.Compared(
+            return new Response.Compared(
                     response.getSucceeded(), response.getHeader().getRevision());
         }
         RangeResponse response = member.range(
@@ -150,7 +150,7 @@ final class LoadClient {
                 ? null
                 : response.getKvs(0).getValue().toStringUtf8();
         lastSeen = value;
-        return new Answer.Found(value, response.getHeader().getRevision());
+        return new Response.Found(value, response.getHeader().getRevision());
     }
 
     private static PutRequest put(String key, String value) {

@@ -52,9 +52,9 @@ class LocalClusterTest {
             assertThat(text.lines().filter(line -> line.contains("serving"))).hasSize(3);
             members = cluster.descendants().toList();
             assertThat(members).hasSizeGreaterThanOrEqualTo(3);
-            Matcher told = ENDPOINTS.matcher(text);
-            assertThat(told.find()).as(text).isTrue();
-            endpoints = told.group(1);
+            Matcher printed = ENDPOINTS.matcher(text);
+            assertThat(printed.find()).as(text).isTrue();
+            endpoints = printed.group(1);
             Commands commands = new Commands();
             commands.print(endpoints, "put", "key", "value");
             assertThat(commands.print(endpoints, "get", "key")).isEqualTo("key\nvalue\n");

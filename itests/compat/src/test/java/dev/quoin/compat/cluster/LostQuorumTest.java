@@ -67,14 +67,14 @@ class LostQuorumTest {
 
     @Test
     void refusesInEtcdsWordsHealsAndGoesOnAloneWhenItIsForced() throws Exception {
-        Map<Kind, Map<String, String>> told = new EnumMap<>(Kind.class);
+        Map<Kind, Map<String, String>> outputs = new EnumMap<>(Kind.class);
         for (Kind kind : Kind.values()) {
-            told.put(kind, life(kind));
+            outputs.put(kind, life(kind));
         }
-        assertThat(told.get(Kind.ETCD))
+        assertThat(outputs.get(Kind.ETCD))
                 .containsEntry("linearizable range", "UNAVAILABLE etcdserver: request timed out")
                 .containsEntry("serializable range", "answered");
-        assertThat(told.get(Kind.QUOIN)).isEqualTo(told.get(Kind.ETCD));
+        assertThat(outputs.get(Kind.QUOIN)).isEqualTo(outputs.get(Kind.ETCD));
     }
 
     private Map<String, String> life(Kind kind) throws Exception {

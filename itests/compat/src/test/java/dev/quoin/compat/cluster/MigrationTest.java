@@ -102,8 +102,8 @@ class MigrationTest {
                     Preload.requireAll(member);
                 }
                 requireRestored(cluster, snapshot, here.resolve("restored"));
-                Set<String> told = MigrationPage.commands();
-                assertThat(cluster.commands().run()).containsAll(told);
+                Set<String> documented = MigrationPage.commands();
+                assertThat(cluster.commands().run()).containsAll(documented);
                 return migration.toll();
             } catch (IOException | AssertionError e) {
                 throw new AssertionError(e.getMessage() + cluster.logs(), e);

@@ -46,14 +46,14 @@ class ReconfigurationTest {
 
     @Test
     void refusesAndAcceptsWhatEtcdDoesInItsWords() throws IOException {
-        Map<Kind, List<String>> told = new EnumMap<>(Kind.class);
+        Map<Kind, List<String>> outputs = new EnumMap<>(Kind.class);
         for (Kind kind : Kind.values()) {
-            told.put(kind, life(kind));
+            outputs.put(kind, life(kind));
         }
-        assertThat(told.get(Kind.ETCD))
+        assertThat(outputs.get(Kind.ETCD))
                 .extracting(ReconfigurationTest::refusal)
                 .containsExactly(UNHEALTHY, UNHEALTHY, "", "", NOT_STARTED, NOT_STARTED, "", "");
-        assertThat(told.get(Kind.QUOIN)).isEqualTo(told.get(Kind.ETCD));
+        assertThat(outputs.get(Kind.QUOIN)).isEqualTo(outputs.get(Kind.ETCD));
     }
 
     /** What it answers while one of three is dead, while that one's successor has not started, and when all are well. */
@@ -65,24 +65,24 @@ class ReconfigurationTest {
             Server dying = cluster.members().get(2);
             cluster.moveLeaderTo(asked);
             cluster.awaitClientUrls(asked);
-            Told told = new Told(cluster);
+            Placeholders names = new Placeholders(cluster);
             List<String> answers = new ArrayList<>();
 
             String dead = id(dying, asked);
             dying.kill();
             awaitUnreachable(dead, asked);
-            answers.add(answer(cluster, told, ADD_ANOTHER));
-            answers.add(answer(cluster, told, "member", "remove", id(living, asked)));
-            answers.add(answer(cluster, told, "member", "remove", dead));
+            answers.add(answer(cluster, names, ADD_ANOTHER));
+            answers.add(answer(cluster, names, "member", "remove", id(living, asked)));
+            answers.add(answer(cluster, names, "member", "remove", dead));
 
-            answers.add(accepted(cluster, told, "member", "add", dying.name(), "--peer-urls=" + dying.peerUrl()));
-            answers.add(answer(cluster, told, ADD_ANOTHER));
-            answers.add(answer(cluster, told, "member", "remove", id(living, asked)));
+            answers.add(accepted(cluster, names, "member", "add", dying.name(), "--peer-urls=" + dying.peerUrl()));
+            answers.add(answer(cluster, names, ADD_ANOTHER));
+            answers.add(answer(cluster, names, "member", "remove", id(living, asked)));
 
             dying.wipe();
             cluster.startAnnounced(dying);
-            answers.add(accepted(cluster, told, ADD_ANOTHER));
-            answers.add(answer(cluster, told, "member", "remove", id(living, asked)));
+            answers.add(accepted(cluster, names, ADD_ANOTHER));
+            answers.add(answer(cluster, names, "member", "remove", id(living, asked)));
             return answers;
         }
     }
@@ -111,19 +111,19 @@ class ReconfigurationTest {
     }
 
     /** Members count as healthy once they have been connected for five seconds; until then this is refused. */
-    private static String accepted(Cluster cluster, Told told, String... command) throws IOException {
+    private static String accepted(Cluster cluster, Placeholders names, String... command) throws IOException {
         List<String> answers = new ArrayList<>();
         Await.until(Await.LIMIT, () -> String.join(" ", command) + ": " + answers, () -> {
-            answers.add(0, answer(cluster, told, command));
+            answers.add(0, answer(cluster, names, command));
             return answers.get(0).startsWith("0\n");
         });
         return answers.get(0);
     }
 
     /** The status and what was printed; the members of a list come in the order of their ids, which are any. */
-    private static String answer(Cluster cluster, Told told, String... command) throws IOException {
+    private static String answer(Cluster cluster, Placeholders names, String... command) throws IOException {
         Output output = cluster.etcdctl(cluster.members().get(0), command);
-        String text = told.of(Commands.withoutRetries(output.text()));
+        String text = names.of(Commands.withoutRetries(output.text()));
         return output.status() + "\n"
                 + Arrays.stream(text.split("[\",\n]")).sorted().collect(Collectors.joining("\n"));
     }

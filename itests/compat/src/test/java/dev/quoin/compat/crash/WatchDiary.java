@@ -62,7 +62,7 @@ final class WatchDiary {
         return new HashMap<>(state);
     }
 
-    private synchronized void told(WatchResponse response) {
+    private synchronized void record(WatchResponse response) {
         if (response.getCanceled()) {
             complain("the watcher was cancelled: " + response.getCancelReason() + " " + response.getCompactRevision());
         }
@@ -98,7 +98,7 @@ final class WatchDiary {
     private final class Events implements StreamObserver<WatchResponse> {
         @Override
         public void onNext(WatchResponse response) {
-            told(response);
+            record(response);
         }
 
         @Override

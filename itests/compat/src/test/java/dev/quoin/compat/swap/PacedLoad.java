@@ -100,7 +100,7 @@ final class PacedLoad implements AutoCloseable {
         unanswered.acquireUninterruptibly();
         open.add(due);
         sent = due;
-        stub.put(request, new Answer<PutResponse>(() -> answered(due), response -> {
+        stub.put(request, new ResponseObserver<PutResponse>(() -> answered(due), response -> {
             keys.acknowledged(key, response.getHeader().getRevision());
             puts.incrementAndGet();
         }));
@@ -125,7 +125,7 @@ final class PacedLoad implements AutoCloseable {
         unanswered.acquireUninterruptibly();
         stub.range(
                 RangeRequest.newBuilder().setKey(keys.name(key)).build(),
-                new Answer<RangeResponse>(() -> {}, response -> {
+                new ResponseObserver<RangeResponse>(() -> {}, response -> {
                     reads.incrementAndGet();
                     if (response.getKvsCount() != 1 || response.getKvs(0).getModRevision() < atLeast) {
                         failures.add("read of " + keys.name(key).toStringUtf8() + " before revision " + atLeast);
@@ -186,12 +186,12 @@ final class PacedLoad implements AutoCloseable {
         }
     }
 
-    private final class Answer<T> implements StreamObserver<T> {
+    private final class ResponseObserver<T> implements StreamObserver<T> {
 
         private final Runnable timed;
         private final Consumer<T> checked;
 
-        Answer(Runnable timed, Consumer<T> checked) {
+        ResponseObserver(Runnable timed, Consumer<T> checked) {
             this.timed = timed;
             this.checked = checked;
         }

@@ -33,7 +33,7 @@ final class KeepAliveProxyTest {
     private void keepAlive(String token) {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
-        proxy.startCall(new Answers(), headers)
+        proxy.startCall(new Responses(), headers)
                 .onMessage(LeaseKeepAliveRequest.newBuilder().setID(1).build());
     }
 
@@ -56,7 +56,7 @@ final class KeepAliveProxyTest {
         assertThat(renewals).hasSize(2);
     }
 
-    private final class Answers extends ServerCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> {
+    private final class Responses extends ServerCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> {
         @Override
         public void request(int count) {}
 

@@ -68,7 +68,7 @@ final class MemberDirectory {
     }
 
     /** Hands a whole database over to the member, durably. */
-    void handOver() throws IOException {
+    void commit() throws IOException {
         disk.rename(snap.resolve(PART), snap.resolve(WAITING));
         disk.syncDirectory(snap);
     }

@@ -82,7 +82,7 @@ final class Rebuild {
                 directory.discard();
                 continue;
             }
-            directory.handOver();
+            directory.commit();
             if (!directory.running()) {
                 return "The database is in place. Start member " + self.getName() + " to install it and lift the"
                         + " fence.";

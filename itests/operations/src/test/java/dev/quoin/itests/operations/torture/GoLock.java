@@ -79,7 +79,7 @@ final class GoLock implements AutoCloseable {
     }
 
     /** Releases the lock, and waits until the next process has it. */
-    void handOver() {
+    void release() {
         Contender holder = queue.getFirst();
         Contender waiter = queue.getLast();
         if (await("gets the free lock", () -> holder.locked)) {

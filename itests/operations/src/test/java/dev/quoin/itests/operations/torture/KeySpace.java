@@ -1,10 +1,10 @@
 package dev.quoin.itests.operations.torture;
 
-import dev.quoin.history.Answer;
 import dev.quoin.history.Call;
 import dev.quoin.history.History;
 import dev.quoin.history.Linearizability;
 import dev.quoin.history.Operation;
+import dev.quoin.history.Response;
 import dev.quoin.history.Revisions;
 import dev.quoin.history.WatchLog;
 import java.util.List;
@@ -45,14 +45,14 @@ final class KeySpace {
     }
 
     /** Executes an operation and records it. */
-    Answer execute(int client, Store store, Operation operation) throws Retry, InterruptedException {
+    Response execute(int client, Store store, Operation operation) throws Retry, InterruptedException {
         Call call = history.begin(client, operation);
         try {
-            Answer answer = store.execute(operation);
+            Response answer = store.execute(operation);
             call.ok(answer);
-            if (answer instanceof Answer.Written
-                    || (answer instanceof Answer.Deleted deleted && deleted.existed())
-                    || (answer instanceof Answer.Compared compared && compared.succeeded())) {
+            if (answer instanceof Response.Written
+                    || (answer instanceof Response.Deleted deleted && deleted.existed())
+                    || (answer instanceof Response.Compared compared && compared.succeeded())) {
                 lastWrite.accumulateAndGet(answer.revision(), Math::max);
             }
             return answer;

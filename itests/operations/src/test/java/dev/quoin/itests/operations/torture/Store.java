@@ -1,7 +1,7 @@
 package dev.quoin.itests.operations.torture;
 
-import dev.quoin.history.Answer;
 import dev.quoin.history.Operation;
+import dev.quoin.history.Response;
 import dev.quoin.history.WatchLog;
 import java.util.function.Consumer;
 
@@ -17,7 +17,7 @@ interface Store {
     }
 
     /** A linearizable operation. */
-    Answer execute(Operation operation) throws Retry, InterruptedException;
+    Response execute(Operation operation) throws Retry, InterruptedException;
 
     /** The revision, or the v2 index, of a serializable read. */
     long localRevision() throws Retry, InterruptedException;

@@ -117,7 +117,7 @@ final class TortureTest {
                 long timeOuts = GoProcess.timeOuts();
                 injector.inject(fault, node);
                 workload.awaitProgress();
-                lock.handOver();
+                lock.release();
                 if (fault.kind() == Fault.Kind.UPDATE && GoProcess.timeOuts() > timeOuts) {
                     assertThat(term())
                             .as("only an election excuses an etcdctl that ends in an update")

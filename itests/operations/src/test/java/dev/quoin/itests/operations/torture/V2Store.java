@@ -2,8 +2,8 @@ package dev.quoin.itests.operations.torture;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.quoin.history.Answer;
 import dev.quoin.history.Operation;
+import dev.quoin.history.Response;
 import dev.quoin.history.WatchLog;
 import java.net.http.HttpResponse;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,20 +27,20 @@ final class V2Store implements Store {
     }
 
     @Override
-    public Answer execute(Operation operation) throws Retry, InterruptedException {
+    public Response execute(Operation operation) throws Retry, InterruptedException {
         String path = "keys/" + DATA + operation.key();
         if (operation instanceof Operation.Put put) {
-            return new Answer.Written(modifiedIndex(http.send("PUT", path + "?value=" + put.value(), "", 200, 201)));
+            return new Response.Written(modifiedIndex(http.send("PUT", path + "?value=" + put.value(), "", 200, 201)));
         } else if (operation instanceof Operation.Delete) {
             var response = http.send("DELETE", path, "", 200, 404);
-            return new Answer.Deleted(succeeded(response), modifiedIndex(response));
+            return new Response.Deleted(succeeded(response), modifiedIndex(response));
         } else if (operation instanceof Operation.CompareAndSet swap) {
             String condition = swap.expected() == null ? "&prevExist=false" : "&prevValue=" + swap.expected();
             var response = http.send("PUT", path + "?value=" + swap.value() + condition, "", 200, 201, 404, 412);
-            return new Answer.Compared(succeeded(response), modifiedIndex(response));
+            return new Response.Compared(succeeded(response), modifiedIndex(response));
         }
         var response = http.send("GET", path + "?quorum=true", "", 200, 404);
-        return new Answer.Found(value(response), index(response));
+        return new Response.Found(value(response), index(response));
     }
 
     private static boolean succeeded(HttpResponse<String> response) {

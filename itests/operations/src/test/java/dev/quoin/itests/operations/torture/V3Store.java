@@ -3,8 +3,8 @@ package dev.quoin.itests.operations.torture;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.history.Answer;
 import dev.quoin.history.Operation;
+import dev.quoin.history.Response;
 import dev.quoin.history.WatchLog;
 import dev.quoin.rpc.etcdserverpb.Compare;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
@@ -50,20 +50,20 @@ final class V3Store implements Store {
     }
 
     @Override
-    public Answer execute(Operation operation) throws Retry, InterruptedException {
+    public Response execute(Operation operation) throws Retry, InterruptedException {
         ByteString key = copyFromUtf8(operation.key());
         if (operation instanceof Operation.Put put) {
             var response = session.call(KVGrpc.getPutMethod(), put(key, put.value()));
-            return new Answer.Written(response.getHeader().getRevision());
+            return new Response.Written(response.getHeader().getRevision());
         } else if (operation instanceof Operation.Delete) {
             var response = session.call(
                     KVGrpc.getDeleteRangeMethod(),
                     DeleteRangeRequest.newBuilder().setKey(key).build());
-            return new Answer.Deleted(
+            return new Response.Deleted(
                     response.getDeleted() > 0, response.getHeader().getRevision());
         } else if (operation instanceof Operation.CompareAndSet swap) {
             var response = session.call(KVGrpc.getTxnMethod(), transaction(key, swap));
-            return new Answer.Compared(
+            return new Response.Compared(
                     response.getSucceeded(), response.getHeader().getRevision());
         }
         var response = session.call(
@@ -71,7 +71,7 @@ final class V3Store implements Store {
         String value = response.getKvsCount() == 0
                 ? null
                 : response.getKvs(0).getValue().toStringUtf8();
-        return new Answer.Found(value, response.getHeader().getRevision());
+        return new Response.Found(value, response.getHeader().getRevision());
     }
 
     private static PutRequest put(ByteString key, String value) {

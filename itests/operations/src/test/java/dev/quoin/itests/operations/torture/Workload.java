@@ -68,7 +68,7 @@ final class Workload implements AutoCloseable {
         awaitProgress();
         // They have nothing to do until authentication is enabled.
         for (Protocol protocol : Protocol.values()) {
-            nodes.forEach(node -> start(new Stranger(protocol, node, connections)));
+            nodes.forEach(node -> start(new AnonymousClient(protocol, node, connections)));
         }
     }
 

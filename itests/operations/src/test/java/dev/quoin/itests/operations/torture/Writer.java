@@ -2,8 +2,8 @@ package dev.quoin.itests.operations.torture;
 
 import static dev.quoin.itests.operations.torture.Waiting.persist;
 
-import dev.quoin.history.Answer;
 import dev.quoin.history.Operation;
+import dev.quoin.history.Response;
 import java.util.List;
 import java.util.Random;
 
@@ -33,7 +33,7 @@ final class Writer extends Client {
             case 0 -> execute(new Operation.Delete(key));
             case 1, 2 -> execute(new Operation.Get(key));
             case 3, 4 -> {
-                Answer.Found found = (Answer.Found) execute(new Operation.Get(key));
+                Response.Found found = (Response.Found) execute(new Operation.Get(key));
                 execute(new Operation.CompareAndSet(key, found.value(), value));
             }
             default -> execute(new Operation.Put(key, value));
@@ -42,7 +42,7 @@ final class Writer extends Client {
         Thread.sleep(PAUSE_MILLIS);
     }
 
-    private Answer execute(Operation operation) throws Retry, InterruptedException {
+    private Response execute(Operation operation) throws Retry, InterruptedException {
         return keys.execute(number, members.get(random.nextInt(members.size())), operation);
     }
 

@@ -6,13 +6,13 @@ import dev.quoin.api.raft.Status.ProgressState;
 import dev.quoin.raft.tracker.Progress;
 
 /** APP_RESP at a leader: a follower's log position (paper §5.3). */
-final class AppendAnswers {
+final class AppendResponses {
 
     private final Node node;
     private final Replication replication;
     private final Commitment commitment;
 
-    AppendAnswers(Node node, Replication replication, Commitment commitment) {
+    AppendResponses(Node node, Replication replication, Commitment commitment) {
         this.node = node;
         this.replication = replication;
         this.commitment = commitment;

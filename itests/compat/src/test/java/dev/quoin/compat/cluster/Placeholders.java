@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * What a tool printed, with a cluster's addresses and ids replaced by the members' places in it, and what differs between any
  * two clusters (times, sizes, indexes of the log, sums over whole files) by words.
  */
-final class Told {
+final class Placeholders {
 
     private static final Pattern TOOK = Pattern.compile("(took = |\"took\":\"|\\| +)[0-9.]+(?:ms|µs|s)");
     private static final Pattern STAMP = Pattern.compile("\"ts\":\"[^\"]+\"");
@@ -35,7 +35,7 @@ final class Told {
 
     private final List<List<String>> names = new ArrayList<>();
 
-    Told(Cluster cluster) {
+    Placeholders(Cluster cluster) {
         for (Server member : cluster.members()) {
             Member listed = Cluster.entry(member, cluster.members().get(0)).orElseThrow();
             names.add(List.of(member.endpoint(), "CLIENT-" + member.name(), member.peerUrl(), "PEER-" + member.name()));

@@ -8,18 +8,18 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** What a server says on a stream. Asks for messages one by one where told to. */
-final class Answers<Q, R> implements ClientResponseObserver<Q, R> {
+final class Responses<Q, R> implements ClientResponseObserver<Q, R> {
 
     private final BlockingQueue<Object> received = new LinkedBlockingQueue<>();
     private final boolean manual;
     private ClientCallStreamObserver<Q> call;
 
-    Answers(boolean manual) {
+    Responses(boolean manual) {
         this.manual = manual;
     }
 
-    static <Q, R> Answers<Q, R> flowing() {
-        return new Answers<>(false);
+    static <Q, R> Responses<Q, R> flowing() {
+        return new Responses<>(false);
     }
 
     @Override

@@ -1,36 +1,36 @@
 package dev.quoin.history;
 
-import dev.quoin.history.Answer.Compared;
-import dev.quoin.history.Answer.Deleted;
-import dev.quoin.history.Answer.Found;
-import dev.quoin.history.Answer.Written;
 import dev.quoin.history.Operation.CompareAndSet;
 import dev.quoin.history.Operation.Delete;
 import dev.quoin.history.Operation.Get;
 import dev.quoin.history.Operation.Put;
+import dev.quoin.history.Response.Compared;
+import dev.quoin.history.Response.Deleted;
+import dev.quoin.history.Response.Found;
+import dev.quoin.history.Response.Written;
 
 /** A history told call by call; each call of one client, and at once over unless it says begin. */
-final class Told {
+final class HistoryBuilder {
 
     final History history = new History();
     private int clients;
 
-    Told put(String value) {
+    HistoryBuilder put(String value) {
         beginPut(value).ok(new Written(0));
         return this;
     }
 
-    Told get(String value) {
+    HistoryBuilder get(String value) {
         beginGet().ok(new Found(value, 0));
         return this;
     }
 
-    Told delete(boolean existed) {
+    HistoryBuilder delete(boolean existed) {
         beginDelete().ok(new Deleted(existed, 0));
         return this;
     }
 
-    Told swap(String expected, String value, boolean succeeded) {
+    HistoryBuilder swap(String expected, String value, boolean succeeded) {
         beginSwap(expected, value).ok(new Compared(succeeded, 0));
         return this;
     }

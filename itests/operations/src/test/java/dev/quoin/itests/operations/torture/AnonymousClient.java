@@ -6,7 +6,7 @@ import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import io.grpc.StatusRuntimeException;
 
 /** Has no credentials, and polls one member with serializable reads. A refusal is progress, an answer a violation. */
-final class Stranger extends Client {
+final class AnonymousClient extends Client {
     private static final long PAUSE_MILLIS = 250;
 
     /** The first moments after a start matter most. */
@@ -21,7 +21,7 @@ final class Stranger extends Client {
     private final Connections connections;
     private final Attempt attempt;
 
-    Stranger(Connections.Protocol protocol, Node node, Connections connections) {
+    AnonymousClient(Connections.Protocol protocol, Node node, Connections connections) {
         super("stranger over " + protocol + " on " + node);
         this.connections = connections;
         if (protocol == Connections.Protocol.V2) {
