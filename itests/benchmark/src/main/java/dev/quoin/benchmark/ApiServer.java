@@ -1,6 +1,8 @@
 package dev.quoin.benchmark;
 
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Program;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.net.URI;
@@ -32,25 +34,27 @@ final class ApiServer implements AutoCloseable {
     private static final int WRITERS = 32;
     private static final String DATA = "x".repeat(1_000);
 
-    private final ServerProcess process;
+    private final Program process;
+    private final int port;
     private final ServerProcess store;
     private final HttpClient http;
 
-    private ApiServer(ServerProcess process, ServerProcess store, HttpClient http) {
+    private ApiServer(Program process, int port, ServerProcess store, HttpClient http) {
         this.process = process;
+        this.port = port;
         this.store = store;
         this.http = http;
     }
 
-    static ApiServer start(String program, List<ServerProcess> members) throws IOException, InterruptedException {
-        ServerProcess store = members.get(0);
-        int port = store.port() + 50;
+    static ApiServer start(String program, List<ServerProcess> members) throws IOException {
+        int port = Ports.free();
         Certificates files = Certificates.get();
         Path tokens = Files.writeString(Files.createTempFile("benchmark-tokens-", ""), "test,test,1,system:masters\n");
         tokens.toFile().deleteOnExit();
-        List<String> flags = List.of(
+        List<String> command = List.of(
+                program,
                 members.stream()
-                        .map(member -> "https://127.0.0.1:" + member.port())
+                        .map(member -> member.server().endpoint())
                         .collect(Collectors.joining(",", "--etcd-servers=", "")),
                 "--etcd-cafile=" + files.authority(),
                 "--etcd-certfile=" + files.certificate(),
@@ -67,10 +71,11 @@ final class ApiServer implements AutoCloseable {
                 "--service-account-issuer=https://localhost",
                 "--service-account-key-file=" + files.key(),
                 "--service-account-signing-key-file=" + files.key());
-        Subject subject = new Subject("kube-apiserver", List.of(program), List.of(), port);
-        ServerProcess process =
-                ServerProcess.other(subject, Options.BOTH_CPUS, port, directory -> flags, "Serving securely");
-        ApiServer server = new ApiServer(process, store, client());
+        Path log = Files.createTempFile("benchmark-kube-apiserver-", ".log");
+        log.toFile().deleteOnExit();
+        Program process = Program.start(new ProcessBuilder(Subject.taskset(Options.BOTH_CPUS, command)), log);
+        process.awaitLine("Serving securely");
+        ApiServer server = new ApiServer(process, port, members.get(0), client());
         server.write();
         return server;
     }
@@ -86,12 +91,12 @@ final class ApiServer implements AutoCloseable {
     }
 
     /** Kills the store, starts it again at once, and creates a ConfigMap. */
-    double secondsToFirstWrite() throws IOException, InterruptedException {
+    double secondsToFirstWrite() throws IOException {
         Await.millis(REST_MILLIS);
         write();
         long begun = System.nanoTime();
         store.kill();
-        store.launchAgain();
+        store.launch();
         write();
         return (System.nanoTime() - begun) / 1e9;
     }
@@ -138,8 +143,8 @@ final class ApiServer implements AutoCloseable {
     }
 
     private HttpRequest request(String method, String path, String body) {
-        return HttpRequest.newBuilder(URI.create(
-                        "https://127.0.0.1:" + process.port() + "/api/v1/namespaces/default/configmaps" + path))
+        return HttpRequest.newBuilder(
+                        URI.create("https://127.0.0.1:" + port + "/api/v1/namespaces/default/configmaps" + path))
                 .header("Authorization", "Bearer test")
                 .header("Content-Type", "application/json")
                 .timeout(WRITE_MAX)
@@ -147,23 +152,19 @@ final class ApiServer implements AutoCloseable {
                 .build();
     }
 
-    private void write() throws IOException, InterruptedException {
+    private void write() {
         HttpRequest request = request("POST", "", CONFIG_MAP);
-        long begun = System.nanoTime();
-        while (true) {
+        Callable<String> attempt = () -> {
             HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
-            if (response.statusCode() == 201) {
-                return;
-            }
-            if (System.nanoTime() - begun > WRITE_MAX.toNanos()) {
-                throw new IOException("kube-apiserver does not write: " + response.body());
-            }
-            Await.millis(20);
-        }
+            return response.statusCode() + " " + response.body();
+        };
+        Await.that("a write through kube-apiserver")
+                .atMost(WRITE_MAX)
+                .until(attempt, answer -> answer.startsWith("201"));
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         process.close();
     }
 }

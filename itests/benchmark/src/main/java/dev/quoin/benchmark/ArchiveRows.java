@@ -1,17 +1,18 @@
 package dev.quoin.benchmark;
 
+import dev.quoin.itests.support.Distribution;
 import dev.quoin.itests.support.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Three members with and without an archiver on their processors, in turn; then the export of what it stored. */
 final class ArchiveRows {
+
+    private static final String QUOIN = Distribution.program("quoin").toString();
 
     private final Pair pair;
     private final Options options;
@@ -40,11 +41,17 @@ final class ArchiveRows {
                             archived / alone);
                 }
             }
-            System.out.print(Commands.output(quoin("list", "--from=" + archive)));
+            System.out.print(Program.output(QUOIN, "archive", "list", "--from=" + archive));
             long began = System.nanoTime();
-            List<String> export = new ArrayList<>(List.of("env", "QUOIN_JAVA_OPTS=-Xmx256m"));
-            export.addAll(quoin("export", "--from=" + archive, "--latest", directory + "/export.db"));
-            System.out.print(Commands.output(export));
+            System.out.print(Program.output(
+                    "env",
+                    "QUOIN_JAVA_OPTS=-Xmx256m",
+                    QUOIN,
+                    "archive",
+                    "export",
+                    "--from=" + archive,
+                    "--latest",
+                    directory + "/export.db"));
             System.out.printf(
                     Locale.ROOT, "the export with a heap of 256 MiB took %.1f s%n", (System.nanoTime() - began) / 1e9);
         } finally {
@@ -56,8 +63,8 @@ final class ArchiveRows {
         String endpoints = cluster.members().stream()
                 .map(member -> "127.0.0.1:" + member.port())
                 .collect(Collectors.joining(","));
-        List<String> command =
-                Commands.on(options.serverCpus, quoin("run", "--to=" + archive, "--endpoints=" + endpoints));
+        List<String> command = Subject.taskset(
+                options.serverCpus, List.of(QUOIN, "archive", "run", "--to=" + archive, "--endpoints=" + endpoints));
         try (Program archiver = Program.start(new ProcessBuilder(command), Path.of(archive + ".log"))) {
             archiver.awaitLine("stored a base snapshot");
             double perSecond = puts(cluster);
@@ -71,10 +78,5 @@ final class ArchiveRows {
         try (Connections to = new Connections(cluster.members(), options.width(99))) {
             return count / cluster.run(new Load(to.channels(), options.width(300), requests.puts()), count);
         }
-    }
-
-    private static List<String> quoin(String... arguments) {
-        return Stream.concat(Stream.of(Pair.QUOIN_BIN.resolve("quoin").toString(), "archive"), Stream.of(arguments))
-                .toList();
     }
 }

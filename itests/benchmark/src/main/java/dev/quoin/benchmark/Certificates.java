@@ -1,5 +1,6 @@
 package dev.quoin.benchmark;
 
+import dev.quoin.itests.support.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,15 +24,19 @@ record Certificates(Path authority, Path certificate, Path key) {
             for (String name : List.of("", "ca.key", "ca.crt", "member.key", "member.crt")) {
                 directory.resolve(name).toFile().deleteOnExit();
             }
-            Commands.output(List.of("sh", "-c", SCRIPT, directory.toString()));
+            Program.output("sh", "-c", SCRIPT, directory);
             made = new Certificates(
                     directory.resolve("ca.crt"), directory.resolve("member.crt"), directory.resolve("member.key"));
         }
         return made;
     }
 
-    /** Mutual TLS for clients and between peers. */
-    List<String> flags() {
+    /** The flags for mutual TLS with clients and between peers, or none. */
+    static List<String> flags(boolean tls) throws IOException {
+        return tls ? get().flags() : List.of();
+    }
+
+    private List<String> flags() {
         return List.of(
                 "--cert-file=" + certificate,
                 "--key-file=" + key,

@@ -1,50 +1,46 @@
 package dev.quoin.benchmark;
 
 import dev.quoin.itests.support.Await;
-import dev.quoin.rpc.etcdserverpb.MemberAddRequest;
-import dev.quoin.rpc.etcdserverpb.MemberRemoveRequest;
-import dev.quoin.rpc.etcdserverpb.StatusRequest;
-import dev.quoin.rpc.grpc.etcdserverpb.ClusterGrpc;
-import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
-import io.grpc.ManagedChannel;
+import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Cluster;
+import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.Server;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.Optional;
 
-/** Three members of one kind, and perhaps a fourth that joins. Ports are taken in steps of ten. */
+/** A {@link Cluster} of three members of one subject, measured from outside. */
 final class ClusterProcesses implements AutoCloseable {
 
     static final int MEMBERS = 3;
-    private static final int PORT_STEP = 10;
-    private static final int ROLE_POLLS_MAX = 3_000;
-    private static final long POLL_MILLIS = 10;
 
-    /** Rarer: a JVM that has just started spends a third of a processor on a hundred questions a second. */
-    private static final long CATCH_UP_POLL_MILLIS = 50;
-
-    private static final long ADD_SECONDS_MAX = 60;
+    /** A JVM that has just started spends a third of a processor on a hundred requests a second. */
+    private static final Duration CATCH_UP_POLL_INTERVAL = Duration.ofMillis(50);
 
     private final Subject subject;
-    private final String cpus;
-    private final int port;
-    private final boolean tls;
+    private final Path directory = Files.createTempDirectory("benchmark-");
     private final List<ServerProcess> members = new ArrayList<>();
+    private final Cluster cluster;
 
-    private ClusterProcesses(Subject subject, String cpus, boolean tls) {
+    private ClusterProcesses(Subject subject, String cpus, List<String> tlsFlags) throws IOException {
         this.subject = subject;
-        this.cpus = cpus;
-        this.port = subject.port();
-        this.tls = tls;
+        this.cluster = Cluster.of(
+                directory,
+                directory,
+                Collections.nCopies(MEMBERS, subject.kind()),
+                server -> members.add(ServerProcess.member(subject, cpus, server, tlsFlags)));
     }
 
     static ClusterProcesses start(Subject subject, String cpus, boolean tls) throws IOException {
-        ClusterProcesses cluster = new ClusterProcesses(subject, cpus, tls);
-        for (int i = 0; i < MEMBERS; i++) {
-            cluster.launch(i, MEMBERS, "new");
+        ClusterProcesses cluster = new ClusterProcesses(subject, cpus, Certificates.flags(tls));
+        for (ServerProcess member : cluster.members) {
+            member.launch();
         }
         for (ServerProcess member : cluster.members) {
             member.awaitReady();
@@ -52,99 +48,45 @@ final class ClusterProcesses implements AutoCloseable {
         return cluster;
     }
 
-    private void launch(int number, int size, String state) throws IOException {
-        String all = IntStream.range(0, size)
-                .mapToObj(i -> "m" + i + "=" + ServerProcess.peerUrl(port + i * PORT_STEP, tls))
-                .collect(Collectors.joining(","));
-        List<String> membership = List.of("--initial-cluster=" + all, "--initial-cluster-state=" + state);
-        members.add(ServerProcess.launch(subject, cpus, port + number * PORT_STEP, tls, "m" + number, membership));
-    }
-
-    /** The members; an index stays a member's for ever. */
     List<ServerProcess> members() {
         return List.copyOf(members);
     }
 
-    /** The index of the member that leads. */
-    int leader() throws IOException {
-        for (int polls = 0; polls < ROLE_POLLS_MAX; polls++) {
-            for (int i = 0; i < members.size(); i++) {
-                if (members.get(i).leads()) {
-                    return i;
-                }
-            }
-            Await.millis(POLL_MILLIS);
-        }
-        throw new IOException(subject.name() + " has no leader");
-    }
-
-    /** Starts a member again that was killed, and waits until it serves. */
-    void restart(int number) throws IOException {
-        members.get(number).launchAgain();
-        members.get(number).awaitReady();
+    /** The member that leads, by its metrics port, which needs no TLS. */
+    ServerProcess leader() {
+        return Await.that("a leader of " + subject.kind())
+                .until(() -> members.stream().filter(ServerProcess::leads).findFirst(), Optional::isPresent)
+                .orElseThrow();
     }
 
     /**
-     * Adds an empty member, waits until it has applied what the others have, and removes it again.
+     * Adds an empty member, waits until it has applied what the others have, and removes it again. Not with TLS.
      *
      * @return seconds from the start of its process
      */
     double addAndCatchUp() throws IOException {
-        try (Connections to = new Connections(members, MEMBERS)) {
-            ManagedChannel leader = to.channels().get(leader());
-            long id = announce(leader);
-            long revision = revision(to.channels().get(0));
+        Server leader = leader().server();
+        Server added = cluster.newMember(subject.kind());
+        try (Client toLeader = new Client(leader);
+                Client toAdded = new Client(added)) {
+            cluster.announce(added, leader, false);
+            long revision = toLeader.status().getHeader().getRevision();
             long begun = System.nanoTime();
-            launch(MEMBERS, MEMBERS + 1, "existing");
-            try (Connections added = new Connections(members.get(MEMBERS), 1)) {
-                while (revisionOrZero(added.channels().get(0)) < revision) {
-                    Await.millis(CATCH_UP_POLL_MILLIS);
-                }
-            }
+            cluster.startAnnounced(added);
+            Await.that(added + " to catch up")
+                    .forever()
+                    .pollInterval(CATCH_UP_POLL_INTERVAL)
+                    .failFast(added::hasExited)
+                    .ignoreException(StatusRuntimeException.class)
+                    .until(() -> {
+                        toAdded.reconnect();
+                        return toAdded.status().getHeader().getRevision() >= revision;
+                    });
             double seconds = (System.nanoTime() - begun) / 1e9;
-            ClusterGrpc.newBlockingStub(leader)
-                    .memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
+            cluster.remove(added, leader);
+            cluster.forget(added);
             members.remove(MEMBERS).close();
             return seconds;
-        }
-    }
-
-    /** The id of the member to come. */
-    private long announce(ManagedChannel through) throws IOException {
-        MemberAddRequest request = MemberAddRequest.newBuilder()
-                .addPeerURLs(ServerProcess.peerUrl(port + MEMBERS * PORT_STEP, tls))
-                .build();
-        long begun = System.nanoTime();
-        while (true) {
-            try {
-                return ClusterGrpc.newBlockingStub(through)
-                        .memberAdd(request)
-                        .getMember()
-                        .getID();
-            } catch (StatusRuntimeException e) {
-                // Refused while the members have not known each other long enough.
-                if (System.nanoTime() - begun > TimeUnit.SECONDS.toNanos(ADD_SECONDS_MAX)) {
-                    throw new IOException("a member cannot be added", e);
-                }
-                Await.millis(POLL_MILLIS);
-            }
-        }
-    }
-
-    private static long revision(ManagedChannel to) {
-        return MaintenanceGrpc.newBlockingStub(to)
-                .status(StatusRequest.getDefaultInstance())
-                .getHeader()
-                .getRevision();
-    }
-
-    private static long revisionOrZero(ManagedChannel to) {
-        try {
-            to.resetConnectBackoff();
-            return revision(to);
-        } catch (StatusRuntimeException e) {
-            // Not listening yet.
-            return 0;
         }
     }
 
@@ -153,7 +95,7 @@ final class ClusterProcesses implements AutoCloseable {
         try {
             return load.run(requests);
         } catch (IllegalStateException e) {
-            StringBuilder said = new StringBuilder(subject.name() + ": " + e.getMessage());
+            StringBuilder said = new StringBuilder(subject.kind() + ": " + e.getMessage());
             for (ServerProcess member : members) {
                 said.append('\n').append(member.lastLines());
             }
@@ -182,8 +124,7 @@ final class ClusterProcesses implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        for (ServerProcess member : members) {
-            member.close();
-        }
+        cluster.close();
+        Program.output("rm", "-rf", directory);
     }
 }

@@ -81,8 +81,7 @@ final class ClusterRows {
     }
 
     private Figures measure(Row row, ClusterProcesses cluster) throws IOException, InterruptedException {
-        List<ServerProcess> members =
-                row.toAll() ? cluster.members() : List.of(cluster.members().get(cluster.leader()));
+        List<ServerProcess> members = row.toAll() ? cluster.members() : List.of(cluster.leader());
         try (Connections to = new Connections(members, options.width(row.connections()))) {
             cluster.run(
                     new Load(to.channels(), options.width(row.clients()), row.source()),

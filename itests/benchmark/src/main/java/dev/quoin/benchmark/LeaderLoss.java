@@ -1,11 +1,13 @@
 package dev.quoin.benchmark;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.itests.support.Await;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +25,7 @@ final class LeaderLoss {
     private static final long CALL_MILLIS_MAX = 100;
 
     private static final long WRITES_BEFORE_MILLIS = 500;
-    private static final long GAP_SECONDS_MAX = 60;
+    private static final Duration GAP_MAX = Duration.ofMinutes(1);
 
     private final ClusterProcesses cluster;
     private final AtomicLong killedAt = new AtomicLong(Long.MAX_VALUE);
@@ -45,21 +47,16 @@ final class LeaderLoss {
                 writers.add(writer);
             }
             TimeUnit.MILLISECONDS.sleep(WRITES_BEFORE_MILLIS);
-            int leader = cluster.leader();
+            ServerProcess leader = cluster.leader();
             killedAt.set(System.nanoTime());
-            cluster.members().get(leader).kill();
-            long begun = System.nanoTime();
-            while (firstSuccess.get() == Long.MAX_VALUE) {
-                if (System.nanoTime() - begun > TimeUnit.SECONDS.toNanos(GAP_SECONDS_MAX)) {
-                    throw new IOException("no write for " + GAP_SECONDS_MAX + " s; " + successes + " before");
-                }
-                TimeUnit.MILLISECONDS.sleep(1);
-            }
+            leader.kill();
+            Await.until(GAP_MAX, () -> "a write; " + successes + " before", () -> firstSuccess.get() != Long.MAX_VALUE);
             stopping = true;
             for (Thread writer : writers) {
                 writer.join();
             }
-            cluster.restart(leader);
+            leader.launch();
+            leader.awaitReady();
             return (firstSuccess.get() - killedAt.get()) / 1e6;
         } finally {
             stopping = true;

@@ -1,5 +1,6 @@
 package dev.quoin.benchmark;
 
+import dev.quoin.itests.support.Program;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -98,7 +99,7 @@ final class LoadToolRows {
             command.addAll(List.of(arguments.split(" ", -1)));
             command.addAll(List.of("--precise", "--conns=100", "--clients=1000", "--total=" + Math.max(count, 1000)));
             double cpuBefore = server.cpuSeconds();
-            String output = Commands.output(command);
+            String output = Program.output(new ProcessBuilder(command));
             if (output.contains("Error distribution")) {
                 throw new IOException("requests failed: " + output);
             }

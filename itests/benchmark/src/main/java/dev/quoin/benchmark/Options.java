@@ -117,5 +117,5 @@ final class Options {
               --leader-kills=N  how often --cluster kills the leader (40)
               --smoke           a few requests from a few clients, beside /usr/bin/etcd; the figures mean nothing
 
-            BENCHMARK_PORT is the first of 200 ports (22379). QUOIN_HOME is the distribution, and QUOIN_JAVA its JVM.""";
+            QUOIN_HOME is the distribution, and QUOIN_JAVA its JVM.""";
 }

@@ -1,5 +1,8 @@
 package dev.quoin.benchmark;
 
+import dev.quoin.itests.support.Distribution;
+import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,21 +13,17 @@ import java.util.List;
  * @param version that of the etcd
  */
 record Pair(Options options, String version, Subject etcd, Subject quoin) {
-    static final int PORT = Integer.parseInt(System.getenv().getOrDefault("BENCHMARK_PORT", "22379"));
-    static final Path QUOIN_BIN =
-            Path.of(System.getenv().getOrDefault("QUOIN_HOME", "distribution/target/quoin"), "bin");
-
-    private static final int QUOIN_PORT = PORT + 100;
     private static final long WARM_UP = 300_000;
 
     static Pair of(Options options, Path etcd) throws IOException {
-        String version = Commands.output(List.of(etcd.toString(), "--version")).split("\\s+", -1)[2];
+        String version = Program.output(etcd, "--version").split("\\s+", -1)[2];
         String level = "--compatibility-level=" + version.substring(0, version.lastIndexOf('.'));
         return new Pair(
                 options,
                 version,
-                new Subject("etcd", List.of(etcd.toString()), List.of(), PORT),
-                new Subject("quoin", List.of(QUOIN_BIN.resolve("etcd").toString()), List.of(level), QUOIN_PORT));
+                new Subject(Server.Kind.ETCD, List.of(etcd.toString()), List.of()),
+                new Subject(
+                        Server.Kind.QUOIN, List.of(Distribution.program("etcd").toString()), List.of(level)));
     }
 
     /** The pair for the v2 API, which the newest etcd no longer has. */
@@ -36,7 +35,7 @@ record Pair(Options options, String version, Subject etcd, Subject quoin) {
     /** Writes all {@link Requests#KEYS} keys and reads them, so that the JIT compiler has done its work. */
     void warmUp(ServerProcess server) throws IOException, InterruptedException {
         long requests = options.unscaled(WARM_UP, 30) / 3;
-        long reads = server.subject().name().equals("etcd") ? requests / 10 : requests;
+        long reads = server.subject().kind() == Server.Kind.ETCD ? requests / 10 : requests;
         Requests source = new Requests(Requests.KEYS);
         try (Connections to = new Connections(server, options.width(100))) {
             new Load(to.channels(), options.width(1000), source.sequentialPuts()).run(requests);

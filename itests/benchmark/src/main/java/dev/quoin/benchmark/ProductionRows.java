@@ -65,7 +65,7 @@ final class ProductionRows {
     double[] oneClient(Subject subject, boolean later) throws IOException, InterruptedException {
         try (ClusterProcesses cluster = ClusterProcesses.start(subject, Options.BOTH_CPUS, true)) {
             double ready = cluster.members().get(0).secondsSinceLaunch();
-            try (Connections to = new Connections(cluster.members().get(cluster.leader()), 1)) {
+            try (Connections to = new Connections(cluster.leader(), 1)) {
                 Load load = new Load(to.channels(), 1, requests.puts());
                 long puts = options.scaled(3_000);
                 double calls = cluster.sum(ServerProcess::readsAndWrites);

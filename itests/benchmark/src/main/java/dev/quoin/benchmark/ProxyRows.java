@@ -2,7 +2,6 @@ package dev.quoin.benchmark;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.function.IntFunction;
 
 /** The three proxies of etcd and of Quoin, in front of one Quoin member. The figures, CPU time included, are the proxy's. */
 final class ProxyRows {
@@ -24,15 +23,15 @@ final class ProxyRows {
             String endpoints = "--endpoints=127.0.0.1:" + member.port();
             compare(
                     pair,
-                    port -> List.of("gateway", "start", "--listen-addr=127.0.0.1:" + port, endpoints),
+                    List.of("gateway", "start", "--listen-addr=127.0.0.1:PORT", endpoints),
                     "ready to proxy client requests",
                     unary("TCP gateway: serializable range", requests.ranges(true)));
             compare(
                     pair,
-                    port -> List.of(
+                    List.of(
                             "grpc-proxy",
                             "start",
-                            "--listen-addr=127.0.0.1:" + port,
+                            "--listen-addr=127.0.0.1:PORT",
                             endpoints,
                             "--advertise-client-url="),
                     "started gRPC proxy",
@@ -43,10 +42,10 @@ final class ProxyRows {
                             options.scaled(150)));
             compare(
                     old,
-                    port -> List.of(
+                    List.of(
                             "--proxy=on",
-                            "--listen-client-urls=http://127.0.0.1:" + port,
-                            "--initial-cluster=m=" + ServerProcess.peerUrl(member.port(), false)),
+                            "--listen-client-urls=http://127.0.0.1:PORT",
+                            "--initial-cluster=m=" + member.server().peerUrl()),
                     "endpoints found",
                     new HttpGets("v2 proxy: get 32/32", "/v2/keys/", options.width(32), options.scaled(60_000)));
         }
@@ -56,20 +55,14 @@ final class ProxyRows {
         return pair.unary(name, 100, 1000, 150_000, source);
     }
 
-    private void compare(Pair of, IntFunction<List<String>> arguments, String readyLine, Operation... all)
+    private void compare(Pair of, List<String> arguments, String readyLine, Operation... all)
             throws IOException, InterruptedException {
         if (of.wanted(List.of(all)).isEmpty()) {
             return;
         }
-        try (ServerProcess a = start(of.etcd(), arguments, readyLine);
-                ServerProcess b = start(of.quoin(), arguments, readyLine)) {
+        try (ServerProcess a = ServerProcess.proxy(of.etcd(), options.serverCpus, arguments, readyLine);
+                ServerProcess b = ServerProcess.proxy(of.quoin(), options.serverCpus, arguments, readyLine)) {
             of.compare(List.of(all), a, b);
         }
-    }
-
-    private ServerProcess start(Subject subject, IntFunction<List<String>> arguments, String readyLine)
-            throws IOException {
-        int port = subject.port() + 10;
-        return ServerProcess.other(subject, options.serverCpus, port, directory -> arguments.apply(port), readyLine);
     }
 }

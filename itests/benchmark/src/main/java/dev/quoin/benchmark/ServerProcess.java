@@ -2,104 +2,82 @@ package dev.quoin.benchmark;
 
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Http;
+import dev.quoin.itests.support.Ports;
 import dev.quoin.itests.support.Program;
+import dev.quoin.itests.support.Server;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Function;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.core.TerminalFailureException;
 
-/** A server under test: one process on a fresh directory, bound to its processors, watched from outside. */
+/** A {@link Server} that is bound to its processors and measured from outside. */
 final class ServerProcess implements AutoCloseable {
 
     private static final double TICKS_PER_SECOND = 100;
-    private static final Duration READY_MAX = Duration.ofMinutes(2);
+    private static final Duration READY_POLL_INTERVAL = Duration.ofMillis(5);
     private static final int LINES = 20;
 
     private final Subject subject;
-    private final ProcessBuilder builder;
-    private final Path directory;
-    private final int port;
-    private final boolean tls;
-    private Program process;
+    private final Server server;
+    private final Path temporary;
+    private final String metricsUrl = "http://127.0.0.1:" + Ports.free();
     private long begun;
 
-    private ServerProcess(Subject subject, String cpus, int port, boolean tls, Function<Path, List<String>> arguments)
-            throws IOException {
+    private ServerProcess(Subject subject, String cpus, Server server) {
         this.subject = subject;
-        this.directory = Files.createTempDirectory("benchmark-" + subject.name() + "-");
-        this.port = port;
-        this.tls = tls;
-        List<String> command = Commands.on(cpus, subject.command());
-        command.addAll(arguments.apply(directory));
-        this.builder = new ProcessBuilder(command).directory(directory.toFile());
-        builder.environment().put("TMPDIR", directory.toString());
-        this.begun = System.nanoTime();
-        this.process = Program.start(builder, directory.resolve("log"));
-    }
-
-    /** Starts a server that is a cluster of its own, and waits until it serves. */
-    static ServerProcess start(Subject subject, String cpus, boolean tls) throws IOException {
-        int port = subject.port();
-        ServerProcess server =
-                launch(subject, cpus, port, tls, "m", List.of("--initial-cluster=m=" + peerUrl(port, tls)));
-        server.awaitReady();
-        return server;
-    }
-
-    /**
-     * Starts a member of a cluster, and waits for nothing.
-     *
-     * @param membership the flags that say which cluster it bootstraps or joins
-     */
-    static ServerProcess launch(
-            Subject subject, String cpus, int port, boolean tls, String name, List<String> membership)
-            throws IOException {
-        String client = url(port, tls);
-        String peer = peerUrl(port, tls);
-        List<String> flags = new ArrayList<>(List.of("--name=" + name, "--data-dir=data", "--logger=zap"));
-        flags.addAll(List.of("--listen-client-urls=" + client, "--advertise-client-urls=" + client));
-        flags.addAll(List.of("--listen-peer-urls=" + peer, "--initial-advertise-peer-urls=" + peer));
-        flags.addAll(List.of("--listen-metrics-urls=" + metricsUrl(port), "--quota-backend-bytes=8589934592"));
-        if (tls) {
-            flags.addAll(Certificates.get().flags());
+        this.server = server;
+        this.temporary = Path.of(server.data() + ".tmp");
+        try {
+            Files.createDirectories(temporary);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        flags.addAll(membership);
-        flags.addAll(subject.options());
-        return new ServerProcess(subject, cpus, port, tls, directory -> flags);
+        server.command(Subject.taskset(cpus, subject.command())).variable("TMPDIR", temporary.toString());
+        // Instead of the tests' small heap. Empty means the shipped default.
+        server.variable("QUOIN_HEAP", System.getenv().getOrDefault("QUOIN_HEAP", ""));
     }
 
-    /** Starts another program, such as a proxy, with the arguments for its directory, and waits until it has printed a line. */
-    static ServerProcess other(
-            Subject subject, String cpus, int port, Function<Path, List<String>> arguments, String line)
-            throws IOException {
-        ServerProcess server = new ServerProcess(subject, cpus, port, false, arguments);
-        server.awaitLine(line);
-        return server;
+    /** Makes a server that does not run yet a member of the subject. */
+    static ServerProcess member(Subject subject, String cpus, Server server, List<String> tlsFlags) {
+        ServerProcess member = new ServerProcess(subject, cpus, tlsFlags.isEmpty() ? server : server.https());
+        server.flags("--listen-metrics-urls=" + member.metricsUrl, "--quota-backend-bytes=8589934592");
+        tlsFlags.forEach(server::flags);
+        subject.options().forEach(server::flags);
+        return member;
     }
 
-    /** Starts it again after {@link #kill}, with a new log. */
-    void launchAgain() throws IOException {
+    /** Starts a member that is a cluster of its own, and waits until it serves. */
+    static ServerProcess start(Subject subject, String cpus, boolean tls) throws IOException {
+        ServerProcess member = member(subject, cpus, newServer(subject), Certificates.flags(tls));
+        member.launch();
+        member.awaitReady();
+        return member;
+    }
+
+    /** Starts a proxy with a {@link Server#commandLine}, and waits until it has printed a line. */
+    static ServerProcess proxy(Subject subject, String cpus, List<String> arguments, String line) throws IOException {
+        ServerProcess proxy =
+                new ServerProcess(subject, cpus, newServer(subject).commandLine(arguments));
+        proxy.launch();
+        proxy.awaitLine(line);
+        return proxy;
+    }
+
+    private static Server newServer(Subject subject) throws IOException {
+        return Server.of(subject.kind(), Files.createTempDirectory("benchmark-"));
+    }
+
+    /** Starts its process, also after {@link #kill}, and does not wait. */
+    void launch() throws IOException {
         begun = System.nanoTime();
-        process = Program.start(builder, directory.resolve("log"));
-    }
-
-    private static String url(int port, boolean tls) {
-        return (tls ? "https" : "http") + "://127.0.0.1:" + port;
-    }
-
-    /** What the other members dial, beside a client port. */
-    static String peerUrl(int port, boolean tls) {
-        return url(port + 1, tls);
-    }
-
-    private static String metricsUrl(int port) {
-        return "http://127.0.0.1:" + (port + 2);
+        server.launch();
     }
 
     /** Waits until it says that it serves. Asking a page instead would add to a cold server's work. */
@@ -108,41 +86,44 @@ final class ServerProcess implements AutoCloseable {
     }
 
     private void awaitLine(String line) throws IOException {
-        while (!process.log().contains(line)) {
-            if (!process.isAlive() || secondsSinceLaunch() > READY_MAX.toSeconds()) {
-                throw new IOException(subject.name() + " is not ready: " + lastLines());
-            }
-            Await.millis(5);
+        try {
+            Await.that(line)
+                    .pollInterval(READY_POLL_INTERVAL)
+                    .failFast(server::hasExited)
+                    .until(() -> server.log().contains(line));
+        } catch (ConditionTimeoutException | TerminalFailureException e) {
+            throw new IOException("not ready: " + lastLines(), e);
         }
     }
 
     /** The last lines that it printed, but for those about single requests. */
-    String lastLines() throws IOException {
-        List<String> lines = process.log()
+    String lastLines() {
+        List<String> lines = server.log()
                 .lines()
                 .filter(line -> !line.contains("took too long"))
                 .toList();
-        return directory + "\n" + String.join("\n", lines.subList(Math.max(0, lines.size() - LINES), lines.size()));
+        return server + "\n" + String.join("\n", lines.subList(Math.max(0, lines.size() - LINES), lines.size()));
     }
 
     /** Whether it says that it leads. */
-    boolean leads() throws IOException {
-        return Http.tryGet(metricsUrl(port) + "/metrics")
-                .orElse("")
-                .lines()
-                .anyMatch("etcd_server_is_leader 1"::equals);
+    boolean leads() {
+        return Http.tryGet(metricsUrl + "/metrics").orElse("").lines().anyMatch("etcd_server_is_leader 1"::equals);
     }
 
     Subject subject() {
         return subject;
     }
 
+    Server server() {
+        return server;
+    }
+
     int port() {
-        return port;
+        return server.clientPort();
     }
 
     boolean tls() {
-        return tls;
+        return server.endpoint().startsWith("https:");
     }
 
     double secondsSinceLaunch() {
@@ -151,7 +132,7 @@ final class ServerProcess implements AutoCloseable {
 
     /** Processor time used so far: user and system, all threads, and the commands that its start script ran. */
     double cpuSeconds() throws IOException {
-        return cpuSeconds(process.process().toHandle());
+        return cpuSeconds(server.process().toHandle());
     }
 
     static double cpuSeconds(ProcessHandle process) throws IOException {
@@ -205,7 +186,7 @@ final class ServerProcess implements AutoCloseable {
     }
 
     private Path proc(String name) {
-        return Path.of("/proc", Long.toString(process.pid()), name);
+        return Path.of("/proc", Long.toString(server.pid()), name);
     }
 
     /** The sum of the numbers in the lines with a prefix. */
@@ -218,19 +199,18 @@ final class ServerProcess implements AutoCloseable {
 
     /** Bytes that the directory takes on disk, blocks as allocated. */
     double diskMebibytes() throws IOException {
-        String output =
-                Commands.output(List.of("du", "-sk", directory.resolve("data").toString()));
+        String output = Program.output("du", "-sk", server.data());
         return Double.parseDouble(output.split("\\s", -1)[0]) / 1024;
     }
 
     /** {@code kill -9}; the directory stays. */
     void kill() {
-        process.kill();
+        server.kill();
     }
 
     @Override
     public void close() throws IOException {
-        kill();
-        Program.output("rm", "-rf", directory);
+        server.close();
+        Program.output("rm", "-rf", server.data(), temporary);
     }
 }

@@ -1,6 +1,8 @@
 package dev.quoin.benchmark;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.itests.support.Distribution;
+import dev.quoin.itests.support.Program;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import java.io.IOException;
@@ -50,7 +52,7 @@ final class StartRows {
         put(server, "before");
         long begun = System.nanoTime();
         server.kill();
-        server.launchAgain();
+        server.launch();
         server.awaitReady();
         put(server, "after");
         return (System.nanoTime() - begun) / 1e9;
@@ -101,7 +103,7 @@ final class StartRows {
                 Main.class.getName());
         try (ServerProcess server = ServerProcess.start(pair.etcd(), BOTH, false)) {
             pair.inTurn(3 * options.rounds, names, subject -> {
-                Path program = pair.choose(subject, ofGo, Pair.QUOIN_BIN.resolve("etcdctl"));
+                Path program = pair.choose(subject, ofGo, Distribution.program("etcdctl"));
                 List<String> put =
                         List.of(program.toString(), "--endpoints=127.0.0.1:" + server.port(), "put", "k", "v");
                 return new double[] {millis(put), millis(pair.choose(subject, put, empty))};
@@ -111,7 +113,7 @@ final class StartRows {
 
     private static double millis(List<String> command) throws IOException {
         long begun = System.nanoTime();
-        Commands.output(Commands.on(BOTH, command));
+        Program.output(new ProcessBuilder(Subject.taskset(BOTH, command)));
         return (System.nanoTime() - begun) / 1e6;
     }
 }

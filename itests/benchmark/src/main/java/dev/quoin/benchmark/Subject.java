@@ -1,28 +1,34 @@
 package dev.quoin.benchmark;
 
+import dev.quoin.itests.support.Server;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What is compared.
  *
  * @param command what runs it
  * @param options what it takes besides the flags that both take
- * @param port the first of its ports
  */
-record Subject(String name, List<String> command, List<String> options, int port) {
+record Subject(Server.Kind kind, List<String> command, List<String> options) {
 
     /** The same with one more option. */
     Subject with(String option) {
         List<String> all = new ArrayList<>(options);
         all.add(option);
-        return new Subject(name, command, List.copyOf(all), port);
+        return new Subject(kind, command, List.copyOf(all));
     }
 
     /** The same, run by another program, which takes the command as its last arguments. */
     Subject under(List<String> runner) {
         List<String> whole = new ArrayList<>(runner);
         whole.addAll(command);
-        return new Subject(name, List.copyOf(whole), options, port);
+        return new Subject(kind, List.copyOf(whole), options);
+    }
+
+    /** A command bound to processors. */
+    static List<String> taskset(String cpus, List<String> command) {
+        return Stream.concat(Stream.of("taskset", "-c", cpus), command.stream()).toList();
     }
 }

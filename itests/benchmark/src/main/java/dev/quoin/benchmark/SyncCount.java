@@ -1,11 +1,11 @@
 package dev.quoin.benchmark;
 
+import dev.quoin.itests.support.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /**
  * How often a server syncs files, of its log and of its database, as the kernel is asked to: what a server says of itself
@@ -14,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 final class SyncCount {
 
     private static final Set<String> SYNCS = Set.of("fsync", "fdatasync", "msync");
-    private static final int SUMMARY_POLLS_MAX = 1_000;
     private static final int CALLS_COLUMN = 3;
 
     private SyncCount() {}
@@ -45,18 +44,12 @@ final class SyncCount {
     }
 
     /** The tracer writes when the server has ended. */
-    private static double count(Path summary) throws IOException, InterruptedException {
-        for (int polls = 0; polls < SUMMARY_POLLS_MAX; polls++) {
-            List<String> lines = Files.readAllLines(summary);
-            if (!lines.isEmpty() && lines.get(lines.size() - 1).endsWith("total")) {
-                return lines.stream()
-                        .map(line -> line.trim().split("\\s+"))
-                        .filter(columns -> SYNCS.contains(columns[columns.length - 1]))
-                        .mapToDouble(columns -> Double.parseDouble(columns[CALLS_COLUMN]))
-                        .sum();
-            }
-            TimeUnit.MILLISECONDS.sleep(10);
-        }
-        throw new IOException("strace left no summary");
+    private static double count(Path summary) throws IOException {
+        Await.until("strace's summary", () -> Files.readString(summary).strip().endsWith("total"));
+        return Files.readAllLines(summary).stream()
+                .map(line -> line.trim().split("\\s+"))
+                .filter(columns -> SYNCS.contains(columns[columns.length - 1]))
+                .mapToDouble(columns -> Double.parseDouble(columns[CALLS_COLUMN]))
+                .sum();
     }
 }
