@@ -9,11 +9,12 @@ public final class TlsAlerts {
 
     private TlsAlerts() {}
 
-    /** Go's text for the JDK's message about an alert that was received; any other message as it is. */
+    /** Go's text for the JDK's message about an alert that was received; any other message without the alert's name. */
     public static String reworded(String message) {
         int at = message.indexOf(RECEIVED);
         if (at < 0) {
-            return message;
+            // Newer JDKs put the name of the alert that they send before the reason.
+            return message.replaceFirst("^\\([a-z_]+\\) ", "");
         }
         // The JDK sends certificate_unknown for every certificate that it refuses, where Go sends bad_certificate.
         String alert = message.substring(at + RECEIVED.length()).replace("certificate_unknown", "bad_certificate");

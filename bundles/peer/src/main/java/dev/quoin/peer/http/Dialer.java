@@ -11,8 +11,6 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
@@ -222,18 +220,6 @@ public final class Dialer {
     private static void finish(Attempt attempt, Channel channel) {
         if (!attempt.connected.complete(channel)) {
             ChannelFuture unused = channel.close();
-        }
-    }
-
-    /** Closes a connection that fails while no handler follows, in its handshake or idle. Netty would log a stack trace. */
-    private static final class UnhandledErrors extends ChannelInboundHandlerAdapter {
-        @Override
-        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            if (equals(ctx.pipeline().last())) {
-                ChannelFuture unused = ctx.close();
-            } else {
-                ctx.fireExceptionCaught(cause);
-            }
         }
     }
 }

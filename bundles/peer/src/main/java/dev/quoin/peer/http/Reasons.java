@@ -6,6 +6,7 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.timeout.TimeoutException;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.CompletionException;
 
 /** Why a connection failed, in the words that operators of etcd look for. */
@@ -17,6 +18,9 @@ public final class Reasons {
         Throwable cause = cause(failure);
         if (cause instanceof ConnectTimeoutException || cause instanceof TimeoutException) {
             return "i/o timeout";
+        }
+        if (cause instanceof ClosedChannelException) {
+            return "EOF";
         }
         String text = String.valueOf(cause.getMessage());
         if (isRefusal(cause)) {

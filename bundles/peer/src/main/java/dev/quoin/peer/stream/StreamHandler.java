@@ -85,7 +85,7 @@ final class StreamHandler extends SimpleChannelInboundHandler<HttpObject> {
         ChannelFuture unused = ctx.close();
     }
 
-    private void end(boolean quietly, String reason) {
+    void end(boolean quietly, String reason) {
         if (reported) {
             return;
         }

@@ -121,11 +121,15 @@ public final class StreamReader {
         request.headers().set("Host", url.place());
         RequestHead.add(request.headers(), local);
         request.headers().set(RequestHead.TO, Long.toHexString(remote));
-        connected.pipeline().addLast(new ReadTimeoutHandler(local.readMillis(), TimeUnit.MILLISECONDS));
-        connected
-                .pipeline()
-                .addLast(new StreamHandler(new Ends(url), type.decoder(local.memberId(), remote), messages));
-        ChannelFuture unused = connected.writeAndFlush(request);
+        StreamHandler handler = new StreamHandler(new Ends(url), type.decoder(local.memberId(), remote), messages);
+        connected.pipeline().addLast(new ReadTimeoutHandler(local.readMillis(), TimeUnit.MILLISECONDS), handler);
+        // The connection runs on another loop, and may have closed before the handler was added.
+        connected.writeAndFlush(request).addListener(written -> {
+            if (!written.isSuccess()) {
+                handler.end(false, Reasons.of(written.cause()));
+                ChannelFuture unused = connected.close();
+            }
+        });
     }
 
     /** What {@link StreamHandler} finds out, brought to this reader's loop. */

@@ -14,6 +14,7 @@ import dev.quoin.gocompat.net.Address;
 import dev.quoin.gocompat.net.ProxyRules;
 import dev.quoin.gocompat.netty.Gate;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -106,10 +107,11 @@ final class DialerTest {
     }
 
     @Test
-    void anIdleConnectionHandlesItsOwnFailure() throws Exception {
+    void aConnectionWithoutARequestHandlesItsOwnFailure() throws Exception {
         Dialer dialer = new Dialer(loops, () -> null, new Gate(), new ProxyRules(Map.of()));
         Channel idle = dialer.dial(MemberUrl.parse("http://127.0.0.1:" + proxy.getLocalPort()), 60_000)
                 .get(60, SECONDS);
+        idle.pipeline().addLast(new ChannelInboundHandlerAdapter());
         idle.eventLoop()
                 .submit(() -> idle.pipeline().fireExceptionCaught(new IOException("Connection reset")))
                 .get();
@@ -120,6 +122,8 @@ final class DialerTest {
     void aTlsAlertIsReportedInGosWords() {
         assertThat(Reasons.of(new SSLHandshakeException("Received fatal alert: certificate_unknown")))
                 .isEqualTo("remote error: tls: bad certificate");
+        assertThat(Reasons.of(new SSLHandshakeException("(certificate_unknown) x509: expired")))
+                .isEqualTo("x509: expired");
     }
 
     @Test

@@ -1,0 +1,74 @@
+package dev.quoin.peer.stream;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.api.endpoint.MemberUrl;
+import dev.quoin.api.metrics.Meters;
+import dev.quoin.api.peer.LocalPeer;
+import dev.quoin.gocompat.net.ProxyRules;
+import dev.quoin.gocompat.netty.Gate;
+import dev.quoin.peer.http.Dialer;
+import dev.quoin.peer.http.PeerLoops;
+import dev.quoin.peer.http.UrlPicker;
+import dev.quoin.peer.wire.StreamType;
+import io.netty.channel.DefaultEventLoop;
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.EventExecutor;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class StreamReaderTest {
+
+    @Test
+    void dialsAgainIfTheConnectionClosesBeforeItsRequest() throws Exception {
+        EventLoop loop = new DefaultEventLoop();
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        try (PeerLoops loops = PeerLoops.start();
+                ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            peer.setSoTimeout(60_000);
+            StreamReader reader = new StreamReader(
+                    StreamType.MESSAGE,
+                    new LocalPeer(1, 7, "3.4.23", "3.0.0", List.of(), 1_000),
+                    2,
+                    new UrlPicker(List.of(MemberUrl.parse("http://127.0.0.1:" + peer.getLocalPort()))),
+                    new Dialer(loops, () -> null, new Gate(), new ProxyRules(Map.of())),
+                    loop,
+                    new PeerStatus(2, System::nanoTime, new PeerMeters(Meters.NONE, 1, 2)),
+                    (message, bytes) -> {},
+                    () -> {},
+                    new Absence(() -> {}));
+            // The reader's loop is busy from its dial until the connection has closed.
+            loop.execute(() -> {
+                reader.start();
+                loop.execute(closed::join);
+            });
+            try (Socket first = peer.accept()) {
+                first.shutdownOutput();
+                assertThat(first.getInputStream().read()).isNegative();
+            }
+            // Netty reports the close in a later task of the connection's loop.
+            for (EventExecutor other : loops.loops()) {
+                other.submit(() -> {}).get();
+                other.submit(() -> {}).get();
+            }
+            closed.complete(null);
+
+            try (Socket second = peer.accept()) {
+                assertThat(second.getInputStream().readNBytes(16))
+                        .asString(US_ASCII)
+                        .isEqualTo("GET /raft/stream");
+            }
+            reader.close();
+        } finally {
+            closed.complete(null);
+            loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).await();
+        }
+    }
+}
