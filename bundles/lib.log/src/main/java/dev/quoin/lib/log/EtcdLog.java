@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /** A log with its settings: what slf4j's loggers and the launcher write to. Used by many threads at once. */
@@ -90,6 +91,9 @@ public final class EtcdLog implements AutoCloseable {
         Instant now = clock.instant();
         if (!sampler.admits(lineLevel, message, now.getEpochSecond())) {
             return;
+        }
+        if (cause instanceof CompletionException && cause.getCause() != null) {
+            cause = cause.getCause();
         }
         StringBuilder buffer = BUFFER.get();
         buffer.setLength(0);

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,13 @@ class EtcdLoggerTest {
                 .asString()
                 .contains(
                         "\"caller\":\"server/Bootstrap\",\"msg\":\"became leader at term 2\",\"id\":\"8e9e\",\"term\":2}");
+    }
+
+    @Test
+    void namesTheCauseOfAFailedFuture() throws IOException {
+        logger("dev.quoin.server.Member", LogLevel.INFO)
+                .warn("failed", new CompletionException(new IOException("EOF")));
+        assertThat(lines()).singleElement().asString().contains("EOF").doesNotContain("CompletionException");
     }
 
     @Test
