@@ -50,9 +50,12 @@ public final class EarlierReleasePeers {
 
     /** Whether a member's last answer was that of the earlier release. */
     public boolean any() {
-        return membership.members().stream()
-                .map(member -> peers.get(member.id()))
-                .anyMatch(peer -> peer != null && peer.earlier());
+        return membership.members().stream().anyMatch(member -> wasEarlier(member.id()));
+    }
+
+    private boolean wasEarlier(long id) {
+        Peer peer = peers.get(id);
+        return peer != null && peer.earlier();
     }
 
     /** Asks a member when it connects, and then once a second while it is silent or of the earlier release. Does not block. */
@@ -73,7 +76,7 @@ public final class EarlierReleasePeers {
                                 (url, response, failure) ->
                                         Optional.ofNullable(response).flatMap(EarlierReleasePeers::isEarlier))
                         .thenAccept(answer -> {
-                            boolean earlier = answer.orElse(last != null && last.earlier());
+                            boolean earlier = answer.orElseGet(() -> wasEarlier(id));
                             peers.put(id, new Peer(earlier, answer.isPresent() && !earlier, since, now));
                             asking.remove(id);
                         });
