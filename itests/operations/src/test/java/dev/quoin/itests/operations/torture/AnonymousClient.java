@@ -22,7 +22,7 @@ final class AnonymousClient extends Client {
     private final Attempt attempt;
 
     AnonymousClient(Connections.Protocol protocol, Node node, Connections connections) {
-        super("stranger over " + protocol + " on " + node);
+        super("anonymous client over " + protocol + " on " + node);
         this.connections = connections;
         if (protocol == Connections.Protocol.V2) {
             V2Http http = connections.v2(node, "");
