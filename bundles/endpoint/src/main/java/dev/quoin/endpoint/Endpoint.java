@@ -15,6 +15,7 @@ import io.grpc.Server;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import java.io.IOException;
@@ -38,7 +39,7 @@ final class Endpoint implements AutoCloseable {
     private static final int CALLS_END_MILLIS_MAX = 500;
 
     /** What the listeners of one kind share. */
-    private record Kind(HttpPipeline http, ConnectionLimit connections, TransferLimits limits) {}
+    private record Kind(EventLoopGroup loops, HttpPipeline http, ConnectionLimit connections, TransferLimits limits) {}
 
     private final EndpointSettings settings;
     private final ListenerContext context;
@@ -74,9 +75,10 @@ final class Endpoint implements AutoCloseable {
                 ? settings.clientConnectionsMax()
                 : ConnectionLimit.forClients(heap);
         TransferLimits clients = TransferLimits.clients(bodyBytesMax, context.budget());
-        Kind client = kind("client", settings.access(), clientsMax, clients);
-        Kind metrics = kind("metrics", null, ConnectionLimit.INTERNAL_MAX, clients);
-        Kind peer = kind("peer", null, ConnectionLimit.INTERNAL_MAX, TransferLimits.peers(context.budget()));
+        Kind client = kind("client", loops.client(), settings.access(), clientsMax, clients);
+        Kind metrics = kind("metrics", loops.metrics(), null, ConnectionLimit.INTERNAL_MAX, clients);
+        Kind peer =
+                kind("peer", loops.peer(), null, ConnectionLimit.INTERNAL_MAX, TransferLimits.peers(context.budget()));
         boolean split = !settings.clientHttp().isEmpty();
         for (MemberUrl url : settings.peer()) {
             listen(url, peer, tls.peer(url, loops), context.peers());
@@ -136,22 +138,23 @@ final class Endpoint implements AutoCloseable {
         sockets.forEach(Endpoint::delete);
     }
 
-    private Kind kind(String listener, @Nullable AccessRules access, int connectionsMax, TransferLimits limits) {
+    private Kind kind(
+            String listener,
+            EventLoopGroup group,
+            @Nullable AccessRules access,
+            int connectionsMax,
+            TransferLimits limits) {
         HttpSite site =
                 new HttpSite(listener, context.paths(), access, limits, new HttpDate(System::currentTimeMillis));
 
-        return new Kind(new HttpPipeline(site), new ConnectionLimit(listener, connectionsMax, connections), limits);
+        return new Kind(
+                group, new HttpPipeline(site), new ConnectionLimit(listener, connectionsMax, connections), limits);
     }
 
     private void serve(MemberUrl url, Kind kind, boolean withHttp, @Nullable TlsAdmission admission)
             throws EndpointException {
         GrpcListener listener = new GrpcListener(
-                loops.loops(),
-                context.services(),
-                settings.limits(),
-                context.metering(),
-                kind.connections,
-                kind.limits);
+                kind.loops, context.services(), settings.limits(), context.metering(), kind.connections, kind.limits);
         SocketAddress address = prepare(url);
         Server server =
                 listener.server(address, channels(address), options(url), admission, withHttp ? kind.http : null);
@@ -169,7 +172,7 @@ final class Endpoint implements AutoCloseable {
         SocketAddress address = prepare(url);
         try {
             channels.add(new HttpListener(kind.http, admission, gate, kind.connections)
-                    .open(loops.loops(), address, channels(address), options(url)));
+                    .open(kind.loops, address, channels(address), options(url)));
         } catch (IOException e) {
             throw refused(url, e);
         }

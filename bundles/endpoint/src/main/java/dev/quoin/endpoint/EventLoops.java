@@ -7,24 +7,33 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threads of the endpoint: as many event loops as the machine has processors, and a few that may block in the name
- * service. They are its own, because grpc's shared ones would outlive the framework.
+ * The threads of the endpoint: event loops, and a few that may block in the name service. They are its own, because
+ * grpc's shared ones would outlive the framework.
+ *
+ * <p>Each kind of listener has its own loops. Raft's heartbeats leave through the peer listener, and a burst of client
+ * requests or TLS handshakes can keep a loop busy for longer than an election timeout or a liveness probe.
  */
 final class EventLoops implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EventLoops.class);
+    private static final int PEER_LOOPS_MAX = 4;
     private static final int LOOKUP_THREADS = 2;
     private static final int LOOKUPS_WAITING_MAX = 64;
     private static final int CLOSE_SECONDS_MAX = 2;
 
-    private final EventLoopGroup loops;
+    private final EventLoopGroup client;
+    private final EventLoopGroup peer;
+    private final EventLoopGroup metrics;
     private final ThreadPoolExecutor lookups;
 
-    private EventLoops(EventLoopGroup loops, ThreadPoolExecutor lookups) {
-        this.loops = loops;
+    private EventLoops(int processors, ThreadPoolExecutor lookups) {
+        this.client = group("endpoint", processors);
+        this.peer = group("endpoint-peer", Math.min(PEER_LOOPS_MAX, (processors + 1) / 2));
+        this.metrics = group("endpoint-metrics", 1);
         this.lookups = lookups;
     }
 
@@ -37,16 +46,24 @@ final class EventLoops implements AutoCloseable {
                 new LinkedBlockingQueue<>(LOOKUPS_WAITING_MAX),
                 new DefaultThreadFactory("endpoint-lookup", true));
         lookups.allowCoreThreadTimeOut(true);
-        return new EventLoops(
-                new MultiThreadIoEventLoopGroup(
-                        Runtime.getRuntime().availableProcessors(),
-                        new DefaultThreadFactory("endpoint", true),
-                        NioIoHandler.newFactory()),
-                lookups);
+        return new EventLoops(Runtime.getRuntime().availableProcessors(), lookups);
     }
 
-    EventLoopGroup loops() {
-        return loops;
+    private static EventLoopGroup group(String name, int threads) {
+        return new MultiThreadIoEventLoopGroup(
+                threads, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
+    }
+
+    EventLoopGroup client() {
+        return client;
+    }
+
+    EventLoopGroup peer() {
+        return peer;
+    }
+
+    EventLoopGroup metrics() {
+        return metrics;
     }
 
     /** Bounded; rejects what is too much. */
@@ -58,8 +75,12 @@ final class EventLoops implements AutoCloseable {
     @Override
     public void close() {
         lookups.shutdownNow();
-        boolean ended = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS)
-                .awaitUninterruptibly(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_SECONDS_MAX);
+        var endings = Stream.of(client, peer, metrics)
+                .map(group -> group.shutdownGracefully(0, 1, TimeUnit.SECONDS))
+                .toList();
+        boolean ended = endings.stream()
+                .allMatch(ending -> ending.awaitUninterruptibly(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
         if (!ended) {
             LOG.warn("event loops have not ended within {} s", CLOSE_SECONDS_MAX);
         }

@@ -4,11 +4,18 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.api.endpoint.HttpHandler;
+import dev.quoin.calls.CallScope;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
 final class ListenerLimitsTest {
@@ -36,6 +43,43 @@ final class ListenerLimitsTest {
                 }
             }
             assertThat(admitted).isTrue();
+        }
+    }
+
+    @Test
+    void peersAndProbesAreServedWhileClientsKeepAllTheirEventLoopsBusy() throws Exception {
+        int loops = Runtime.getRuntime().availableProcessors();
+        CountDownLatch busy = new CountDownLatch(loops);
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        HttpHandler slow = (request, responder) -> {
+            busy.countDown();
+            released.join();
+        };
+        List<Socket> clients = new ArrayList<>();
+        try (Running endpoint = new Running(
+                Map.of("listen-peer-urls", "http://127.0.0.1:0", "listen-metrics-urls", "http://127.0.0.1:0"))) {
+            endpoint.paths.add(slow, new CallScope(), List.of("/slow"), Set.of("client"));
+            try {
+                // Connections go to the loops in turn. One of them also accepts, so all connect first.
+                for (int i = 0; i < loops; i++) {
+                    clients.add(connect(endpoint.grpcPort()));
+                    assertThat(served(clients.get(i))).isTrue();
+                }
+                for (Socket client : clients) {
+                    client.getOutputStream().write("GET /slow HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(US_ASCII));
+                }
+                assertThat(busy.await(60, SECONDS)).isTrue();
+                try (Socket peer = connect(endpoint.httpPort(0));
+                        Socket probe = connect(endpoint.httpPort(1))) {
+                    assertThat(served(peer)).isTrue();
+                    assertThat(served(probe)).isTrue();
+                }
+            } finally {
+                released.complete(null);
+                for (Socket client : clients) {
+                    client.close();
+                }
+            }
         }
     }
 
