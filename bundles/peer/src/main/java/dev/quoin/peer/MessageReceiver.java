@@ -112,7 +112,10 @@ final class MessageReceiver {
         RemotePeer peer = peers.find(from);
         if (peer == null) {
             introduce(from, request);
-            warn("failed to find remote peer in cluster", Long.toHexString(from));
+            LOG.atWarn()
+                    .addKeyValue("local-member-id", Long.toHexString(local.memberId()))
+                    .addKeyValue("remote-peer-id-from", Long.toHexString(from))
+                    .log("failed to find remote peer in cluster");
             ErrorResponses.respond(responder, 404, both, "error sender not found");
             return;
         }
