@@ -90,6 +90,12 @@
       <artifactId>picocli</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- For bin/quoin-distribution alone. -->
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-compress</artifactId>
+      <version>1.28.0</version>
+    </dependency>
     <!-- A datagram to systemd: the JDK has no such sockets. -->
     <dependency>
       <groupId>net.java.dev.jna</groupId>
@@ -226,6 +232,18 @@
               <outputDirectory>${project.build.directory}/quoin/lib</outputDirectory>
               <includeScope>runtime</includeScope>
               <includeArtifactIds>lib.log,settings,ctl,archiver,shell,etcdctl,operator,client,picocli,snakeyaml,jna,org.apache.felix.framework</includeArtifactIds>
+              <stripVersion>true</stripVersion>
+            </configuration>
+          </execution>
+          <execution>
+            <id>packaging</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/quoin/lib/packaging</outputDirectory>
+              <includeArtifactIds>commons-compress,commons-io,commons-lang3</includeArtifactIds>
               <stripVersion>true</stripVersion>
             </configuration>
           </execution>

@@ -23,7 +23,7 @@ public final class DistributionCommand {
 
               --features   names from features/*.xml; without it QUOIN_FEATURES, else etc/features.cfg
               --tools      all (the default), none, or some of etcdctl, etcdutl, etcdhelper, quoin,
-                           etcd-local-cluster and etcd-operator
+                           quoin-distribution, etcd-local-cluster and etcd-operator
               --bundle     a bundle to add, or a directory of bundles; they become the feature "own"
               --output     the archive; what is in it stands below a directory of its name
               --from       the distribution to take from, unpacked; without it this one

@@ -5,7 +5,9 @@ import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FeatureFile.Feature;
 import dev.quoin.launcher.framework.FeatureList;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
 /**
  * A distribution made of another one: only the bundles of some of its features, and bundles of somebody's own, which become
@@ -130,20 +135,34 @@ public final class CustomDistribution {
         if (parent != null) {
             Files.createDirectories(parent);
         }
-        try (TarArchive tar = new TarArchive(archive)) {
+        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(archive));
+                TarArchiveOutputStream tar = new TarArchiveOutputStream(new GZIPOutputStream(out), "UTF-8")) {
+            tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
             for (Map.Entry<String, Path> file : files.entrySet()) {
                 long modified = Files.getLastModifiedTime(file.getValue()).toMillis() / 1000;
                 newest = Math.max(newest, modified);
                 if (!texts.containsKey(file.getKey())) {
                     boolean executable = file.getKey().startsWith("bin/");
-                    tar.add(root + "/" + file.getKey(), Files.readAllBytes(file.getValue()), executable, modified);
+                    add(tar, root + "/" + file.getKey(), Files.readAllBytes(file.getValue()), executable, modified);
                 }
             }
             for (Map.Entry<String, String> text : texts.entrySet()) {
                 byte[] content = text.getValue().getBytes(StandardCharsets.UTF_8);
-                tar.add(root + "/" + text.getKey(), content, false, newest);
+                add(tar, root + "/" + text.getKey(), content, false, newest);
             }
         }
+    }
+
+    private static void add(
+            TarArchiveOutputStream tar, String name, byte[] content, boolean executable, long modifiedSeconds)
+            throws IOException {
+        TarArchiveEntry entry = new TarArchiveEntry(name);
+        entry.setSize(content.length);
+        entry.setMode(executable ? 0755 : 0644);
+        entry.setModTime(modifiedSeconds * 1000);
+        tar.putArchiveEntry(entry);
+        tar.write(content);
+        tar.closeArchiveEntry();
     }
 
     private static String feature(List<BundleEntry> bundles) {

@@ -16,6 +16,7 @@ public final class Tools {
     private static final Map<String, List<String>> LIBRARIES = Map.of(
             "etcdctl", List.of("lib/etcdctl.jar"),
             "etcd-operator", List.of("lib/operator.jar", "lib/operator"),
+            "quoin-distribution", List.of("lib/packaging"),
             "etcdutl", List.of(),
             "etcdhelper", List.of(),
             "etcd-local-cluster", List.of(),

@@ -2,6 +2,7 @@ package dev.quoin.launcher.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.Program;
 import dev.quoin.launcher.DistributionCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,14 +16,11 @@ import java.util.TreeMap;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
-import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CustomDistributionTest {
-    private static final int BLOCK_BYTES = 512;
-
     @TempDir
     Path directory;
 
@@ -72,6 +70,8 @@ class CustomDistributionTest {
         file("bin/etcdctl", "");
         file("bin/etcdutl", "");
         file("bin/quoin", "");
+        file("bin/quoin-distribution", "");
+        file("lib/packaging/a.jar", "");
         assertThat(run("--output=" + archive())).isZero();
         assertThat(read(archive())).containsKeys(operator);
 
@@ -83,8 +83,13 @@ class CustomDistributionTest {
         assertThat(run("--tools=etcd-operator", "--output=" + archive())).isZero();
         assertThat(read(archive())).containsKey("mine/bin/etcdutl");
 
+        assertThat(run("--tools=quoin-distribution", "--output=" + archive())).isZero();
+        assertThat(read(archive())).containsKeys("mine/bin/quoin-distribution", "mine/lib/packaging/a.jar");
+
         assertThat(run("--tools=none", "--output=" + archive())).isZero();
-        assertThat(read(archive())).containsKey("mine/lib/launcher.jar").doesNotContainKey("mine/bin/etcdctl");
+        assertThat(read(archive()))
+                .containsKey("mine/lib/launcher.jar")
+                .doesNotContainKeys("mine/bin/etcdctl", "mine/lib/packaging/a.jar");
 
         assertThat(run("--tools=kubectl", "--output=" + archive())).isEqualTo(2);
         assertThat(text(errors)).contains("no tool \"kubectl\" among");
@@ -170,12 +175,14 @@ class CustomDistributionTest {
     }
 
     @Test
-    void writesLongNamesInTwoParts() throws IOException {
-        String folder = "f".repeat(90);
-        try (TarArchive tar = new TarArchive(archive())) {
-            tar.add(folder + "/" + folder + "/x", "long".getBytes(StandardCharsets.UTF_8), false, 0);
-        }
-        assertThat(read(archive())).containsEntry(folder + "/" + folder + "/x", "long");
+    void keepsLongNamesAndWhatIsExecutable() throws IOException {
+        String name = "etc/" + "com.example.".repeat(10) + "cfg";
+        file(name, "long");
+        assertThat(run("--output=" + archive())).isZero();
+        assertThat(read(archive())).containsEntry("mine/" + name, "long");
+        assertThat(Program.output("tar", "-tvzf", archive()))
+                .containsPattern("-rwxr-xr-x .* mine/bin/etcd\n")
+                .containsPattern("-rw-r--r-- .* mine/lib/launcher.jar\n");
     }
 
     private int run(String... arguments) {
@@ -219,29 +226,14 @@ class CustomDistributionTest {
         return stream.toString(StandardCharsets.UTF_8);
     }
 
-    /** Files by their names, as tar's format has them. */
-    private static Map<String, String> read(Path archive) throws IOException {
-        byte[] all;
-        try (GZIPInputStream in = new GZIPInputStream(Files.newInputStream(archive))) {
-            all = in.readAllBytes();
-        }
+    /** Files by their names, as the system's tar unpacks them. */
+    private Map<String, String> read(Path archive) throws IOException {
+        Path unpacked = Files.createTempDirectory(directory, "unpacked");
+        Program.output("tar", "-xzf", archive, "-C", unpacked);
         Map<String, String> files = new TreeMap<>();
-        int at = 0;
-        while (all[at] != 0) {
-            String prefix = field(all, at + 345, 155);
-            int size = Integer.parseInt(field(all, at + 124, 11), 8);
-            String name = (prefix.isEmpty() ? "" : prefix + "/") + field(all, at, 100);
-            files.put(name, new String(all, at + BLOCK_BYTES, size, StandardCharsets.UTF_8));
-            at += BLOCK_BYTES + (size + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
+        for (String name : Program.output("tar", "-tzf", archive).lines().toList()) {
+            files.put(name, new String(Files.readAllBytes(unpacked.resolve(name)), StandardCharsets.UTF_8));
         }
         return files;
-    }
-
-    private static String field(byte[] all, int at, int bytes) {
-        int end = at;
-        while (end < at + bytes && all[end] != 0) {
-            end++;
-        }
-        return new String(all, at, end - at, StandardCharsets.UTF_8);
     }
 }
