@@ -102,7 +102,7 @@ final class Options {
               --million         a million keys: requests, memory, disk, defragmentation and a restart
               --starts          starts, restarts and etcdctl; through kube-apiserver where KUBE_APISERVER names one
               --cluster         three members of each
-            --archive         three members with and without a continuous backup, and its export
+              --archive         three members with and without a continuous backup, and its export
               --proxies         the three proxies; the v2 proxy compares with /usr/bin/etcd
               --limits          one user beside another who floods, and whom Quoin limits to 100 requests a second
               --load-tool=FILE  puts and ranges, sent by etcd's tools/benchmark and by this driver
