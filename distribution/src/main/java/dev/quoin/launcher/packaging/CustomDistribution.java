@@ -11,6 +11,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -106,7 +107,13 @@ public final class CustomDistribution {
         try {
             takeOver(files);
             files.keySet().removeIf(tools::leavesOut);
-            write(archive, root, files, texts);
+            Path partial = archive.resolveSibling(archive.getFileName() + ".part");
+            try {
+                write(partial, root, files, texts);
+                Files.move(partial, archive, StandardCopyOption.ATOMIC_MOVE);
+            } finally {
+                Files.deleteIfExists(partial);
+            }
         } catch (IOException e) {
             throw new Refusal(Form.RAW, "cannot write " + archive + ": " + e.getMessage());
         }
@@ -138,6 +145,7 @@ public final class CustomDistribution {
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(archive));
                 TarArchiveOutputStream tar = new TarArchiveOutputStream(new GZIPOutputStream(out), "UTF-8")) {
             tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
+            tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_POSIX);
             for (Map.Entry<String, Path> file : files.entrySet()) {
                 long modified = Files.getLastModifiedTime(file.getValue()).toMillis() / 1000;
                 newest = Math.max(newest, modified);

@@ -11,6 +11,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.jar.Attributes;
@@ -18,6 +19,8 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class CustomDistributionTest {
@@ -183,6 +186,26 @@ class CustomDistributionTest {
         assertThat(Program.output("tar", "-tvzf", archive()))
                 .containsPattern("-rwxr-xr-x .* mine/bin/etcd\n")
                 .containsPattern("-rw-r--r-- .* mine/lib/launcher.jar\n");
+    }
+
+    @Test
+    void takesAFileFromBefore1970() throws IOException {
+        Files.setLastModifiedTime(home.resolve("bin/etcd"), FileTime.fromMillis(-3_600_000));
+        assertThat(run("--output=" + archive())).isZero();
+        assertThat(read(archive())).containsKey("mine/bin/etcd");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aFailureLeavesThePreviousArchiveAndNoOtherFile() throws IOException {
+        assertThat(run("--output=" + archive())).isZero();
+        byte[] previous = Files.readAllBytes(archive());
+        // A regular file that not even root can read.
+        Files.createSymbolicLink(home.resolve("etc/unreadable"), Path.of("/proc/self/clear_refs"));
+
+        assertThat(run("--output=" + archive())).isEqualTo(1);
+        assertThat(archive()).hasBinaryContent(previous);
+        assertThat(directory.toFile().list()).containsExactlyInAnyOrder("home", "mine.tar.gz");
     }
 
     private int run(String... arguments) {
