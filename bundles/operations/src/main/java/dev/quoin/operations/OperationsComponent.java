@@ -45,12 +45,17 @@ public final class OperationsComponent {
     private final MemberTracker tracker = new MemberTracker();
     private final Readiness readiness = new Readiness(tracker::waitingFor, tracker::hasQuorum);
     private final Assembly assembly;
-    private final List<ServiceRegistration<?>> offered;
+    private List<ServiceRegistration<?>> offered = List.of();
 
     @Activate
     public OperationsComponent(
             BundleContext context, @Reference ServiceComponentRuntime runtime, OperationsConfig config) {
         assembly = new Assembly(context, runtime, tracker, readiness, config);
+    }
+
+    /** Not in the constructor: the member is bound after it, and would be reported as missing until then. */
+    @Activate
+    void activate(BundleContext context) {
         offered = List.of(
                 context.registerService(Operations.class, assembly.operations(), null),
                 context.registerService(Absence.class, assembly.missing(), null),

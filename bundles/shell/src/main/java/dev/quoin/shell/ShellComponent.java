@@ -7,7 +7,6 @@ import java.util.Map;
 import org.apache.karaf.shell.api.console.SessionFactory;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
-import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -22,27 +21,30 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
         immediate = true)
 public final class ShellComponent {
     private final MemberTracker tracker = new MemberTracker();
-    private final ServiceRegistration<?> registration;
+    private final GogoCommands commands;
     private final Completions completions;
+    private Runnable unregister = () -> {};
 
     @Activate
     public ShellComponent(
             BundleContext context, @Reference Operations operations, @Reference AdminGrpc.AsyncService admin) {
         String version = context.getBundle().getHeaders("").get("Implementation-Version");
-        registration = context.registerService(
-                GogoCommands.class.getName(),
-                new GogoCommands(admin, tracker, String.valueOf(version)),
-                FrameworkUtil.asDictionary(Map.of(
-                        "osgi.command.scope",
-                        "quoin",
-                        "osgi.command.function",
-                        GogoCommands.NAMES.toArray(String[]::new))));
+        commands = new GogoCommands(admin, tracker, String.valueOf(version));
         completions = new Completions(context, new NextWords(operations));
+    }
+
+    /** Not in the constructor: the member is bound after it. */
+    @Activate
+    void activate(BundleContext context) {
+        Map<String, Object> properties = Map.of(
+                "osgi.command.scope", "quoin", "osgi.command.function", GogoCommands.NAMES.toArray(String[]::new));
+        unregister = context.registerService(
+                GogoCommands.class.getName(), commands, FrameworkUtil.asDictionary(properties))::unregister;
     }
 
     @Deactivate
     void deactivate() {
-        registration.unregister();
+        unregister.run();
     }
 
     @Reference(

@@ -29,6 +29,8 @@ final class ChannelOffer implements AutoCloseable {
     private final Supplier<InProcessApi> opener;
     private final Function<Channel, Runnable> registry;
     private final ThreadPoolExecutor worker;
+    private boolean wanted;
+    private boolean open;
     private boolean closed;
     /** Belongs to the worker. */
     private @Nullable InProcessApi api;
@@ -49,9 +51,20 @@ final class ChannelOffer implements AutoCloseable {
         worker.allowCoreThreadTimeOut(true);
     }
 
-    /** Offers a channel soon; never again after {@link #close}. */
+    /** Says that the channel's services are there. */
+    synchronized void open() {
+        open = true;
+        offerIfDue();
+    }
+
+    /** Offers a channel soon, but not before {@link #open}; never again after {@link #close}. */
     synchronized void begin() {
-        if (!closed) {
+        wanted = true;
+        offerIfDue();
+    }
+
+    private void offerIfDue() {
+        if (wanted && open && !closed) {
             worker.execute(this::offer);
         }
     }
@@ -68,6 +81,7 @@ final class ChannelOffer implements AutoCloseable {
     void end() {
         Future<?> done;
         synchronized (this) {
+            wanted = false;
             if (closed) {
                 return;
             }

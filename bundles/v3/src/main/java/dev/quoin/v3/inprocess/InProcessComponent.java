@@ -15,7 +15,6 @@ import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceReference;
-import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -40,8 +39,8 @@ public final class InProcessComponent {
     private final CallScopes scopes;
     private final ServiceTable services;
     private final InProcessApi permanent;
-    private final ServiceRegistration<Channel> permanentRegistration;
     private final ChannelOffer offer;
+    private Runnable unregisterPermanent = () -> {};
     private volatile ServerStreamTracer.@Nullable Factory metering;
 
     @Activate
@@ -49,20 +48,26 @@ public final class InProcessComponent {
         scopes = new CallScopes(context);
         services = new ServiceTable(slot.newGate(), definition -> {});
         permanent = new InProcessApi(services, new Relay());
-        offer = new ChannelOffer(() -> new InProcessApi(services, new Relay()), channel -> {
-            ServiceRegistration<Channel> registration = context.registerService(
-                    Channel.class,
-                    channel,
-                    FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ServiceRoles.MEMBER)));
-            return registration::unregister;
-        });
-        permanentRegistration = context.registerService(
-                Channel.class, permanent, FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ServiceRoles.API)));
+        offer = new ChannelOffer(
+                () -> new InProcessApi(services, new Relay()),
+                channel -> register(context, channel, ServiceRoles.MEMBER));
+    }
+
+    /** Not in the constructor: the services are bound after it, and until then every call is {@code UNIMPLEMENTED}. */
+    @Activate
+    void start(BundleContext context) {
+        unregisterPermanent = register(context, permanent, ServiceRoles.API);
+        offer.open();
+    }
+
+    private static Runnable register(BundleContext context, Channel channel, String role) {
+        return context.registerService(
+                Channel.class, channel, FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, role)))::unregister;
     }
 
     @Deactivate
     void stop() {
-        permanentRegistration.unregister();
+        unregisterPermanent.run();
         permanent.close();
         offer.close();
         scopes.close();

@@ -202,10 +202,30 @@ class InProcessApiTest {
             };
         });
         try (offer) {
+            offer.open();
             offer.begin();
             assertThat(asked.await(30, TimeUnit.SECONDS)).isTrue();
             offer.end();
             assertThat(last.get()).isEqualTo("gone");
+        }
+    }
+
+    @Test
+    void theChannelIsOfferedOnlyOnceItsServicesAreThere() {
+        List<Channel> offered = new CopyOnWriteArrayList<>();
+        try (ChannelOffer offer = new ChannelOffer(() -> new InProcessApi(services, tracer), channel -> {
+            offered.add(channel);
+            return () -> {};
+        })) {
+            offer.begin();
+            // Returns after whatever begin() has started.
+            offer.end();
+            assertThat(offered).isEmpty();
+
+            offer.begin();
+            offer.open();
+            offer.end();
+            assertThat(offered).hasSize(1);
         }
     }
 

@@ -90,6 +90,41 @@ final class TransitionsTest {
     }
 
     @Test
+    void aRestartedBundlesServicesWorkAsSoonAsTheyAreRegistered(LiveMember member) throws IOException {
+        String component = """
+                <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.4.0" name="eager" immediate="true">
+                  <implementation class="com.example.eager.EagerCaller"/>
+                  <property name="%s" value="/eager"/>
+                  <property name="%s" value="client"/>
+                  <service><provide interface="dev.quoin.api.endpoint.HttpHandler"/></service>
+                  <reference name="channel" interface="io.grpc.Channel" bind="bindChannel"
+                             cardinality="0..n" policy="dynamic"/>
+                  <reference name="operations" interface="dev.quoin.api.operations.Operations" bind="bindOperations"
+                             cardinality="0..n" policy="dynamic"/>
+                </scr:component>
+                """.formatted(HttpHandler.PATHS, HttpHandler.LISTENERS);
+        Path jar = ThirdParty.pack(
+                directory,
+                "com.example.eager",
+                "1.0.0",
+                Map.of("DynamicImport-Package", "*", "Service-Component", "OSGI-INF/eager.xml"),
+                Map.of("OSGI-INF/eager.xml", component));
+        member.done("bundle", "install", jar.toString());
+        try {
+            member.awaitAnswer("/eager", "3 calls");
+            member.done("bundle", "stop", "v3");
+            member.done("bundle", "start", "v3");
+            member.awaitAnswer("/eager", "5 calls");
+            member.done("bundle", "update", "operations");
+            member.awaitAnswer("/eager", "6 calls");
+
+            assertThat(get(member, "/eager").lines().skip(1)).containsOnly("api OK", "member OK", "operations OK");
+        } finally {
+            member.done("bundle", "uninstall", "com.example.eager");
+        }
+    }
+
+    @Test
     void aFilterThatThrowsOrHangsRefusesItsCallsAndCanBeRemoved(LiveMember member) throws IOException {
         String component = """
                 <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.4.0" name="broken">
