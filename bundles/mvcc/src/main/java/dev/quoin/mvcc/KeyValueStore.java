@@ -107,7 +107,7 @@ final class KeyValueStore implements MvccStore {
         Revisions revisions = new Revisions();
         LeaseTable leases =
                 new LeaseTable(clock, meterSource, options.minLeaseTtlSeconds(), options.persistLeaseCheckpoints());
-        Recovery recovery = new Recovery(store, revisions, leases);
+        Recovery recovery = new Recovery(store, revisions, leases, new RebuildProgress(clock));
         long unfinished = recovery.run(sources);
         KeyIndex index = recovery.index();
         MvccMeters meters = new MvccMeters(meterSource);

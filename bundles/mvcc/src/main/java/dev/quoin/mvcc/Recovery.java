@@ -28,6 +28,7 @@ final class Recovery {
     private final StateStore store;
     private final Revisions revisions;
     private final LeaseTable leases;
+    private final RebuildProgress progress;
     private KeyIndex index = new KeyIndex();
 
     /**
@@ -43,10 +44,11 @@ final class Recovery {
         static final Sources NONE = new Sources(null, null);
     }
 
-    Recovery(StateStore store, Revisions revisions, LeaseTable leases) {
+    Recovery(StateStore store, Revisions revisions, LeaseTable leases, RebuildProgress progress) {
         this.store = store;
         this.revisions = revisions;
         this.leases = leases;
+        this.progress = progress;
     }
 
     /**
@@ -118,6 +120,7 @@ final class Recovery {
                 RevisionKey revision = RevisionKey.decode(cursor.key());
                 RecordHead head = RecordHead.parse(cursor.value());
                 newest = revision.main();
+                progress.read(newest);
                 if (revision.tombstone()) {
                     replay.tombstone(head.key(), revision.main(), revision.sub());
                 } else {

@@ -20,6 +20,7 @@ import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import io.grpc.StatusRuntimeException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -72,11 +73,30 @@ class KeyLimitTest {
             server.kill();
         }
         try (Server server = Server.launch(Kind.QUOIN, data, heap, "--quota-backend-bytes=8000000000")) {
-            server.awaitAnswer("/metrics", "etcd_server_has_leader 1");
+            awaitLeader(server);
             listAndDelete(server, keys);
             assertThat(server.etcdctl("alarm", "disarm").text()).contains("NOSPACE");
             assertThat(server.etcdctl("put", "after", "1").text()).contains("OK");
         }
+    }
+
+    /** Waits for as long as the member reports progress: on a busy machine, millions of keys take minutes. */
+    private static void awaitLeader(Server server) throws IOException {
+        while (!hasLeader(server)) {
+            long before = progressReports(server);
+            server.await("a leader, or progress", () -> hasLeader(server) || progressReports(server) > before);
+        }
+    }
+
+    private static boolean hasLeader(Server server) {
+        return server.page("/metrics").contains("etcd_server_has_leader 1");
+    }
+
+    private static long progressReports(Server server) throws IOException {
+        return server.log()
+                .lines()
+                .filter(line -> line.contains("rebuilding the key index"))
+                .count();
     }
 
     /** Puts keys until that is refused; returns their number. */
