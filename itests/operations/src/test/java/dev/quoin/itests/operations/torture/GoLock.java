@@ -30,7 +30,9 @@ final class GoLock implements AutoCloseable {
 
         Contender(Node node, boolean first) throws IOException {
             mayLock = first;
-            process = new GoProcess(node, "lock", "--ttl=" + TTL_SECONDS, NAME);
+            // Go's client waits for a session's first renewal as long as for a connection, whatever the TTL, and the
+            // fault may come before that renewal.
+            process = new GoProcess(node, "lock", "--ttl=" + TTL_SECONDS, "--dial-timeout=" + TTL_SECONDS + "s", NAME);
             reader = new Thread(() -> read("etcdctl lock on " + node));
         }
 
