@@ -1,5 +1,7 @@
 package dev.quoin.launcher.packaging;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
@@ -17,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
@@ -107,13 +110,7 @@ public final class CustomDistribution {
         try {
             takeOver(files);
             files.keySet().removeIf(tools::leavesOut);
-            Path partial = archive.resolveSibling(archive.getFileName() + ".part");
-            try {
-                write(partial, root, files, texts);
-                Files.move(partial, archive, StandardCopyOption.ATOMIC_MOVE);
-            } finally {
-                Files.deleteIfExists(partial);
-            }
+            replace(archive.toAbsolutePath(), root, files, texts);
         } catch (IOException e) {
             throw new Refusal(Form.RAW, "cannot write " + archive + ": " + e.getMessage());
         }
@@ -135,13 +132,30 @@ public final class CustomDistribution {
         }
     }
 
+    /** Replaces an archive only with a complete one. A link, a pipe or a file in a read-only directory is written in place. */
+    private static void replace(Path archive, String root, Map<String, Path> files, Map<String, String> texts)
+            throws IOException {
+        Path directory = archive.resolveSibling("");
+        if (!Files.isDirectory(directory)) {
+            Files.createDirectories(directory);
+        }
+        boolean special = Files.exists(archive, NOFOLLOW_LINKS) && !Files.isRegularFile(archive, NOFOLLOW_LINKS);
+        if (special || !Files.isWritable(directory)) {
+            write(archive, root, files, texts);
+            return;
+        }
+        Path partial = directory.resolve("." + UUID.randomUUID() + ".part");
+        try {
+            write(partial, root, files, texts);
+            Files.move(partial, archive, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(partial);
+        }
+    }
+
     private static void write(Path archive, String root, Map<String, Path> files, Map<String, String> texts)
             throws IOException {
         long newest = 0;
-        Path parent = archive.toAbsolutePath().getParent();
-        if (parent != null) {
-            Files.createDirectories(parent);
-        }
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(archive));
                 TarArchiveOutputStream tar = new TarArchiveOutputStream(new GZIPOutputStream(out), "UTF-8")) {
             tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);

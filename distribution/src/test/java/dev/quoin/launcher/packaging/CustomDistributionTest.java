@@ -208,6 +208,24 @@ class CustomDistributionTest {
         assertThat(directory.toFile().list()).containsExactlyInAnyOrder("home", "mine.tar.gz");
     }
 
+    @Test
+    void writesThroughALink() throws IOException {
+        Path target = directory.resolve("elsewhere.tar.gz");
+        Files.createSymbolicLink(archive(), target);
+
+        assertThat(run("--output=" + archive())).isZero();
+        assertThat(archive()).isSymbolicLink();
+        assertThat(read(target)).containsKey("mine/bin/etcd");
+    }
+
+    @Test
+    void leavesOtherFilesAlone() throws IOException {
+        Path other = Files.writeString(directory.resolve("mine.tar.gz.part"), "a download");
+
+        assertThat(run("--output=" + archive())).isZero();
+        assertThat(other).hasContent("a download");
+    }
+
     private int run(String... arguments) {
         System.setProperty("quoin.home", home.toString());
         return DistributionCommand.run(arguments, Map.of(), new PrintStream(out, true), new PrintStream(errors, true));
