@@ -45,7 +45,7 @@
     <module>bundles/v3</module>
     <module>bundles/v3.gateway</module>
     <module>bundles/v2</module>
-    <module>bundles/kubernetes</module>
+    <module>bundles/kubernetes-decoder</module>
     <module>bundles/console</module>
     <module>bundles/profiling</module>
     <module>bundles/tracing</module>
@@ -60,7 +60,7 @@
     <module>bundles/operations</module>
     <module>bundles/shell</module>
     <module>distribution/tools/archiver</module>
-    <module>distribution/tools/ctl</module>
+    <module>distribution/tools/admin-tools</module>
     <module>distribution/tools/etcdctl</module>
     <module>bundles/metrics</module>
     <module>distribution/tools/operator</module>

@@ -19,10 +19,14 @@ import java.util.stream.Stream;
 /**
  * A bundle, tool or test kit as it was built last.
  *
- * @param folder its folder's name
+ * @param name its artifact id
  */
-record BuiltBundle(String folder, Path directory, Manifest manifest) {
+record BuiltBundle(String name, Path directory, Manifest manifest) {
     static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+
+    /** The folders that are not named after their artifact, whose released id does not say what it holds. */
+    private static final Map<String, String> NAME_BY_FOLDER =
+            Map.of("admin-tools", "ctl", "kubernetes-decoder", "kubernetes");
 
     /** Every bundle that was built, by name. */
     static List<BuiltBundle> all() throws IOException {
@@ -30,16 +34,17 @@ record BuiltBundle(String folder, Path directory, Manifest manifest) {
         for (Path folder : folders()) {
             if (Files.exists(manifestOf(folder))) {
                 try (InputStream in = Files.newInputStream(manifestOf(folder))) {
-                    bundles.add(new BuiltBundle(folder.getFileName().toString(), folder, new Manifest(in)));
+                    String name = folder.getFileName().toString();
+                    bundles.add(new BuiltBundle(NAME_BY_FOLDER.getOrDefault(name, name), folder, new Manifest(in)));
                 }
             }
         }
         return bundles;
     }
 
-    static BuiltBundle of(String folder) throws IOException {
+    static BuiltBundle of(String name) throws IOException {
         return all().stream()
-                .filter(bundle -> bundle.folder().equals(folder))
+                .filter(bundle -> bundle.name().equals(name))
                 .findFirst()
                 .orElseThrow();
     }
@@ -78,7 +83,7 @@ record BuiltBundle(String folder, Path directory, Manifest manifest) {
 
     /** The bundle's own root package. */
     String rootPackage() {
-        return "dev.quoin." + folder;
+        return "dev.quoin." + name;
     }
 
     Collection<String> imports() {

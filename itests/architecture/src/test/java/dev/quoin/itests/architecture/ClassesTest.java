@@ -59,7 +59,7 @@ final class ClassesTest {
     @ParameterizedTest
     @MethodSource("bundles")
     void packagesHaveNoCycles(BuiltBundle bundle) {
-        if (bundle.folder().equals("rpc")) {
+        if (bundle.name().equals("rpc")) {
             return;
         }
         // The root package is a slice too.
@@ -81,7 +81,7 @@ final class ClassesTest {
     @ParameterizedTest
     @MethodSource("bundles")
     void namesSayHow(BuiltBundle bundle) {
-        if (bundle.folder().equals("rpc")) {
+        if (bundle.name().equals("rpc")) {
             return;
         }
         assertThat(classesOf(bundle).stream()
@@ -117,7 +117,7 @@ final class ClassesTest {
 
     /** Read once for all rules, which takes far longer than the rules. */
     private static JavaClasses classesOf(BuiltBundle bundle) {
-        return READ.computeIfAbsent(bundle.folder(), folder -> read(bundle));
+        return READ.computeIfAbsent(bundle.name(), name -> read(bundle));
     }
 
     private static JavaClasses read(BuiltBundle bundle) {

@@ -62,7 +62,7 @@ final class ManifestTest {
     @ParameterizedTest
     @MethodSource("bundles")
     void wallIsAsReviewed(BuiltBundle bundle) throws IOException {
-        new Golden(GOLDEN.resolve(bundle.folder() + ".txt"))
+        new Golden(GOLDEN.resolve(bundle.name() + ".txt"))
                 .check(bundle.summary().lines().toList());
     }
 
@@ -76,7 +76,7 @@ final class ManifestTest {
         if (BuiltBundle.rewrite()) {
             return;
         }
-        Set<String> built = bundles().stream().map(BuiltBundle::folder).collect(Collectors.toCollection(TreeSet::new));
+        Set<String> built = bundles().stream().map(BuiltBundle::name).collect(Collectors.toCollection(TreeSet::new));
         try (Stream<Path> files = Files.list(GOLDEN)) {
             assertThat(files.map(file -> file.getFileName().toString().replaceAll("\\.txt$", "")))
                     .containsExactlyInAnyOrderElementsOf(built);
@@ -93,11 +93,11 @@ final class ManifestTest {
     @MethodSource("bundles")
     void onlyContractsMessagesAndLibrariesExport(BuiltBundle bundle) {
         Set<String> exports = bundle.header("Export-Package").keySet();
-        if (bundle.folder().equals("api") || bundle.folder().equals("rpc")) {
+        if (bundle.name().equals("api") || bundle.name().equals("rpc")) {
             assertThat(exports).isNotEmpty().allMatch(name -> name.startsWith(bundle.rootPackage() + "."));
-        } else if (bundle.folder().equals("client")) {
+        } else if (bundle.name().equals("client")) {
             assertThat(exports).containsExactly("dev.quoin.client");
-        } else if (bundle.folder().startsWith("lib.")) {
+        } else if (bundle.name().startsWith("lib.")) {
             assertThat(exports).isNotEmpty().noneMatch(name -> name.startsWith("dev.quoin."));
         } else {
             assertThat(exports).isEmpty();
@@ -134,10 +134,10 @@ final class ManifestTest {
     @ParameterizedTest
     @MethodSource("bundles")
     void noBundleImportsAnother(BuiltBundle bundle) {
-        boolean library = bundle.folder().startsWith("lib.");
+        boolean library = bundle.name().startsWith("lib.");
         SoftAssertions.assertSoftly(softly -> bundle.imports().stream()
                 .filter(name -> name.startsWith("dev.quoin."))
-                .filter(name -> !(name.equals("dev.quoin.client") && CLIENTS.contains(bundle.folder())))
+                .filter(name -> !(name.equals("dev.quoin.client") && CLIENTS.contains(bundle.name())))
                 .forEach(name -> softly.assertThat(name)
                         .satisfiesAnyOf(
                                 contract -> assertThat(!library && contract.startsWith("dev.quoin.api."))
@@ -149,35 +149,35 @@ final class ManifestTest {
     @ParameterizedTest
     @MethodSource("bundles")
     void messagesAndStubsAreUsedWhereTheyMay(BuiltBundle bundle) {
-        String folder = bundle.folder();
+        String module = bundle.name();
         Stream<String> grpc = bundle.imports().stream()
                 .filter(name -> name.startsWith("io.grpc") || name.startsWith("dev.quoin.rpc.grpc."));
         Stream<String> messages = bundle.imports().stream()
                 .filter(name -> name.startsWith("dev.quoin.rpc.") || name.startsWith("com.google.protobuf"))
                 .filter(name -> !name.equals("dev.quoin.rpc.wire"));
-        if (folder.startsWith("lib.") || EDGES.contains(folder)) {
+        if (module.startsWith("lib.") || EDGES.contains(module)) {
             return;
         }
-        assertThat(grpc).as("gRPC in %s", folder).isEmpty();
-        if (!FORMATS.contains(folder)) {
-            assertThat(messages).as("messages in %s", folder).isEmpty();
+        assertThat(grpc).as("gRPC in %s", module).isEmpty();
+        if (!FORMATS.contains(module)) {
+            assertThat(messages).as("messages in %s", module).isEmpty();
         }
     }
 
     @ParameterizedTest
     @MethodSource("bundles")
     void onlyAdaptersImportTheirLibrary(BuiltBundle bundle) {
-        String folder = bundle.folder();
-        if (!folder.equals("backend.xodus")) {
+        String module = bundle.name();
+        if (!module.equals("backend.xodus")) {
             assertThat(bundle.imports()).noneMatch(name -> name.startsWith("jetbrains.exodus"));
         }
-        if (!folder.equals("backend.mvstore")) {
+        if (!module.equals("backend.mvstore")) {
             assertThat(bundle.imports()).noneMatch(name -> name.startsWith("org.h2"));
         }
         if (!Set.of("endpoint", "peer", "proxy", "client", "operations", "lib.grpc", "gocompat")
-                .contains(folder)) {
+                .contains(module)) {
             // v3 asks on which event loop it is, to answer there.
-            boolean edge = Set.of("v3", "v3.gateway", "calls").contains(folder);
+            boolean edge = Set.of("v3", "v3.gateway", "calls").contains(module);
             assertThat(bundle.imports())
                     .noneMatch(name -> name.startsWith("io.netty") && !(edge && name.startsWith("io.netty.util.")));
         }

@@ -1,4 +1,4 @@
-// Writes the table of Kubernetes types that Decoder follows. The build does not run it. From bundles/kubernetes:
+// Writes the table of Kubernetes types that Decoder follows. The build does not run it. From bundles/kubernetes-decoder:
 //
 //	go run src/main/go/kubernetes-types.go > src/main/resources/dev/quoin/kubernetes/types.txt
 //
