@@ -1,7 +1,5 @@
 package dev.quoin.launcher.packaging;
 
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
@@ -11,15 +9,15 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
@@ -110,7 +108,11 @@ public final class CustomDistribution {
         try {
             takeOver(files);
             files.keySet().removeIf(tools::leavesOut);
-            replace(archive.toAbsolutePath(), root, files, texts);
+            write(archive, root, files, texts);
+        } catch (FileAlreadyExistsException e) {
+            throw new Refusal(Form.RAW, "cannot write " + archive + ": " + e.getFile() + " is not a directory");
+        } catch (AccessDeniedException e) {
+            throw new Refusal(Form.RAW, "cannot write " + archive + ": " + e.getFile() + ": permission denied");
         } catch (IOException e) {
             throw new Refusal(Form.RAW, "cannot write " + archive + ": " + e.getMessage());
         }
@@ -132,32 +134,16 @@ public final class CustomDistribution {
         }
     }
 
-    /** Replaces an archive only with a complete one. A link, a pipe or a file in a read-only directory is written in place. */
-    private static void replace(Path archive, String root, Map<String, Path> files, Map<String, String> texts)
-            throws IOException {
-        Path directory = archive.resolveSibling("");
-        if (!Files.isDirectory(directory)) {
-            Files.createDirectories(directory);
-        }
-        boolean special = Files.exists(archive, NOFOLLOW_LINKS) && !Files.isRegularFile(archive, NOFOLLOW_LINKS);
-        if (special || !Files.isWritable(directory)) {
-            write(archive, root, files, texts);
-            return;
-        }
-        Path partial = directory.resolve("." + UUID.randomUUID() + ".part");
-        try {
-            write(partial, root, files, texts);
-            Files.move(partial, archive, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(partial);
-        }
-    }
-
+    /** In place, which keeps the mode, owner and links of an earlier archive. */
     private static void write(Path archive, String root, Map<String, Path> files, Map<String, String> texts)
             throws IOException {
         long newest = 0;
-        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(archive));
-                TarArchiveOutputStream tar = new TarArchiveOutputStream(new GZIPOutputStream(out), "UTF-8")) {
+        Path parent = archive.toAbsolutePath().getParent();
+        if (parent != null && !Files.isDirectory(parent)) {
+            Files.createDirectories(parent);
+        }
+        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(archive))) {
+            TarArchiveOutputStream tar = new TarArchiveOutputStream(new GZIPOutputStream(out), "UTF-8");
             tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
             tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_POSIX);
             for (Map.Entry<String, Path> file : files.entrySet()) {
@@ -172,6 +158,8 @@ public final class CustomDistribution {
                 byte[] content = text.getValue().getBytes(StandardCharsets.UTF_8);
                 add(tar, root + "/" + text.getKey(), content, false, newest);
             }
+            // Not after a failure: without their trailers, tar and gzip refuse an incomplete archive.
+            tar.close();
         }
     }
 

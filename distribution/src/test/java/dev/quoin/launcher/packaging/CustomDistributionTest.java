@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.jar.Attributes;
@@ -197,15 +198,17 @@ class CustomDistributionTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void aFailureLeavesThePreviousArchiveAndNoOtherFile() throws IOException {
-        assertThat(run("--output=" + archive())).isZero();
-        byte[] previous = Files.readAllBytes(archive());
+    void tarRefusesTheArchiveThatAFailureLeaves() throws IOException, InterruptedException {
         // A regular file that not even root can read.
         Files.createSymbolicLink(home.resolve("etc/unreadable"), Path.of("/proc/self/clear_refs"));
 
         assertThat(run("--output=" + archive())).isEqualTo(1);
-        assertThat(archive()).hasBinaryContent(previous);
-        assertThat(directory.toFile().list()).containsExactlyInAnyOrder("home", "mine.tar.gz");
+        Process tar = new ProcessBuilder("tar", "-tzf", archive().toString())
+                .redirectErrorStream(true)
+                .start();
+        assertThat(new String(tar.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                .contains("unexpected end of file");
+        assertThat(tar.waitFor()).isNotZero();
     }
 
     @Test
@@ -219,11 +222,20 @@ class CustomDistributionTest {
     }
 
     @Test
-    void leavesOtherFilesAlone() throws IOException {
-        Path other = Files.writeString(directory.resolve("mine.tar.gz.part"), "a download");
+    void keepsThePermissionsOfAnEarlierArchive() throws IOException {
+        var ownerOnly = PosixFilePermissions.fromString("rw-------");
+        Files.createFile(archive(), PosixFilePermissions.asFileAttribute(ownerOnly));
 
         assertThat(run("--output=" + archive())).isZero();
-        assertThat(other).hasContent("a download");
+        assertThat(Files.getPosixFilePermissions(archive())).isEqualTo(ownerOnly);
+    }
+
+    @Test
+    void saysThatTheArchivesParentIsNoDirectory() throws IOException {
+        Path file = Files.createFile(directory.resolve("file"));
+
+        assertThat(run("--output=" + file.resolve("mine.tar.gz"))).isEqualTo(1);
+        assertThat(errors.toString(StandardCharsets.UTF_8)).contains(file + " is not a directory");
     }
 
     private int run(String... arguments) {
