@@ -190,6 +190,11 @@ final class Administrator {
 
     /** The keys below {@code name/}. */
     List<KeyValue> keys(String name) {
+        return keys(session, name);
+    }
+
+    /** The same through another member, which has applied them when it answers. */
+    static List<KeyValue> keys(Session session, String name) {
         RangeRequest range = RangeRequest.newBuilder()
                 .setKey(copyFromUtf8(name + "/"))
                 .setRangeEnd(copyFromUtf8(name + "0"))

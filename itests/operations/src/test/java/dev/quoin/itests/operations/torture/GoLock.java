@@ -67,14 +67,19 @@ final class GoLock implements AutoCloseable {
         this.findings = findings;
     }
 
-    /** Adds processes on a member until one holds the lock and one waits for it. */
-    void enqueue(Node node) throws IOException {
+    /**
+     * Adds processes on a member until one holds the lock and one waits for it.
+     *
+     * @param session on that member: another one may show a key earlier, and a write that a fault interrupts ends etcdctl
+     */
+    void enqueue(Node node, Session session) throws IOException {
         while (queue.size() < 2) {
             Contender contender = new Contender(node, queue.isEmpty());
             queue.add(contender);
             contender.reader.start();
             if (!await(
-                    "creates its key on " + node, () -> administrator.keys(NAME).size() == queue.size())) {
+                    "creates its key on " + node,
+                    () -> Administrator.keys(session, NAME).size() == queue.size())) {
                 startOver();
             }
         }

@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -54,7 +55,10 @@ final class TortureTest {
                 }
             }
         } catch (IOException | RuntimeException | AssertionError e) {
-            throw new AssertionError(findings.describe(e) + "\n" + journal.report(logs), e);
+            String failure = findings.describe(e);
+            // Surefire reports it only after the last seed.
+            Journal.show("FAILED: " + failure);
+            throw new AssertionError(failure + "\n" + journal.report(logs), e);
         }
         for (Node node : nodes) {
             Files.delete(logs.resolve(node + ".log"));
@@ -111,7 +115,7 @@ final class TortureTest {
                 if (fault.endsProcess()) {
                     workload.awaitVersion(administrator.advance());
                 }
-                lock.enqueue(node);
+                lock.enqueue(node, Objects.requireNonNull(sessions.get(node)));
                 journal.begin(fault, node);
                 long term = term();
                 long timeOuts = GoProcess.timeOuts();
