@@ -6,20 +6,15 @@ import dev.quoin.api.backend.CopiedFiles;
 import dev.quoin.api.backend.EngineMissingException;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreInUseException;
-import dev.quoin.api.peer.PeerTransports;
 import dev.quoin.api.raft.BootstrapPeer;
-import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.HardState;
 import dev.quoin.api.raft.LogPosition;
 import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.api.snapshot.StoredSnapshot;
-import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.wal.DamagedLogException;
-import dev.quoin.api.wal.LogContent;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WriteAheadLog;
-import dev.quoin.rpc.etcdserverpb.Metadata;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.MemberDependencies;
@@ -58,7 +53,7 @@ public final class Bootstrap {
     private final ReceivedDatabases received;
     private final FetchedDatabase fetched;
     private final EtcdDatabase etcdDatabase;
-    private final LostEntriesMarker lostEntries;
+    private final StoredLog storedLog;
     private final EarlierRelease earlier;
 
     /** @param closing whether to stop waiting for discovery */
@@ -72,8 +67,8 @@ public final class Bootstrap {
         this.received = new ReceivedDatabases(directory, dependencies.disk(), dependencies.images());
         this.fetched = new FetchedDatabase(directory, dependencies);
         this.etcdDatabase = new EtcdDatabase(directory, dependencies);
-        this.lostEntries = new LostEntriesMarker(directory, dependencies.disk());
         this.earlier = new EarlierRelease(dependencies.disk(), directory.snap());
+        this.storedLog = new StoredLog(options, dependencies, source, earlier);
     }
 
     /** Opens the directory. Takes as long as opening the store and reading the log takes. */
@@ -185,15 +180,7 @@ public final class Bootstrap {
     }
 
     private ClusterLookup lookup(String why) throws BootException {
-        return new ClusterLookup(transports(why).requests());
-    }
-
-    private PeerTransports transports(String why) throws BootException {
-        PeerTransports peers = dependencies.peers();
-        if (peers == null) {
-            throw new BootException(why + ", which needs the peer transport; install the bundle dev.quoin.peer");
-        }
-        return peers;
+        return new ClusterLookup(ClusterLookup.transports(dependencies, why).requests());
     }
 
     private Booted restart(boolean damaged) throws IOException, BootException {
@@ -206,7 +193,7 @@ public final class Bootstrap {
                 KeptIndex.forget(dependencies.disk(), directory.keptIndex());
                 tidy(newest);
                 fetched.taken(indexOf(newest), checkpoints);
-                return replay(start, store);
+                return storedLog.open(start, store);
             }
             if (damaged || mustRebuild(store, indexOf(newest))) {
                 store.close();
@@ -218,7 +205,7 @@ public final class Bootstrap {
                 etcdDatabase.setAsideUnneeded();
             }
             tidy(newest);
-            return replay(start, store);
+            return storedLog.open(start, store);
         } catch (IOException | BootException | RuntimeException | LinkageError e) {
             store.close();
             throw e;
@@ -351,74 +338,6 @@ public final class Bootstrap {
             ImageImport.copy(image, store);
         }
         etcdDatabase.setAsideUnneeded();
-    }
-
-    private Booted replay(Optional<StoredSnapshot> start, StateStore store) throws IOException, BootException {
-        SnapshotMetadata point = start.map(StoredSnapshot::metadata).orElse(SnapshotMetadata.EMPTY);
-        V2Store tree = start.isPresent()
-                ? dependencies.v2stores().recover(start.get().data())
-                : dependencies.v2stores().create();
-        WriteAheadLog log =
-                dependencies.logs().open(directory.wal(), new SnapshotMark(point.index(), point.term(), null));
-        LogContent content = log.takeContent();
-        Metadata metadata = Metadata.parseFrom(content.metadata());
-        boolean begun = start.isPresent() || !content.hardState().isEmpty();
-        List<BootstrapPeer> initialPeers = begun ? List.of() : unfinished(metadata);
-        List<Entry> entries = initialPeers.isEmpty() ? content.entries() : List.of();
-        HardState hardState = new AppliedCommit(directory, dependencies.disk())
-                .raised(content.hardState(), point.index(), entries, store);
-        if (hardState.commit() > content.hardState().commit()) {
-            // Raft will not say it again, and a snapshot's mark counts only behind a state that commits it.
-            log.save(hardState, List.of());
-        }
-        if (options.cluster().forceNewCluster()) {
-            ForcedCluster forced = ForcedCluster.of(
-                    metadata.getNodeID(), point.confState(), hardState, entries, dependencies.rafts(), log);
-            // Nobody is left who could send what is missing.
-            lostEntries.clear();
-            entries = forced.entries();
-            hardState = forced.hardState();
-        } else if (ForcedCluster.members(point.confState(), entries, dependencies.rafts())
-                        .size()
-                > 1) {
-            transports("the cluster has several members");
-        }
-        LOG.atInfo()
-                .addKeyValue("cluster-id", MemberIds.hex(metadata.getClusterID()))
-                .addKeyValue("local-member-id", MemberIds.hex(metadata.getNodeID()))
-                .addKeyValue("commit-index", hardState.commit())
-                .addKeyValue("entries", entries.size())
-                .log("restarting local member");
-        return new Booted(
-                metadata.getNodeID(),
-                metadata.getClusterID(),
-                initialPeers,
-                hardState,
-                point,
-                entries,
-                log,
-                store,
-                tree,
-                lostEntries.end(),
-                earlier.endAt(hardState.commit()),
-                null);
-    }
-
-    /**
-     * The initial members, where this one was killed before it had saved their entries: it has sent no message yet. One
-     * that joins a cluster begins with an empty log and has none.
-     */
-    private List<BootstrapPeer> unfinished(Metadata metadata) throws BootException {
-        if (options.initialClusterState().equals("existing")) {
-            return List.of();
-        }
-        InitialCluster initial = source.initialCluster(false);
-        if (initial.memberId() != metadata.getNodeID() || initial.clusterId() != metadata.getClusterID()) {
-            throw new BootException("the log in " + directory.wal() + " was begun for member "
-                    + MemberIds.hex(metadata.getNodeID()) + " of cluster " + MemberIds.hex(metadata.getClusterID())
-                    + " but never used; give the --initial-cluster of that start, or an empty --data-dir");
-        }
-        return initial.peers();
     }
 
     private static long indexOf(Optional<StoredSnapshot> snapshot) {

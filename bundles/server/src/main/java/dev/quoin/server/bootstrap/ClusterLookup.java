@@ -3,7 +3,9 @@ package dev.quoin.server.bootstrap;
 import dev.quoin.api.peer.PeerRequest;
 import dev.quoin.api.peer.PeerRequests;
 import dev.quoin.api.peer.PeerResponse;
+import dev.quoin.api.peer.PeerTransports;
 import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.MembershipJson;
@@ -31,6 +33,15 @@ final class ClusterLookup {
 
     ClusterLookup(PeerRequests peers) {
         this.peers = peers;
+    }
+
+    /** @param why what needs them, for the error where they are not installed */
+    static PeerTransports transports(MemberDependencies dependencies, String why) throws BootException {
+        PeerTransports peers = dependencies.peers();
+        if (peers == null) {
+            throw new BootException(why + ", which needs the peer transport; install the bundle dev.quoin.peer");
+        }
+        return peers;
     }
 
     /**

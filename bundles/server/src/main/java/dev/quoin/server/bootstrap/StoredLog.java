@@ -1,0 +1,124 @@
+package dev.quoin.server.bootstrap;
+
+import dev.quoin.api.backend.StateStore;
+import dev.quoin.api.raft.BootstrapPeer;
+import dev.quoin.api.raft.Entry;
+import dev.quoin.api.raft.HardState;
+import dev.quoin.api.raft.SnapshotMetadata;
+import dev.quoin.api.snapshot.StoredSnapshot;
+import dev.quoin.api.v2store.V2Store;
+import dev.quoin.api.wal.LogContent;
+import dev.quoin.api.wal.SnapshotMark;
+import dev.quoin.api.wal.WriteAheadLog;
+import dev.quoin.rpc.etcdserverpb.Metadata;
+import dev.quoin.server.config.DataDirectory;
+import dev.quoin.server.config.MemberDependencies;
+import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.membership.MemberIds;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Opens the log of a member that restarts, and reads what Raft starts from. */
+final class StoredLog {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StoredLog.class);
+
+    private final MemberOptions options;
+    private final DataDirectory directory;
+    private final MemberDependencies dependencies;
+    private final ClusterSource source;
+    private final LostEntriesMarker lostEntries;
+    private final EarlierRelease earlier;
+
+    StoredLog(MemberOptions options, MemberDependencies dependencies, ClusterSource source, EarlierRelease earlier) {
+        this.options = options;
+        this.directory = options.directory();
+        this.dependencies = dependencies;
+        this.source = source;
+        this.lostEntries = new LostEntriesMarker(directory, dependencies.disk());
+        this.earlier = earlier;
+    }
+
+    /** @param start where the replay into the store begins; empty for the first entry */
+    Booted open(Optional<StoredSnapshot> start, StateStore store) throws IOException, BootException {
+        SnapshotMetadata point = start.map(StoredSnapshot::metadata).orElse(SnapshotMetadata.EMPTY);
+        V2Store tree = start.isPresent()
+                ? dependencies.v2stores().recover(start.get().data())
+                : dependencies.v2stores().create();
+        WriteAheadLog log =
+                dependencies.logs().open(directory.wal(), new SnapshotMark(point.index(), point.term(), null));
+        try {
+            return read(log, start.isPresent(), point, tree, store);
+        } catch (IOException | BootException | RuntimeException | LinkageError e) {
+            // Its locks would keep out the next start in this process.
+            log.close();
+            throw e;
+        }
+    }
+
+    private Booted read(WriteAheadLog log, boolean hasSnapshot, SnapshotMetadata point, V2Store tree, StateStore store)
+            throws IOException, BootException {
+        LogContent content = log.takeContent();
+        Metadata metadata = Metadata.parseFrom(content.metadata());
+        boolean begun = hasSnapshot || !content.hardState().isEmpty();
+        List<BootstrapPeer> initialPeers = begun ? List.of() : unfinished(metadata);
+        List<Entry> entries = initialPeers.isEmpty() ? content.entries() : List.of();
+        HardState hardState = new AppliedCommit(directory, dependencies.disk())
+                .raised(content.hardState(), point.index(), entries, store);
+        if (hardState.commit() > content.hardState().commit()) {
+            // Raft will not say it again, and a snapshot's mark counts only behind a state that commits it.
+            log.save(hardState, List.of());
+        }
+        if (options.cluster().forceNewCluster()) {
+            ForcedCluster forced = ForcedCluster.of(
+                    metadata.getNodeID(), point.confState(), hardState, entries, dependencies.rafts(), log);
+            // Nobody is left who could send what is missing.
+            lostEntries.clear();
+            entries = forced.entries();
+            hardState = forced.hardState();
+        } else if (ForcedCluster.members(point.confState(), entries, dependencies.rafts())
+                        .size()
+                > 1) {
+            ClusterLookup.transports(dependencies, "the cluster has several members");
+        }
+        LOG.atInfo()
+                .addKeyValue("cluster-id", MemberIds.hex(metadata.getClusterID()))
+                .addKeyValue("local-member-id", MemberIds.hex(metadata.getNodeID()))
+                .addKeyValue("commit-index", hardState.commit())
+                .addKeyValue("entries", entries.size())
+                .log("restarting local member");
+        return new Booted(
+                metadata.getNodeID(),
+                metadata.getClusterID(),
+                initialPeers,
+                hardState,
+                point,
+                entries,
+                log,
+                store,
+                tree,
+                lostEntries.end(),
+                earlier.endAt(hardState.commit()),
+                null);
+    }
+
+    /**
+     * The initial members, where this one was killed before it had saved their entries: it has sent no message yet. One
+     * that joins a cluster begins with an empty log and has none.
+     */
+    private List<BootstrapPeer> unfinished(Metadata metadata) throws BootException {
+        if (options.initialClusterState().equals("existing")) {
+            return List.of();
+        }
+        InitialCluster initial = source.initialCluster(false);
+        if (initial.memberId() != metadata.getNodeID() || initial.clusterId() != metadata.getClusterID()) {
+            throw new BootException("the log in " + directory.wal() + " was begun for member "
+                    + MemberIds.hex(metadata.getNodeID()) + " of cluster " + MemberIds.hex(metadata.getClusterID())
+                    + " but never used; give the --initial-cluster of that start, or an empty --data-dir");
+        }
+        return initial.peers();
+    }
+}
