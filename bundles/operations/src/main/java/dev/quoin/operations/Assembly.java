@@ -102,7 +102,7 @@ final class Assembly implements AutoCloseable {
         BundleStates states = new BundleStates(
                 bundles, components, bundle -> overrides.of(bundle).isPresent(), added::contains, failedComponents);
         BundleDependencies needs = new BundleDependencies(bundles, components);
-        startStop = new StartStop(states, missing, hold, readiness, check);
+        startStop = new StartStop(context, states, missing, hold, readiness, check);
         BundleUpdate replacement = new BundleUpdate(new BundleUpdate.Tools(
                 context, overrides, needs, check, missing, hold, readiness, launcher, thread, tracker::engine));
         operations = new BundleOperations(

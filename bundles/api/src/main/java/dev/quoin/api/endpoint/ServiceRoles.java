@@ -16,7 +16,10 @@ public final class ServiceRoles {
     /** {@code Predicate<String>}, from a running operation: returns true if it handles the failure of the member. */
     public static final String FATAL_IN_OPERATION = "fatal-in-operation";
 
-    /** {@code BooleanSupplier}, from the launcher: whether all bundles are started. A starting member waits for it. */
+    /**
+     * {@code BooleanSupplier}, from the launcher and {@code operations}: whether all bundles are started. A starting member
+     * waits for it.
+     */
     public static final String BUNDLES_STARTED = "bundles-started";
 
     /** {@code Runnable}, from the launcher: is run when clients are served. */

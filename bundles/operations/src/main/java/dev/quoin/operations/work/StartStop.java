@@ -1,5 +1,6 @@
 package dev.quoin.operations.work;
 
+import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.operations.BundleState;
 import dev.quoin.api.operations.BundleState.Condition;
 import dev.quoin.api.operations.OperationException;
@@ -8,9 +9,14 @@ import dev.quoin.operations.bundles.BundleStates;
 import dev.quoin.operations.bundles.InstalledBundles;
 import dev.quoin.operations.bundles.MissingBundles;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceRegistration;
 
 /** Starts and stops bundles. */
 public final class StartStop {
@@ -18,6 +24,7 @@ public final class StartStop {
     private static final Set<String> AWAITED =
             Set.of(InstalledBundles.PREFIX + "peer", InstalledBundles.PREFIX + "auth");
 
+    private final BundleContext context;
     private final BundleStates states;
     private final MissingBundles missing;
     private final MemberHold hold;
@@ -25,7 +32,13 @@ public final class StartStop {
     private final UpdateCheck check;
 
     public StartStop(
-            BundleStates states, MissingBundles missing, MemberHold hold, Readiness readiness, UpdateCheck check) {
+            BundleContext context,
+            BundleStates states,
+            MissingBundles missing,
+            MemberHold hold,
+            Readiness readiness,
+            UpdateCheck check) {
+        this.context = context;
         this.check = check;
         this.readiness = readiness;
         this.states = states;
@@ -42,7 +55,7 @@ public final class StartStop {
         boolean ran = bundle.getState() == Bundle.ACTIVE;
         boolean lacked = !missing.missing().isEmpty();
         readiness.expect();
-        start(bundle, "Check its imports against quoin bundles --all.");
+        startBeforeMember(bundle);
         started(bundle);
         try {
             check.verifyStarted(List.of(bundle));
@@ -54,6 +67,19 @@ public final class StartStop {
             return "started, but " + state.reason();
         }
         return (ran ? "already running" : "started") + (lacked ? member(operation) : "");
+    }
+
+    /** A member that the bundle brings back waits for the rest: {@link #AWAITED} may depend on the bundle too. */
+    private void startBeforeMember(Bundle bundle) throws OperationException {
+        ServiceRegistration<BooleanSupplier> condition = context.registerService(
+                BooleanSupplier.class,
+                () -> false,
+                FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ServiceRoles.BUNDLES_STARTED)));
+        try {
+            start(bundle, "Check its imports against quoin bundles --all.");
+        } finally {
+            condition.unregister();
+        }
     }
 
     private String member(RunningOperation operation) throws OperationException {

@@ -124,6 +124,40 @@ final class TransitionsTest {
         }
     }
 
+    /** {@code peer} and {@code auth} need {@code env} too, and may be back later than the member's other dependencies. */
+    @Test
+    void theMemberWaitsUntilAStartedBundleHasBroughtBackAllServices(LiveMember member) throws IOException {
+        String component = """
+                <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.4.0" name="start" immediate="true">
+                  <implementation class="com.example.eager.StartObserver"/>
+                  <property name="%s" value="/start"/>
+                  <property name="%s" value="client"/>
+                  <service><provide interface="dev.quoin.api.endpoint.HttpHandler"/></service>
+                  <reference name="condition" interface="java.util.function.BooleanSupplier"
+                             target="(quoin.role=bundles-started)" bind="bindCondition" unbind="unbindCondition"
+                             cardinality="0..n" policy="dynamic"/>
+                  <reference name="member" interface="dev.quoin.api.server.Member" bind="bindMember"
+                             cardinality="0..n" policy="dynamic"/>
+                </scr:component>
+                """.formatted(HttpHandler.PATHS, HttpHandler.LISTENERS);
+        Path jar = ThirdParty.pack(
+                directory,
+                "com.example.eager",
+                "1.0.0",
+                Map.of("DynamicImport-Package", "*", "Service-Component", "OSGI-INF/start.xml"),
+                Map.of("OSGI-INF/start.xml", component));
+        member.done("bundle", "install", jar.toString());
+        try {
+            assertThat(get(member, "/start")).isEqualTo("200 free");
+            member.done("bundle", "stop", "env");
+            assertThat(member.done("bundle", "start", "env")).contains("the member is serving again");
+
+            assertThat(get(member, "/start")).isEqualTo("200 waiting");
+        } finally {
+            member.done("bundle", "uninstall", "com.example.eager");
+        }
+    }
+
     @Test
     void aFilterThatThrowsOrHangsRefusesItsCallsAndCanBeRemoved(LiveMember member) throws IOException {
         String component = """
