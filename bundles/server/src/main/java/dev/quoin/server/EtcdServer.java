@@ -3,11 +3,13 @@ package dev.quoin.server;
 import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.EngineMissingException;
+import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreInUseException;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.peer.PeerTransport;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.Member;
+import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.server.RequestPath.PeerAccess;
 import dev.quoin.server.apply.AuthApplier;
@@ -117,9 +119,13 @@ final class EtcdServer implements AutoCloseable {
                             .orElse(""));
             return new EtcdServer(options, dependencies, booted, release, checkpoints, observer);
         } catch (IOException | BootException | RuntimeException | LinkageError e) {
-            booted.log().close();
-            booted.store().close();
-            throw e;
+            // Both are closed even if one fails to, and the cause stays.
+            WriteAheadLog log = booted.log();
+            StateStore store = booted.store();
+            try (store;
+                    log) {
+                throw e;
+            }
         }
     }
 

@@ -119,7 +119,7 @@ final class LogDirectory {
             clearBehind(tail, end);
             SegmentWriter writer = new SegmentWriter(tail, end, end, context.segmentBytes(), scan.crc());
             return new SegmentedLog(context, directory, segments, writer, content, replay.end());
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | LinkageError e) {
             for (OpenSegment segment : segments) {
                 segment.file().close();
             }

@@ -12,6 +12,7 @@ import dev.quoin.api.raft.LogPosition;
 import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.api.snapshot.StoredSnapshot;
+import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.wal.DamagedLogException;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WriteAheadLog;
@@ -155,6 +156,7 @@ public final class Bootstrap {
         WriteAheadLog log = dependencies.logs().create(directory.wal(), InitialCluster.metadata(memberId, clusterId));
         try {
             earlier.endAt(0);
+            V2Store tree = dependencies.v2stores().create();
             StateStore store = dependencies.backend().open(directory.snap());
             LOG.atInfo()
                     .addKeyValue("local-member-id", MemberIds.hex(memberId))
@@ -169,7 +171,7 @@ public final class Bootstrap {
                     List.of(),
                     log,
                     store,
-                    dependencies.v2stores().create(),
+                    tree,
                     LogPosition.START,
                     0,
                     joined);

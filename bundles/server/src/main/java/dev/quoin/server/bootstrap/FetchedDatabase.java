@@ -108,7 +108,7 @@ public final class FetchedDatabase {
             try {
                 ImageImport.copy(image, store);
                 return store;
-            } catch (IOException | RuntimeException e) {
+            } catch (IOException | RuntimeException | LinkageError e) {
                 store.close();
                 throw e;
             }
@@ -119,7 +119,7 @@ public final class FetchedDatabase {
             ImageImport.copy(image, next);
             backend.activate(next);
             return next;
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | LinkageError e) {
             if (next != null) {
                 next.close();
             }

@@ -22,7 +22,7 @@ record ReceivedStore(CopiedFiles files) {
         StateStore next = backend.openNext(snap, files);
         try {
             backend.activate(next);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | LinkageError e) {
             next.close();
             throw e;
         }
