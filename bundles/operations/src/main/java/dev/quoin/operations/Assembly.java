@@ -98,7 +98,7 @@ final class Assembly implements AutoCloseable {
         UnsatisfiedReferences lacks = new UnsatisfiedReferences(bundles, components, tracker::missingEngine);
         missing = new MissingBundles(lacks::find, readiness::failure, failedComponents);
         pages = new UnavailableHandler(context, missing);
-        MemberHold hold = new MemberHold(bundles, components);
+        MemberHold hold = new MemberHold(bundles, components, missing);
         BundleStates states = new BundleStates(
                 bundles, components, bundle -> overrides.of(bundle).isPresent(), added::contains, failedComponents);
         BundleDependencies needs = new BundleDependencies(bundles, components);

@@ -178,7 +178,7 @@ public final class ServerFramework {
             AtomicBoolean started = new AtomicBoolean();
             context.registerService(
                     BooleanSupplier.class,
-                    started::get,
+                    () -> started.get() && !order.lacksAwaitedBundle(),
                     FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ServiceRoles.BUNDLES_STARTED)));
             context.registerService(
                     Runnable.class,

@@ -93,6 +93,13 @@ public final class MissingBundles implements Absence {
         }
     }
 
+    /** Whether the member was stopped for the sake of a bundle that is not back yet. */
+    public boolean withholds() {
+        synchronized (withheld) {
+            return !withheld.isEmpty();
+        }
+    }
+
     /** Looks again, and says in the log what changed. */
     public synchronized void look() {
         components.look();

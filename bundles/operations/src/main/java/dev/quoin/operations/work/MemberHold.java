@@ -2,6 +2,7 @@ package dev.quoin.operations.work;
 
 import dev.quoin.operations.bundles.Components;
 import dev.quoin.operations.bundles.InstalledBundles;
+import dev.quoin.operations.bundles.MissingBundles;
 import dev.quoin.operations.bundles.UnsatisfiedReferences;
 import org.osgi.framework.Bundle;
 
@@ -14,8 +15,10 @@ public final class MemberHold {
 
     private final InstalledBundles bundles;
     private final Components components;
+    private final MissingBundles missing;
 
-    public MemberHold(InstalledBundles bundles, Components components) {
+    public MemberHold(InstalledBundles bundles, Components components, MissingBundles missing) {
+        this.missing = missing;
         this.bundles = bundles;
         this.components = components;
     }
@@ -29,8 +32,11 @@ public final class MemberHold {
         }
     }
 
-    /** Lets the member start once its dependencies are there. */
+    /** Lets the member start once its dependencies are there, unless it still waits for a stopped bundle. */
     void begin() {
+        if (missing.withholds()) {
+            return;
+        }
         for (Bundle bundle : bundles.list(false)) {
             if (isServer(bundle)) {
                 components.enable(bundle, COMPONENT);

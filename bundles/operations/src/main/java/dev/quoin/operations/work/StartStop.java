@@ -57,6 +57,10 @@ public final class StartStop {
         readiness.expect();
         startBeforeMember(bundle);
         started(bundle);
+        if (AWAITED.contains(InstalledBundles.name(bundle))) {
+            // An earlier revision of this bundle may have stopped the member for it.
+            hold.begin();
+        }
         try {
             check.verifyStarted(List.of(bundle));
         } finally {

@@ -3,18 +3,14 @@ package dev.quoin.itests.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.quoin.itests.support.Etcdctl;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -38,10 +34,10 @@ final class AuthBundleTest {
     void stoppingAndUpdatingNeverOpenTheStore() throws Exception {
         try (LiveMember started = LiveMember.start(directory.resolve("data"), "--bcrypt-cost=4")) {
             member = started;
-            etcdctl("put", "k", VALUE);
-            etcdctl("user", "add", "root:r");
-            etcdctl("user", "grant-role", "root", "root");
-            assertThat(etcdctl("auth", "enable")).contains("Authentication Enabled");
+            member.etcdctl("put", "k", VALUE);
+            member.etcdctl("user", "add", "root:r");
+            member.etcdctl("user", "grant-role", "root", "root");
+            assertThat(member.etcdctl("auth", "enable")).contains("Authentication Enabled");
             AtomicBoolean finished = new AtomicBoolean();
             CompletableFuture<Set<Integer>> anonymous = CompletableFuture.supplyAsync(() -> readUntil(finished));
             try {
@@ -49,13 +45,13 @@ final class AuthBundleTest {
                 assertThat(member.done("bundle", "stop", "auth")).contains("the member is not serving");
                 member.awaitAnswer("/readyz", "dev.quoin.auth is not running (quoin bundle start auth)");
                 assertThat(member.done("bundle", "start", "auth")).contains("serving again");
-                assertThat(etcdctl("--user=root:r", "get", "k")).contains(VALUE);
+                assertThat(member.etcdctl("--user=root:r", "get", "k")).contains(VALUE);
                 String jar = Repacked.version("auth", "9.0.0", directory).toString();
                 assertThat(member.done("bundle", "update", "auth", jar)).contains("serving again");
-                assertThat(etcdctl("--user=root:r", "get", "k")).contains(VALUE);
+                assertThat(member.etcdctl("--user=root:r", "get", "k")).contains(VALUE);
                 jar = Repacked.version("api", "9.0.0", directory).toString();
                 member.done("bundle", "update", "api", jar);
-                assertThat(etcdctl("--user=root:r", "get", "k")).contains(VALUE);
+                assertThat(member.etcdctl("--user=root:r", "get", "k")).contains(VALUE);
             } finally {
                 finished.set(true);
             }
@@ -92,12 +88,5 @@ final class AuthBundleTest {
         } finally {
             channel.shutdownNow();
         }
-    }
-
-    private String etcdctl(String... command) throws IOException {
-        List<String> words = new ArrayList<>(
-                List.of("--endpoints=127.0.0.1:" + member.port(), "--dial-timeout=60s", "--command-timeout=60s"));
-        words.addAll(List.of(command));
-        return Etcdctl.run("", words.toArray(String[]::new)).text();
     }
 }

@@ -2,6 +2,7 @@ package dev.quoin.itests.operations;
 
 import dev.quoin.api.operations.AdminSocketLink;
 import dev.quoin.itests.support.Distribution;
+import dev.quoin.itests.support.Etcdctl;
 import dev.quoin.itests.support.Output;
 import dev.quoin.itests.support.Program;
 import dev.quoin.itests.support.Server;
@@ -104,6 +105,14 @@ public final class LiveMember implements AutoCloseable {
                     + output.text() + "\n" + log());
         }
         return output.text();
+    }
+
+    /** Runs the real {@code etcdctl}, which waits for a member that restarts; both outputs together. */
+    String etcdctl(String... command) throws IOException {
+        List<String> words = new ArrayList<>(
+                List.of("--endpoints=127.0.0.1:" + port(), "--dial-timeout=60s", "--command-timeout=60s"));
+        words.addAll(List.of(command));
+        return Etcdctl.run("", words.toArray(String[]::new)).text();
     }
 
     /** How many class loaders of bundles the process has, after a collection. */
