@@ -12,6 +12,7 @@ import dev.quoin.operations.bundles.InstalledBundles;
 import dev.quoin.operations.bundles.MissingBundles;
 import dev.quoin.operations.bundles.SingleVersions;
 import dev.quoin.operations.bundles.UnsatisfiedReferences;
+import dev.quoin.operations.bundles.WithheldBundles;
 import dev.quoin.operations.work.AddedBundles;
 import dev.quoin.operations.work.BundleInstall;
 import dev.quoin.operations.work.BundleUninstall;
@@ -96,7 +97,11 @@ final class Assembly implements AutoCloseable {
                 questions::later);
         check = new UpdateCheck(bundles, watched, componentStates, readiness, new Ports(context));
         UnsatisfiedReferences lacks = new UnsatisfiedReferences(bundles, components, tracker::missingEngine);
-        missing = new MissingBundles(lacks::find, readiness::failure, failedComponents);
+        missing = new MissingBundles(
+                lacks::find,
+                readiness::failure,
+                failedComponents,
+                new WithheldBundles(context.getProperty(Constants.FRAMEWORK_UUID)));
         pages = new UnavailableHandler(context, missing);
         MemberHold hold = new MemberHold(bundles, components, missing);
         BundleStates states = new BundleStates(
@@ -172,6 +177,7 @@ final class Assembly implements AutoCloseable {
             }));
         });
         questions.execute(socket::open);
+        questions.later(startStop::resume);
         questions.later(this::look);
     }
 

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.osgi.framework.Bundle;
 
 /** The bundles in the order in which they are started, with their start levels. */
@@ -15,9 +14,6 @@ public final class StartOrder {
     /** Parts that the member would start without, if they came later. */
     private static final int OPTIONAL_PARTS = 19;
 
-    /** The member's references to these are optional, but it fails without them in a cluster, or with authentication on. */
-    private static final Set<String> AWAITED = Set.of("dev.quoin.peer", "dev.quoin.auth");
-
     private final Map<Bundle, Integer> levels = new LinkedHashMap<>();
 
     public void add(Bundle bundle, int level) {
@@ -26,13 +22,6 @@ public final class StartOrder {
 
     public List<Bundle> bundles() {
         return new ArrayList<>(levels.keySet());
-    }
-
-    /** Whether a bundle that the member has to wait for is installed and does not run. */
-    public boolean lacksAwaitedBundle() {
-        return levels.keySet().stream()
-                .filter(bundle -> bundle.getState() != Bundle.ACTIVE && bundle.getState() != Bundle.UNINSTALLED)
-                .anyMatch(bundle -> AWAITED.contains(String.valueOf(bundle.getSymbolicName())));
     }
 
     /** 0 for a bundle that was installed after the start. */

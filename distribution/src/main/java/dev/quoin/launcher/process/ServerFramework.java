@@ -63,6 +63,8 @@ public final class ServerFramework {
     private static final String READY = "dev.quoin.api.server.Ready";
     /** Handles the failure of a member while one of its bundles is updated. */
     private static final String FAILURE_HANDLER = "(quoin.role=" + ServiceRoles.FATAL_IN_OPERATION + ")";
+    /** With the framework's UUID, a system property that {@code operations} sets while {@code peer} or {@code auth} is stopped. */
+    private static final String WITHHELD = "quoin.withheld.";
 
     private final Path home;
     private final Framework framework;
@@ -176,9 +178,10 @@ public final class ServerFramework {
             offerExchange(context);
             // The member opens its data directory only when every service that it may need is registered.
             AtomicBoolean started = new AtomicBoolean();
+            String withheld = WITHHELD + context.getProperty(Constants.FRAMEWORK_UUID);
             context.registerService(
                     BooleanSupplier.class,
-                    () -> started.get() && !order.lacksAwaitedBundle(),
+                    () -> started.get() && System.getProperty(withheld) == null,
                     FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ServiceRoles.BUNDLES_STARTED)));
             context.registerService(
                     Runnable.class,

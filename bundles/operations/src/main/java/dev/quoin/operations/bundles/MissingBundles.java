@@ -16,7 +16,7 @@ public final class MissingBundles implements Absence {
     private final FailedComponents components;
     private final Supplier<List<String>> finder;
     private final Supplier<String> failure;
-    private final Set<String> withheld = new LinkedHashSet<>();
+    private final WithheldBundles withheld;
     private volatile List<String> missing = List.of();
     private volatile boolean replacing;
 
@@ -24,7 +24,12 @@ public final class MissingBundles implements Absence {
      * @param finder tells what is missing, and may block
      * @param failure tells why the member failed though nothing is missing, or the empty string
      */
-    public MissingBundles(Supplier<List<String>> finder, Supplier<String> failure, FailedComponents components) {
+    public MissingBundles(
+            Supplier<List<String>> finder,
+            Supplier<String> failure,
+            FailedComponents components,
+            WithheldBundles withheld) {
+        this.withheld = withheld;
         this.components = components;
         this.finder = finder;
         this.failure = failure;
@@ -80,33 +85,24 @@ public final class MissingBundles implements Absence {
 
     /** Counts a bundle as missing until it is given back: the member was stopped for its sake. */
     public void withhold(String name) {
-        synchronized (withheld) {
-            withheld.add(name);
-        }
+        withheld.add(name);
         look();
     }
 
     /** Ends {@link #withhold}, as the next {@link #look} finds. Returns whether it was withheld. */
     public boolean giveBack(String name) {
-        synchronized (withheld) {
-            return withheld.remove(name);
-        }
+        return withheld.remove(name);
     }
 
     /** Whether the member was stopped for the sake of a bundle that is not back yet. */
     public boolean withholds() {
-        synchronized (withheld) {
-            return !withheld.isEmpty();
-        }
+        return !withheld.names().isEmpty();
     }
 
     /** Looks again, and says in the log what changed. */
     public synchronized void look() {
         components.look();
-        Set<String> found = new LinkedHashSet<>();
-        synchronized (withheld) {
-            found.addAll(withheld);
-        }
+        Set<String> found = new LinkedHashSet<>(withheld.names());
         found.addAll(finder.get());
         List<String> now = new ArrayList<>(found);
         List<String> before = missing;

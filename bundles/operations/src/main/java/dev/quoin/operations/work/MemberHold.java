@@ -33,7 +33,7 @@ public final class MemberHold {
     }
 
     /** Lets the member start once its dependencies are there, unless it still waits for a stopped bundle. */
-    void begin() {
+    synchronized void begin() {
         if (missing.withholds()) {
             return;
         }
@@ -41,6 +41,13 @@ public final class MemberHold {
             if (isServer(bundle)) {
                 components.enable(bundle, COMPONENT);
             }
+        }
+    }
+
+    /** Stops a member that has to wait for a stopped bundle: a restart of {@code server} enables all its components. */
+    synchronized void renew() {
+        if (missing.withholds()) {
+            end();
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
@@ -57,10 +58,6 @@ public final class StartStop {
         readiness.expect();
         startBeforeMember(bundle);
         started(bundle);
-        if (AWAITED.contains(InstalledBundles.name(bundle))) {
-            // An earlier revision of this bundle may have stopped the member for it.
-            hold.begin();
-        }
         try {
             check.verifyStarted(List.of(bundle));
         } finally {
@@ -112,6 +109,17 @@ public final class StartStop {
     public void started(Bundle bundle) {
         if (missing.giveBack(InstalledBundles.name(bundle))) {
             hold.begin();
+        } else {
+            hold.renew();
+        }
+    }
+
+    /** Goes on from an earlier revision of this bundle, which may have stopped the member and missed a bundle's start. */
+    public void resume() {
+        if (missing.withholds()) {
+            Stream.of(context.getBundles())
+                    .filter(bundle -> bundle.getState() == Bundle.ACTIVE)
+                    .forEach(this::started);
         }
     }
 

@@ -3,13 +3,17 @@ package dev.quoin.operations.bundles;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 final class MissingBundlesTest {
     private List<String> found = List.of();
     private String failure = "";
-    private final MissingBundles missing =
-            new MissingBundles(() -> found, () -> failure, new FailedComponents(List::of, Runnable::run));
+    private final MissingBundles missing = new MissingBundles(
+            () -> found,
+            () -> failure,
+            new FailedComponents(List::of, Runnable::run),
+            new WithheldBundles(UUID.randomUUID().toString()));
 
     @Test
     void namesWhatIsMissingAndWhatBringsItBack() {

@@ -2,6 +2,7 @@ package dev.quoin.itests.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
@@ -52,22 +53,17 @@ final class AwaitedBundlesTest {
         assertThat(member.done("bundle", "start", "auth")).contains("serving again");
     }
 
-    @Test
-    void aLaterRevisionOfOperationsStartsTheMemberThatAnEarlierOneStopped() throws IOException {
-        member.done("bundle", "stop", "peer");
-        member.done("bundle", "update", "operations");
-
-        member.done("bundle", "start", "peer");
-    }
-
-    /** An update of {@code api} restarts {@code operations} too, which then no longer knows what it stopped. */
+    /** An update of {@code api} restarts both of the others. */
     @ParameterizedTest
-    @ValueSource(strings = {"server", "api"})
-    void anUpdateThatRestartsTheServerBundleDoesNotStartTheMember(String updated) throws IOException {
+    @ValueSource(strings = {"server", "operations", "api"})
+    void anUpdateNeitherStartsTheMemberNorForgetsWhatItLacks(String updated) throws IOException {
         member.done("bundle", "stop", "auth");
 
         member.done("bundle", "update", updated);
-        member.awaitAnswer("/readyz", WAITS);
-        member.done("bundle", "start", "auth");
+        member.awaitAnswer("/readyz", "dev.quoin.auth is not running (quoin bundle start auth)");
+        Await.that("no member is starting")
+                .until(() -> !member.quoin("status").text().contains(WAITS));
+        assertThat(member.done("bundle", "update", "wal")).doesNotContain("quorum");
+        assertThat(member.done("bundle", "start", "auth")).contains("serving again");
     }
 }
