@@ -129,22 +129,25 @@ public final class BundleRefresh
     /** Returns for how many milliseconds nobody served what came in. */
     private long turn(Bundle target, List<Bundle> running, @Nullable Path jar, Check check)
             throws BundleException, IOException {
-        stop(order.applyPath(running));
-        serving.forgetFailure();
-        long began = System.nanoTime();
-        ListeningSockets sockets = new ListeningSockets(context);
-        try {
-            stop(order.others(running));
-            replace(target, jar);
-            refresh(target);
-            wiring.resolveBundles(running);
-            start(order.others(running));
-            long away = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
-            start(order.applyPath(running));
-            check.run();
-            return away;
-        } finally {
-            sockets.close();
+        try (StartDelay delay = new StartDelay(context)) {
+            stop(order.applyPath(running));
+            serving.forgetFailure();
+            long began = System.nanoTime();
+            ListeningSockets sockets = new ListeningSockets(context);
+            try {
+                stop(order.others(running));
+                replace(target, jar);
+                refresh(target);
+                wiring.resolveBundles(running);
+                start(order.others(running));
+                long away = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
+                start(order.applyPath(running));
+                delay.end();
+                check.run();
+                return away;
+            } finally {
+                sockets.close();
+            }
         }
     }
 

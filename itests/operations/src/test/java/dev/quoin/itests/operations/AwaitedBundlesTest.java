@@ -53,6 +53,12 @@ final class AwaitedBundlesTest {
         assertThat(member.done("bundle", "start", "auth")).contains("serving again");
     }
 
+    /** The refresh stops {@code auth}, and leaves {@code server} running. */
+    @Test
+    void theMemberWaitsWhileALibraryOfAuthIsUpdated() throws IOException {
+        assertThat(member.done("bundle", "update", "at.favre.lib.bcrypt")).contains("was replaced by");
+    }
+
     /** An update of {@code api} restarts both of the others. */
     @ParameterizedTest
     @ValueSource(strings = {"server", "operations", "api"})
