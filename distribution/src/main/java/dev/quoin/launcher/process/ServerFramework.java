@@ -175,13 +175,13 @@ public final class ServerFramework {
             BundleContext context = framework.getBundleContext();
             beforeBundles.accept(context);
             offerFailure(context);
-            offerExchange(context);
+            BundleRefresh refresh = offerExchange(context);
             // The member opens its data directory only when every service that it may need is registered.
             AtomicBoolean started = new AtomicBoolean();
             String withheld = WITHHELD + context.getProperty(Constants.FRAMEWORK_UUID);
             context.registerService(
                     BooleanSupplier.class,
-                    () -> started.get() && System.getProperty(withheld) == null,
+                    () -> started.get() && !refresh.bundlesDown() && System.getProperty(withheld) == null,
                     FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ServiceRoles.BUNDLES_STARTED)));
             context.registerService(
                     Runnable.class,
@@ -225,12 +225,13 @@ public final class ServerFramework {
         }
     }
 
-    private void offerExchange(BundleContext context) {
+    private BundleRefresh offerExchange(BundleContext context) {
         BundleRefresh exchange = new BundleRefresh(framework.adapt(FrameworkWiring.class), order, serving, context);
         context.registerService(
                 new String[] {Function.class.getName(), Supplier.class.getName()},
                 exchange,
                 FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ServiceRoles.EXCHANGE)));
+        return exchange;
     }
 
     private void offerFailure(BundleContext context) {

@@ -43,12 +43,21 @@ public final class BundleRefresh
     private final Serving serving;
     private final BundleContext context;
     private volatile Map<String, Object> latest = Map.of();
+    private volatile boolean bundlesDown;
 
     public BundleRefresh(FrameworkWiring wiring, StartOrder order, Serving serving, BundleContext context) {
         this.wiring = wiring;
         this.order = order;
         this.serving = serving;
         this.context = context;
+    }
+
+    /**
+     * Whether bundles that were stopped for a refresh do not all run again yet. No member may start meanwhile: where
+     * {@code server} is not among them, it would start one without {@code peer} or {@code auth}, and that member would fail.
+     */
+    public boolean bundlesDown() {
+        return bundlesDown;
     }
 
     /** The last request's {@code operation}, and the future of its {@code end}. */
@@ -92,10 +101,10 @@ public final class BundleRefresh
             return others == 0
                     ? replaced
                     : replaced + " together with " + others + " others; new connections waited for " + away + " ms";
-        } catch (BundleException | IOException | IllegalStateException e) {
-            discard(request);
+        } catch (BundleException | IOException | RuntimeException e) {
             goBack(target, running, (Path) request.get("former"), verification, e);
             wiring.resolveBundles(stopped);
+            discard(request);
             throw new BundleException(e.getMessage() + "; rolled back to the previous version", e);
         } finally {
             serving.end();
@@ -129,25 +138,25 @@ public final class BundleRefresh
     /** Returns for how many milliseconds nobody served what came in. */
     private long turn(Bundle target, List<Bundle> running, @Nullable Path jar, Check check)
             throws BundleException, IOException {
-        try (StartDelay delay = new StartDelay(context)) {
-            stop(order.applyPath(running));
-            serving.forgetFailure();
-            long began = System.nanoTime();
-            ListeningSockets sockets = new ListeningSockets(context);
-            try {
-                stop(order.others(running));
-                replace(target, jar);
-                refresh(target);
-                wiring.resolveBundles(running);
-                start(order.others(running));
-                long away = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
-                start(order.applyPath(running));
-                delay.end();
-                check.run();
-                return away;
-            } finally {
-                sockets.close();
-            }
+        bundlesDown = true;
+        stop(order.applyPath(running));
+        serving.forgetFailure();
+        long began = System.nanoTime();
+        ListeningSockets sockets = new ListeningSockets(context);
+        try {
+            stop(order.others(running));
+            replace(target, jar);
+            refresh(target);
+            wiring.resolveBundles(running);
+            start(order.others(running));
+            long away = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
+            start(order.applyPath(running));
+            // Not after a failure: the rollback starts them, or the process ends.
+            bundlesDown = false;
+            check.run();
+            return away;
+        } finally {
+            sockets.close();
         }
     }
 

@@ -142,6 +142,10 @@ public final class BundleUpdate {
             if (failureHandler != null) {
                 failureHandler.end();
             }
+            if (before.member) {
+                // Also where the rollback failed: a container keeps running, and its user may repair the bundle.
+                tools.hold.begin();
+            }
         }
         return version + " was replaced by " + target.getVersion()
                 + switch (before.member ? before.baseline.member() : Readiness.Goal.NONE) {
@@ -152,7 +156,7 @@ public final class BundleUpdate {
                 };
     }
 
-    /** Stops, replaces and starts. */
+    /** Stops, replaces and starts. After a failure the member stays stopped: it would start without the bundle. */
     private void turn(RunningOperation operation, Bundle target, @Nullable Path jar, State before)
             throws OperationException {
         boolean ran = before.ran;
@@ -161,25 +165,22 @@ public final class BundleUpdate {
             operation.now("stopping the member");
             tools.hold.end();
         }
-        try {
-            if (ran) {
-                StartStop.halt(target);
-            }
-            if (before.critical) {
-                tools.readiness.expect();
-            }
-            content(target, jar);
-            if (ran) {
-                StartStop.start(target, "Build it against the installed versions (quoin bundles --all).");
-            } else {
-                resolve(target);
-            }
-        } finally {
-            if (member) {
-                operation.now("starting the member");
-                tools.readiness.expect();
-                tools.hold.begin();
-            }
+        if (ran) {
+            StartStop.halt(target);
+        }
+        if (before.critical) {
+            tools.readiness.expect();
+        }
+        content(target, jar);
+        if (ran) {
+            StartStop.start(target, "Build it against the installed versions (quoin bundles --all).");
+        } else {
+            resolve(target);
+        }
+        if (member) {
+            operation.now("starting the member");
+            tools.readiness.expect();
+            tools.hold.begin();
         }
     }
 

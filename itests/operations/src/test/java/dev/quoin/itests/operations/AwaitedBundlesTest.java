@@ -11,6 +11,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** While {@code peer} or {@code auth} is stopped, no other operation starts the member, which would fail without it. */
@@ -57,6 +58,17 @@ final class AwaitedBundlesTest {
     @Test
     void theMemberWaitsWhileALibraryOfAuthIsUpdated() throws IOException {
         assertThat(member.done("bundle", "update", "at.favre.lib.bcrypt")).contains("was replaced by");
+    }
+
+    /** The waiting member looks every 10 ms, so it takes several rounds to meet a short gap before the rollback. */
+    @ParameterizedTest
+    @CsvSource({"auth, auth, 1", "peer, peer, 1", "at.favre.lib.bcrypt, bcrypt, 12"})
+    void theMemberWaitsForTheRollbackOfAFailedUpdate(String bundle, String artifact, int rounds) throws IOException {
+        String jar = Repacked.unresolvable(artifact, "9.0.0", directory).toString();
+        for (int round = 0; round < rounds; round++) {
+            assertThat(member.quoin("bundle", "update", bundle, jar).text())
+                    .contains("not.there", "rolled back to the previous version");
+        }
     }
 
     /** An update of {@code api} restarts both of the others. */

@@ -64,10 +64,7 @@ final class BadUpdateTest {
     }
 
     private static Path unresolvable(String name) throws IOException {
-        return Repacked.changed(name, directory.resolve(name + "-unresolvable.jar"), attributes -> {
-            attributes.putValue("Bundle-Version", VERSION);
-            attributes.putValue("Import-Package", "not.there");
-        });
+        return Repacked.unresolvable(name, VERSION, directory);
     }
 
     @Test

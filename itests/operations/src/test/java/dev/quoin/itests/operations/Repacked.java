@@ -59,6 +59,14 @@ public final class Repacked {
         });
     }
 
+    /** The artifact under another version that imports a package which nobody exports. */
+    static Path unresolvable(String artifact, String version, Path directory) throws IOException {
+        return changed(artifact, directory.resolve(artifact + "-unresolvable.jar"), attributes -> {
+            attributes.putValue("Bundle-Version", version);
+            attributes.putValue("Import-Package", "not.there");
+        });
+    }
+
     /** The artifact under another version, without the files whose names match. */
     static Path without(String pattern, String artifact, String version, Path directory) throws IOException {
         return changed(
