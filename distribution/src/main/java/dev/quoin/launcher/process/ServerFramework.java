@@ -181,7 +181,10 @@ public final class ServerFramework {
             String withheld = WITHHELD + context.getProperty(Constants.FRAMEWORK_UUID);
             context.registerService(
                     BooleanSupplier.class,
-                    () -> started.get() && !refresh.bundlesDown() && System.getProperty(withheld) == null,
+                    () -> started.get()
+                            && framework.getState() == Bundle.ACTIVE
+                            && !refresh.bundlesDown()
+                            && System.getProperty(withheld) == null,
                     FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ServiceRoles.BUNDLES_STARTED)));
             context.registerService(
                     Runnable.class,

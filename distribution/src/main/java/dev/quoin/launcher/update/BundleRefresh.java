@@ -95,6 +95,7 @@ public final class BundleRefresh
         try {
             long away = turn(target, running, (Path) request.get("jar"), verification::afterUpdate);
             requireResolved(stopped);
+            refuseShutdown();
             keep(request);
             String replaced = before + " was replaced by " + target.getVersion();
             long others = running.stream().filter(bundle -> bundle != target).count();
@@ -102,12 +103,26 @@ public final class BundleRefresh
                     ? replaced
                     : replaced + " together with " + others + " others; new connections waited for " + away + " ms";
         } catch (BundleException | IOException | RuntimeException e) {
-            goBack(target, running, (Path) request.get("former"), verification, e);
-            wiring.resolveBundles(stopped);
+            if (!shuttingDown()) {
+                goBack(target, running, (Path) request.get("former"), verification, e);
+                wiring.resolveBundles(stopped);
+            }
             discard(request);
+            refuseShutdown();
             throw new BundleException(e.getMessage() + "; rolled back to the previous version", e);
         } finally {
             serving.end();
+        }
+    }
+
+    private boolean shuttingDown() {
+        return wiring.getBundle().getState() != Bundle.ACTIVE;
+    }
+
+    /** During a shutdown, {@link Bundle#start} may return without having tried the bundle. */
+    private void refuseShutdown() throws BundleException {
+        if (shuttingDown()) {
+            throw new BundleException("the member is shutting down; its next start runs the previous version");
         }
     }
 
@@ -175,8 +190,10 @@ public final class BundleRefresh
         try {
             turn(target, running, former, verification::afterRollback);
         } catch (BundleException | IOException | RuntimeException e) {
-            serving.giveUp("cannot replace " + target + ": " + cause.getMessage() + "; the rollback failed too: "
-                    + e.getMessage());
+            if (!shuttingDown()) {
+                serving.giveUp("cannot replace " + target + ": " + cause.getMessage() + "; the rollback failed too: "
+                        + e.getMessage());
+            }
         }
     }
 

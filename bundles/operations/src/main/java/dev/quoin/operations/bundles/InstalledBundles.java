@@ -19,9 +19,16 @@ public final class InstalledBundles {
     private static final int SUGGESTIONS_MAX = 3;
 
     private final BundleContext context;
+    private final Bundle framework;
 
     public InstalledBundles(BundleContext context) {
         this.context = context;
+        this.framework = context.getBundle(Constants.SYSTEM_BUNDLE_ID);
+    }
+
+    /** Whether the framework is shutting down. {@link Bundle#start} may then return without having tried the bundle. */
+    public boolean shuttingDown() {
+        return framework.getState() != Bundle.ACTIVE && framework.getState() != Bundle.STARTING;
     }
 
     /** Those of the product by name, or all but the framework itself. */

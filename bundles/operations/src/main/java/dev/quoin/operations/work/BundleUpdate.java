@@ -199,7 +199,7 @@ public final class BundleUpdate {
                 throw new OperationException(failure, "");
             }
         } catch (OperationException e) {
-            if (failureHandler != null) {
+            if (failureHandler != null && !tools.check.shuttingDown()) {
                 // Otherwise it would take this failure too, and the process would stay up without a member.
                 failureHandler.end();
                 tools.launcher.giveUp(e.reason());

@@ -28,6 +28,7 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
     private static final int SETTLING_SECONDS_MAX = 5;
     private static final int PORTS_SECONDS_MAX = 30;
     private static final long BETWEEN_LOOKS_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final String SHUTDOWN = "the member is shutting down";
 
     private final InstalledBundles bundles;
     private final Predicate<Bundle> watched;
@@ -83,6 +84,29 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
      * @param failure tells why the member failed since the update, or the empty string
      */
     void verify(Baseline before, Supplier<String> failure) throws OperationException {
+        try {
+            awaitAsBefore(before, orShutdown(failure));
+        } finally {
+            refuseShutdown();
+        }
+    }
+
+    /** Whatever was found during a shutdown says nothing about the bundle. */
+    private void refuseShutdown() throws OperationException {
+        if (bundles.shuttingDown()) {
+            throw new OperationException(SHUTDOWN, "Repeat the command after the restart.");
+        }
+    }
+
+    private Supplier<String> orShutdown(Supplier<String> failure) {
+        return () -> bundles.shuttingDown() ? SHUTDOWN : failure.get();
+    }
+
+    boolean shuttingDown() {
+        return bundles.shuttingDown();
+    }
+
+    private void awaitAsBefore(Baseline before, Supplier<String> failure) throws OperationException {
         // First, because the member would wait in vain for a component that failed.
         refusePermanent(compare(before));
         String reason = readiness.await(before.member(), failure);
@@ -121,14 +145,17 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
         Set<Long> ids = ids(started);
         Baseline none = new Baseline(ids, ids, Map.of(), Set.of(), Set.of(), Set.of(), Readiness.Goal.NONE);
         new UpdateCheck(bundles, bundle -> false, states, readiness, ports).settle(none, type -> true);
+        refuseShutdown();
     }
 
     /** Why the member is not back after a rollback, or the empty string. One that waits for its cluster is back. */
-    String verifyRollback(Baseline before, Supplier<String> failure) {
+    String verifyRollback(Baseline before, Supplier<String> failed) {
+        Supplier<String> failure = orShutdown(failed);
         String reason = readiness.await(before.member(), failure);
-        return reason == null || (failure.get().isEmpty() && readiness.isStarting())
-                ? awaitPorts(before, failure)
-                : reason;
+        if (reason == null || (failure.get().isEmpty() && readiness.isStarting())) {
+            reason = awaitPorts(before, failure);
+        }
+        return shuttingDown() ? "" : reason;
     }
 
     /** For the launcher: takes a {@link Baseline}, with the key {@code rollback} after one; returns what is wrong, or "". */
@@ -159,7 +186,7 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
             refusePermanent(all);
             Optional<OperationException> pending =
                     all.stream().flatMap(one -> one.pending(excused).stream()).findFirst();
-            if (pending.isEmpty() || System.nanoTime() - end > 0) {
+            if (pending.isEmpty() || System.nanoTime() - end > 0 || shuttingDown()) {
                 throwFirst(pending);
                 return;
             }
