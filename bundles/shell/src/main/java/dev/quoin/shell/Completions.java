@@ -8,7 +8,7 @@ import org.osgi.framework.BundleContext;
 final class Completions {
     private final BundleContext context;
     private final NextWords next;
-    private final Map<Object, AutoCloseable> offered = new ConcurrentHashMap<>();
+    private final Map<Object, KarafCompletion> offered = new ConcurrentHashMap<>();
 
     Completions(BundleContext context, NextWords next) {
         this.context = context;
@@ -23,8 +23,16 @@ final class Completions {
         }
     }
 
-    void unbind(Object sessions) throws Exception {
-        AutoCloseable completion = offered.remove(sessions);
+    /** To be called once the commands are registered: a Karaf that was bound before had nothing to complete. */
+    void commandsRegistered() {
+        // No method reference, which would load the class without Karaf too.
+        for (KarafCompletion completion : offered.values()) {
+            completion.offer();
+        }
+    }
+
+    void unbind(Object sessions) {
+        KarafCompletion completion = offered.remove(sessions);
         if (completion != null) {
             completion.close();
         }

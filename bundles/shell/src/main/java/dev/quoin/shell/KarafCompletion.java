@@ -34,7 +34,8 @@ final class KarafCompletion implements AutoCloseable {
         offer();
     }
 
-    private synchronized void offer() {
+    /** Completes those of our commands that Karaf knows by now. */
+    synchronized void offer() {
         for (String name : NAMES) {
             Command original = registry.getCommand("quoin", name);
             if (!closed && original != null && !offered.containsKey(name)) {

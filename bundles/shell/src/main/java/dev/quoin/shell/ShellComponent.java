@@ -40,6 +40,7 @@ public final class ShellComponent {
                 "osgi.command.scope", "quoin", "osgi.command.function", GogoCommands.NAMES.toArray(String[]::new));
         unregister = context.registerService(
                 GogoCommands.class.getName(), commands, FrameworkUtil.asDictionary(properties))::unregister;
+        completions.commandsRegistered();
     }
 
     @Deactivate
@@ -68,7 +69,7 @@ public final class ShellComponent {
         completions.bind(sessions);
     }
 
-    void unbindSessions(Object sessions) throws Exception {
+    void unbindSessions(Object sessions) {
         completions.unbind(sessions);
     }
 }

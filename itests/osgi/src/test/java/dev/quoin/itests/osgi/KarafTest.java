@@ -62,6 +62,7 @@ final class KarafTest {
                 .containsPattern("quoin-api-v3 .*The v3 gRPC API")
                 .containsPattern("xodus +yes")
                 .doesNotContain("dev.quoin.lib.log");
+        assertThat(karaf.completed("quoin:backend switch ")).contains("xodus", "mvstore", "memory");
         assertThat(karaf.home().resolve("quoin-data/member")).isDirectory();
         assertThat(karaf.home().resolve("data/quoin")).doesNotExist();
     }
@@ -75,7 +76,6 @@ final class KarafTest {
         assertThat(karaf.shell("quoin:backends")).contains("xodus", "mvstore", "memory");
         assertThat(karaf.shell("config:meta dev.quoin.member"))
                 .contains("quota-backend-bytes", "auth-token-ttl", "max-wals");
-        assertThat(karaf.completed("quoin:backend switch ")).contains("xodus", "mvstore", "memory");
         assertThat(karaf.completed("quoin:bundle update ")).contains("dev.quoin.v3");
         assertThat(karaf.shell("quoin:bundle stop v3")).contains("v3");
         assertThat(karaf.shell("quoin:bundle start v3")).contains("v3");
