@@ -268,7 +268,7 @@ final class FailoverCall<Q, R> extends ClientCall<Q, R> {
 
         @Override
         public void onClose(Status received, Metadata trailers) {
-            Status status = localStatus == null ? received : localStatus;
+            Status status = localStatus == null ? RetryPolicy.normalize(received) : localStatus;
             if (RetryPolicy.blamesEndpoint(status)) {
                 channel.endpoints.failed(endpoint);
             }

@@ -2,6 +2,7 @@ package dev.quoin.client;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.io.IOException;
 import java.util.Set;
 
 /** Which failed calls may be sent again. A write is repeated only if it cannot have been applied. */
@@ -26,6 +27,13 @@ final class RetryPolicy {
             "Observe");
 
     private RetryPolicy() {}
+
+    /** A lost connection is {@code UNAVAILABLE}, as in Go. gRPC for Java says {@code UNKNOWN} where a write notices it first. */
+    static Status normalize(Status status) {
+        return status.getCode() == Status.Code.UNKNOWN && status.getCause() instanceof IOException cause
+                ? Status.UNAVAILABLE.withDescription(status.getDescription()).withCause(cause)
+                : status;
+    }
 
     /** Whether another endpoint may do better. */
     static boolean blamesEndpoint(Status status) {

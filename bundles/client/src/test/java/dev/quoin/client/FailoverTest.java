@@ -28,6 +28,7 @@ import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +43,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The retry rules, against two scripted members of which the first fails every call. */
 @Timeout(60)
 final class FailoverTest {
+    /** What gRPC's Netty transport reports where a write is the first to notice that the connection is lost. */
+    private static final Status CONNECTION_LOST =
+            Status.UNKNOWN.withDescription("channel closed").withCause(new ClosedChannelException());
+
     private final List<String> calls = new CopyOnWriteArrayList<>();
     private final List<Runnable> cleanup = new ArrayList<>();
 
@@ -85,7 +90,9 @@ final class FailoverTest {
                 })
                 .build()
                 .start();
-        ManagedChannel channel = InProcessChannelBuilder.forName(name).build();
+        ManagedChannel channel = InProcessChannelBuilder.forName(name)
+                .propagateCauseWithStatus(true)
+                .build();
         cleanup.add(channel::shutdownNow);
         cleanup.add(server::shutdownNow);
         await().until(() -> channel.getState(true) == ConnectivityState.READY);
@@ -107,6 +114,28 @@ final class FailoverTest {
         assertThat(calls).containsExactly("first");
         client.put("k", "v").join();
         assertThat(calls).containsExactly("first", "second");
+    }
+
+    @Test
+    void repeatsAReadWhoseConnectionWasLost() throws IOException {
+        client(CONNECTION_LOST).get("k").join();
+        assertThat(calls).containsExactly("first", "second");
+    }
+
+    @Test
+    void aWriteWhoseConnectionWasLostIsUnavailableAndNotRepeated() throws IOException {
+        Client client = client(CONNECTION_LOST);
+        assertThatThrownBy(client.put("k", "v")::join).hasMessageContaining("UNAVAILABLE: channel closed");
+        assertThat(calls).containsExactly("first");
+        client.put("k", "v").join();
+        assertThat(calls).containsExactly("first", "second");
+    }
+
+    @Test
+    void aMembersOwnUnknownErrorIsPassedOn() throws IOException {
+        Client client = client(Status.UNKNOWN.withDescription("context canceled"));
+        assertThatThrownBy(client.get("k")::join).hasMessageContaining("UNKNOWN: context canceled");
+        assertThat(calls).containsExactly("first");
     }
 
     @ParameterizedTest
