@@ -5,6 +5,7 @@ import dev.quoin.rpc.admin.OperationEvent;
 import dev.quoin.rpc.grpc.admin.AdminGrpc;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.io.IOException;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -76,7 +77,9 @@ public final class Follower {
             if (followed != null && code == Status.Code.NOT_FOUND) {
                 throw forgotten();
             }
-            if (followed != null && (code == Status.Code.UNAVAILABLE || code == Status.Code.CANCELLED)) {
+            // gRPC says UNKNOWN where a write is the first to notice a lost connection.
+            boolean lost = code == Status.Code.UNAVAILABLE || e.getCause() instanceof IOException;
+            if (followed != null && (lost || code == Status.Code.CANCELLED)) {
                 return null;
             }
             throw Refusals.explain(e);
