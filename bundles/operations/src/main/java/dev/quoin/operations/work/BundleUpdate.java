@@ -20,6 +20,8 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Version;
 import org.osgi.framework.wiring.FrameworkWiring;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Puts another version in a bundle's place. One whose classes nobody uses is stopped, replaced and started; where the member
@@ -27,6 +29,8 @@ import org.osgi.framework.wiring.FrameworkWiring;
  * with them, by the launcher, and so is this one. If the new version fails the {@link UpdateCheck}, the former one runs again.
  */
 public final class BundleUpdate {
+    private static final Logger LOG = LoggerFactory.getLogger(BundleUpdate.class);
+
     /** What it works with. */
     public record Tools(
             BundleContext context,
@@ -136,8 +140,8 @@ public final class BundleUpdate {
         try {
             turn(operation, target, jar, before);
             tools.check.verify(before.baseline, tools.readiness::failure);
-        } catch (OperationException e) {
-            goBack(operation, target, before, failureHandler, e);
+        } catch (OperationException | RuntimeException | LinkageError e) {
+            goBack(operation, target, before, failureHandler, explained(e));
         } finally {
             if (failureHandler != null) {
                 failureHandler.end();
@@ -198,7 +202,8 @@ public final class BundleUpdate {
             if (!failure.isEmpty()) {
                 throw new OperationException(failure, "");
             }
-        } catch (OperationException e) {
+        } catch (OperationException | RuntimeException | LinkageError thrown) {
+            OperationException e = explained(thrown);
             if (failureHandler != null && !tools.check.shuttingDown()) {
                 // Otherwise it would take this failure too, and the process would stay up without a member.
                 failureHandler.end();
@@ -210,6 +215,15 @@ public final class BundleUpdate {
                     e);
         }
         throw new OperationException(cause.reason() + "; rolled back to the previous version", cause.advice(), cause);
+    }
+
+    /** The check calls services of the new version, which may throw anything. */
+    private static OperationException explained(Throwable thrown) {
+        if (thrown instanceof OperationException known) {
+            return known;
+        }
+        LOG.error("a bundle update failed", thrown);
+        return new OperationException(thrown.toString(), "The member's log has the stack trace.", thrown);
     }
 
     private static void content(Bundle target, @Nullable Path jar) throws OperationException {

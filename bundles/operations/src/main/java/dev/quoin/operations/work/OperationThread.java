@@ -112,7 +112,7 @@ public final class OperationThread implements AutoCloseable {
         } catch (OperationException e) {
             LOG.debug("operation failed", e);
             operation.end(Outcome.FAILED, e.reason(), e.advice());
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             LOG.atError().setCause(e).log(operation.name() + " failed: " + e);
             operation.end(Outcome.FAILED, e.toString(), "The member's log has the stack trace.");
         }

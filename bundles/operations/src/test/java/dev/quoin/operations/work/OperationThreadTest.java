@@ -53,6 +53,16 @@ final class OperationThreadTest {
     }
 
     @Test
+    void anErrorEndsTheOperationAndTheNextOneRuns() throws Exception {
+        Step end = end(thread.begin("one", operation -> {
+            throw new NoClassDefFoundError("Lost");
+        }));
+        assertThat(end.outcome()).isEqualTo(Outcome.FAILED);
+        assertThat(end.text()).contains("NoClassDefFoundError: Lost");
+        assertThat(end(thread.begin("two", operation -> "")).outcome()).isEqualTo(Outcome.DONE);
+    }
+
+    @Test
     void whatAnotherCarriesOnEndsWithIt() throws Exception {
         CompletableFuture<String> other = new CompletableFuture<>();
         RunningOperation adopted = new RunningOperation("exchange", System::nanoTime);

@@ -125,6 +125,24 @@ final class BadUpdateTest {
     }
 
     @Test
+    void aVersionThatMakesTheCheckThrowIsTakenBack() throws IOException {
+        String name = "com.example.ports";
+        Map<String, String> throwing =
+                Map.of("Import-Package", "org.osgi.framework", "Bundle-Activator", name + ".ThrowingPorts");
+        Path good = ThirdParty.pack(directory, name, "1.0.0", Map.of(), Map.of());
+        Path bad = ThirdParty.pack(directory, name, VERSION, throwing, Map.of());
+        member.done("bundle", "install", good.toString());
+        try {
+            Output refused = member.quoin("bundle", "update", name, bad.toString());
+
+            assertThat(refused.text()).contains("no answer about the ports", "rolled back to the previous version");
+            assertThat(member.done("bundles", "--all")).containsPattern(name + " +1\\.0\\.0 +running");
+        } finally {
+            member.done("bundle", "uninstall", name);
+        }
+    }
+
+    @Test
     void aJarThatNamesNoComponentsIsTakenBack() throws IOException {
         Path bare = Repacked.changed("v2", directory.resolve("v2-bare.jar"), attributes -> {
             attributes.putValue("Bundle-Version", VERSION);
