@@ -130,7 +130,7 @@ final class CompactionQueue implements AutoCloseable {
             } else {
                 next.done.cancel(false);
             }
-        } catch (BackendException | RuntimeException e) {
+        } catch (BackendException | RuntimeException | LinkageError e) {
             if (stopping) {
                 next.done.cancel(false);
             } else {

@@ -345,7 +345,8 @@ final class MemberSupervisor {
                 }
                 submit(() -> stop(NextMember.NONE), 0);
             }
-            String reason = String.valueOf(cause.getMessage());
+            // The message of a NoClassDefFoundError is only the name of the class.
+            String reason = cause instanceof Error ? cause.toString() : String.valueOf(cause.getMessage());
             if (cause instanceof MemberEvents.RemovedException) {
                 LOG.warn("the member stops: {}", reason);
                 notifier.retired(reason);

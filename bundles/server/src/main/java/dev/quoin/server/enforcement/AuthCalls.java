@@ -225,7 +225,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
     }
 
     private void withBcrypt(Reply<?> reply, Step step) {
-        boolean taken = bcrypt.execute(() -> {
+        Runnable task = () -> {
             if (closed) {
                 reply.failed(new MemberException(EtcdError.STOPPED));
             } else if (reply.nanosLeft() <= 0) {
@@ -233,8 +233,8 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
             } else {
                 run(step, reply);
             }
-        });
-        if (!taken) {
+        };
+        if (!bcrypt.execute(task, reply::failed)) {
             reply.failed(new MemberException(closed ? EtcdError.STOPPED : EtcdError.TOO_MANY_REQUESTS));
         }
     }

@@ -77,7 +77,7 @@ public final class AuthorizationFilter implements AutoCloseable {
             permitted(call, state, reply, serve);
         } else if (!unverified(caller)) {
             catchUp(call, reply, serve);
-        } else if (!verifier.execute(() -> verify(call, reply, serve))) {
+        } else if (!verifier.execute(() -> verify(call, reply, serve), reply::failed)) {
             reply.failed(new MemberException(closed ? EtcdError.STOPPED : EtcdError.TOO_MANY_REQUESTS));
         }
     }

@@ -50,7 +50,9 @@ final class HashKvHandler {
         OptionalLong revision = revision(request.body());
         if (revision.isEmpty()) {
             Responses.refuse(responder, 400, Map.of(), "error unmarshalling request");
-        } else if (!workers.maintain(() -> answer(revision.getAsLong(), responder))) {
+        } else if (!workers.maintain(
+                () -> answer(revision.getAsLong(), responder),
+                failure -> Responses.refuse(responder, 500, Map.of(), failure.text()))) {
             Responses.refuse(responder, 500, Map.of(), "too many requests");
         }
     }

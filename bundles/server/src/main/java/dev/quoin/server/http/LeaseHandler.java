@@ -74,7 +74,9 @@ final class LeaseHandler {
         whenCaughtUp(responder, () -> {
             if (!lease.getKeys()) {
                 timeToLive(lease, responder);
-            } else if (!workers.read(() -> timeToLive(lease, responder))) {
+            } else if (!workers.read(
+                    () -> timeToLive(lease, responder),
+                    failure -> Responses.refuse(responder, 500, Map.of(), failure.text()))) {
                 Responses.refuse(responder, 500, Map.of(), "too many requests");
             }
         });

@@ -1,5 +1,9 @@
 package dev.quoin.server.loop;
 
+import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.MemberException;
+import java.util.function.Consumer;
+
 /**
  * Makes everything of a member that runs by itself, so that a simulation can run whole members on one thread with its own
  * time. Nothing in this bundle makes a thread otherwise, but what opens and closes a member in a framework.
@@ -24,6 +28,19 @@ public interface MemberExecutors {
 
         /** Hands a task over; false where the pool is closed or too many wait. What it throws is only logged. */
         boolean execute(Runnable task);
+
+        /** The same for a task that answers a request: if it throws, {@code failed} answers, so that the client does not wait. */
+        default boolean execute(Runnable task, Consumer<MemberException> failed) {
+            return execute(() -> {
+                try {
+                    task.run();
+                } catch (RuntimeException | Error e) {
+                    failed.accept(new MemberException(
+                            EtcdError.Code.INTERNAL, "etcdserver: request failed; see the member's log"));
+                    throw e;
+                }
+            });
+        }
 
         /** Lets what was handed over come to its end, for a bounded time. */
         @Override

@@ -49,7 +49,7 @@ public final class ThreadExecutors implements MemberExecutors {
     private static void guarded(Runnable task) {
         try {
             task.run();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             LOG.atError().setCause(e).log("a background task failed");
         }
     }

@@ -30,6 +30,8 @@ import dev.quoin.server.apply.SlowRequests;
 import dev.quoin.server.apply.TxnApplier;
 import dev.quoin.server.request.Guard.Action;
 import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -148,9 +150,15 @@ public final class KeyValues implements KeyValueRequests {
     private static void compacted(Outcome outcome, @Nullable Throwable failure, Reply<CompactionResponse> reply) {
         if (failure == null) {
             Proposals.deliver(outcome, CompactionResponse.class, reply);
-        } else {
-            reply.failed(new MemberException(EtcdError.STOPPED));
+            return;
         }
+        // A store that was closed or has failed ends the member; any other failure does not.
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        reply.failed(
+                cause instanceof CancellationException || cause instanceof BackendException
+                        ? new MemberException(EtcdError.STOPPED)
+                        : new MemberException(
+                                EtcdError.Code.INTERNAL, "etcdserver: compaction failed; see the member's log"));
     }
 
     /** Every read passes here: it runs at once, or when this member has caught up with the cluster. */

@@ -108,7 +108,7 @@ public final class V2Service implements V2Requests {
         V2Node node = tree.get().peek(path);
         if (node == null || !node.directory()) {
             readNow(path, recursive, reply);
-        } else if (!workers.read(() -> readNow(path, recursive, reply))) {
+        } else if (!workers.read(() -> readNow(path, recursive, reply), reply::failed)) {
             reply.failed(new MemberException(Objects.requireNonNullElse(refusal, EtcdError.TOO_MANY_REQUESTS)));
         }
     }

@@ -5,6 +5,7 @@ import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.server.loop.MemberExecutors;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,9 +40,9 @@ public final class Workers implements AutoCloseable {
         submit(readers, reply, work);
     }
 
-    /** Runs a read of much; false where it was not taken because too much waits. */
-    public boolean read(Runnable work) {
-        return readers.execute(work);
+    /** Runs a read of much, and calls {@code failed} if it throws; false where it was not taken because too much waits. */
+    public boolean read(Runnable work, Consumer<MemberException> failed) {
+        return readers.execute(work, failed);
     }
 
     /** Answers from work that may take long. */
@@ -52,6 +53,11 @@ public final class Workers implements AutoCloseable {
     /** Runs work that answers by itself. */
     void maintain(Reply<?> reply, Runnable work) {
         submit(maintainers, reply, work);
+    }
+
+    /** Runs work that answers a peer, and calls {@code failed} if it throws; false where too much waits. */
+    public boolean maintain(Runnable work, Consumer<MemberException> failed) {
+        return maintainers.execute(work, failed);
     }
 
     /** Runs work that nobody waits for; false where it was not taken because too much waits. */
@@ -74,7 +80,7 @@ public final class Workers implements AutoCloseable {
     }
 
     private void submit(MemberExecutors.Pool pool, Reply<?> reply, Runnable work) {
-        if (!pool.execute(work)) {
+        if (!pool.execute(work, reply::failed)) {
             reply.failed(new MemberException(closed ? EtcdError.STOPPED : EtcdError.TOO_MANY_REQUESTS));
         }
     }

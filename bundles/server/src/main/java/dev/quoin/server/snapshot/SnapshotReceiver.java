@@ -68,7 +68,7 @@ public final class SnapshotReceiver implements AutoCloseable {
             Message message, Snapshot snapshot, StoredBytes tree, Path state, Consumer<@Nullable Throwable> done) {
         try {
             databases.accept(state, snapshot.index());
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | LinkageError e) {
             LOG.atWarn()
                     .setCause(e)
                     .addKeyValue("remote-snapshot-sender-id", MemberIds.hex(message.from()))

@@ -163,7 +163,7 @@ public final class SnapshotSender implements AutoCloseable {
                     .addKeyValue("form", cargo.mediaType())
                     .log("sending merged snapshot");
             transport.sendSnapshot(message.withSnapshot(new Snapshot(state.point(), new byte[0])), tree, cargo);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | LinkageError e) {
             if (tree != null) {
                 tree.discard();
             }
@@ -204,7 +204,7 @@ public final class SnapshotSender implements AutoCloseable {
                 : new DatabasePayload(images.prepare(pinned), pinned);
     }
 
-    private void failed(Message message, @Nullable Exception why) {
+    private void failed(Message message, @Nullable Throwable why) {
         LOG.atWarn()
                 .setCause(why)
                 .addKeyValue("remote-peer-id", MemberIds.hex(message.to()))

@@ -165,7 +165,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
                     loop.compact(index);
                 }
                 backlog.saving(false);
-            } catch (IOException | RuntimeException e) {
+            } catch (IOException | RuntimeException | LinkageError e) {
                 saveFailed(snapshot, e);
             }
         });
@@ -189,7 +189,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     }
 
     /** A snapshot from the leader may have replaced the store that was being read; then nothing is lost. */
-    private void saveFailed(SnapshotMetadata snapshot, Exception e) {
+    private void saveFailed(SnapshotMetadata snapshot, Throwable e) {
         Snapshot newest = latest;
         if (newest != null && newest.index() > snapshot.index()) {
             LOG.atWarn().setCause(e).log("abandoned a local snapshot: the leader sent a newer one");
@@ -338,7 +338,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
                     save(point, json, pinned, loop);
                 }
                 outcome.complete(true);
-            } catch (IOException | RuntimeException e) {
+            } catch (IOException | RuntimeException | LinkageError e) {
                 outcome.completeExceptionally(e);
             } finally {
                 backlog.saving(false);

@@ -2,8 +2,10 @@ package dev.quoin.server.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.api.server.MemberException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +33,40 @@ class ThreadExecutorsTest {
                 before = run;
             }
         }
+    }
+
+    @Test
+    void aPeriodicTaskRunsAgainAfterAnError() throws Exception {
+        LinkedBlockingQueue<Run> runs = new LinkedBlockingQueue<>();
+        AtomicBoolean first = new AtomicBoolean(true);
+        try (MemberExecutors.Timer timer = new ThreadExecutors().timer("timer")) {
+            timer.every(INTERVAL_MILLIS, () -> {
+                if (first.getAndSet(false)) {
+                    throw new NoClassDefFoundError("Lost");
+                }
+                runs.add(new Run(0, 0));
+            });
+            next(runs);
+        }
+    }
+
+    @Test
+    void aRequestFailsIfAndOnlyIfItsTaskThrows() {
+        LinkedBlockingQueue<MemberException> failures = new LinkedBlockingQueue<>();
+        try (MemberExecutors.Pool pool = new ThreadExecutors().pool("pool", 1, 3)) {
+            pool.execute(() -> {}, failures::add);
+            Runnable faulty = () -> {
+                throw new IllegalStateException("a bug");
+            };
+            pool.execute(faulty, failures::add);
+            Runnable unlinked = () -> {
+                throw new NoClassDefFoundError("Lost");
+            };
+            pool.execute(unlinked, failures::add);
+        }
+        assertThat(failures)
+                .hasSize(2)
+                .allSatisfy(failure -> assertThat(failure.text()).contains("see the member's log"));
     }
 
     @Test

@@ -1,0 +1,92 @@
+package dev.quoin.itests.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.itests.support.Await;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** An update passes its checks, but lacks a class that is loaded later. Nothing waits for ever, and the manual's remedy works. */
+final class MissingClassTest {
+    private static final String FAILED = "etcdserver: request failed; see the member's log";
+
+    @TempDir
+    private Path directory;
+
+    private LiveMember member;
+
+    @AfterEach
+    void stop() {
+        member.close();
+    }
+
+    @Test
+    void aLoginFailsUntilTheLibraryIsReverted() throws IOException {
+        start("--bcrypt-cost=4");
+        member.etcdctl("user", "add", "root:r");
+        member.etcdctl("user", "grant-role", "root", "root");
+        assertThat(member.etcdctl("auth", "enable")).contains("Authentication Enabled");
+        updateWithout("BCryptOpenBSDProtocol", "at.favre.lib.bcrypt", "bcrypt");
+
+        assertThat(member.etcdctl("--user=root:r", "get", "k")).contains(FAILED);
+
+        Await.that("the cause is logged").until(() -> member.log().contains("NoClassDefFoundError"));
+        assertThat(member.log()).doesNotContain("Exception in thread");
+        member.done("bundle", "revert", "at.favre.lib.bcrypt");
+        assertThat(member.etcdctl("--user=root:r", "get", "k")).contains("kept");
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({
+        "PinnedRange.Pass, get --prefix k, " + FAILED,
+        "ForgottenRevisions, compact --physical 3, compaction failed"
+    })
+    void aRangeOrCompactionFailsAndTheMemberServes(String lost, String command, String error) throws IOException {
+        start();
+        member.etcdctl("put", "k", "kept again");
+        updateWithout(lost, "mvcc", "mvcc");
+
+        assertThat(member.etcdctl(command.split(" "))).contains(error);
+
+        assertThat(member.etcdctl("get", "k")).contains("kept again");
+    }
+
+    /** The first is needed to apply a write, the second to save a snapshot. */
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"WriteTxn, mvcc", "SnapshotCodec, snapshot"})
+    void aMemberThatCannotGoOnNamesTheErrorAndStartsWithoutTheJar(String lost, String bundle) throws IOException {
+        start("--snapshot-count=20");
+        updateWithout(lost, bundle, bundle);
+
+        for (int i = 0; i < 30 && !member.log().contains("the member stops"); i++) {
+            member.etcdctl("--command-timeout=2s", "--dial-timeout=2s", "put", "other", "v");
+        }
+
+        Await.that("the process ends").until(() -> !member.isAlive());
+        assertThat(member.log()).containsPattern("the member failed.*NoClassDefFoundError.*" + lost);
+        Files.delete(member.data()
+                .resolve("quoin.updates")
+                .resolve(Repacked.original(bundle).getFileName()));
+        member.restart();
+        assertThat(member.etcdctl("get", "k")).contains("kept");
+    }
+
+    private void start(String... flags) throws IOException {
+        member = LiveMember.start(directory.resolve("data"), flags);
+        member.etcdctl("put", "k", "kept");
+    }
+
+    private void updateWithout(String lost, String bundle, String artifact) throws IOException {
+        Path jar = Repacked.without(".*/" + lost + ".class", artifact, "9.0.0", directory);
+        member.done("bundle", "update", bundle, jar.toString());
+    }
+}
