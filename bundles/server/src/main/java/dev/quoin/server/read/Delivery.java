@@ -73,6 +73,10 @@ public final class Delivery<T extends MessageLite> implements Runnable {
         } catch (MemberException | CompactedException | BackendException | RuntimeException e) {
             fail(ReadFailures.of(e));
             return;
+        } catch (LinkageError e) {
+            // The caller answers. An open range would hold back the next compaction.
+            answer.close();
+            throw e;
         }
         if (finished) {
             finish();

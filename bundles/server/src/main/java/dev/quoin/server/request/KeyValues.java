@@ -3,6 +3,7 @@ package dev.quoin.server.request;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.backend.CorruptRecordException;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.EtcdError;
@@ -152,10 +153,11 @@ public final class KeyValues implements KeyValueRequests {
             Proposals.deliver(outcome, CompactionResponse.class, reply);
             return;
         }
-        // A store that was closed or has failed ends the member; any other failure does not.
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        boolean storeIsGone = cause instanceof CancellationException
+                || (cause instanceof BackendException && !(cause instanceof CorruptRecordException));
         reply.failed(
-                cause instanceof CancellationException || cause instanceof BackendException
+                storeIsGone
                         ? new MemberException(EtcdError.STOPPED)
                         : new MemberException(
                                 EtcdError.Code.INTERNAL, "etcdserver: compaction failed; see the member's log"));

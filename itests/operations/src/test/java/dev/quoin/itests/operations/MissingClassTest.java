@@ -3,6 +3,7 @@ package dev.quoin.itests.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Etcdctl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,6 +58,31 @@ final class MissingClassTest {
         assertThat(member.etcdctl(command.split(" "))).contains(error);
 
         assertThat(member.etcdctl("get", "k")).contains("kept again");
+    }
+
+    /** A read that stayed open would hold the compaction back. */
+    @Tag("long")
+    @Test
+    void aFailedReadReleasesItsRevision() throws IOException {
+        start();
+        updateWithout("PinnedRange.Pass", "mvcc", "mvcc");
+        String endpoint = "--endpoints=127.0.0.1:" + member.port();
+        assertThat(Etcdctl.run("\nget k --prefix\n\n\n", endpoint, "--command-timeout=60s", "txn")
+                        .text())
+                .contains(FAILED);
+        assertThat(member.etcdctl("get", "--prefix", "--limit=1", "k")).contains("Error");
+        member.etcdctl("put", "k", "later");
+
+        assertThat(member.etcdctl("compact", "--physical", "3")).contains("compacted revision 3");
+    }
+
+    @Tag("long")
+    @Test
+    void aV2ListingFails() throws IOException {
+        start("--enable-v2");
+        updateWithout("TreeNode.Listed", "v2store", "v2store");
+
+        member.awaitAnswer("/v2/keys/?recursive=true", "request failed; see the member");
     }
 
     /** The first is needed to apply a write, the second to save a snapshot. */
