@@ -140,6 +140,8 @@ class TranscriptTest {
         text = text.replaceAll("(second=[^,]*),(m=[^\"]*)", "$2,$1");
         if (command.contains("endpoint status")) {
             text = text.replaceAll("(?i)(dbSize(InUse)?\" ?: ?)\\d+|\\d+( kB|%)", "SIZE");
+            // A table pads a size by its number of digits.
+            text = text.replaceAll(" +SIZE", " SIZE");
         }
         return command.contains("endpoint health") ? text.replaceAll("([- ─])\\1+", "$1") : text;
     }
