@@ -19,6 +19,9 @@ final class EventEncoder {
 
     private static final int NODE_BYTES = 100;
 
+    /** The names and indexes in a node's JSON. */
+    private static final int NODE_CHARS = 64;
+
     private final JsonOutput json = new JsonOutput();
     private final Deque<Open> open = new ArrayDeque<>();
     private @Nullable V2Node previous;
@@ -41,19 +44,22 @@ final class EventEncoder {
         return new EventEncoder(event, true).next(Integer.MAX_VALUE);
     }
 
-    /** The memory that an event holds while it is sent: its nodes and the largest piece. */
+    /** The memory that an event holds while it is sent: its nodes and the largest piece. 0 if it is about one piece or less. */
     static long bytesHeld(V2Event event) {
         long nodes = 0;
+        long chars = 0;
         long longest = 0;
         Deque<V2Node> rest = new ArrayDeque<>(List.of(event.node()));
         while (!rest.isEmpty()) {
             V2Node node = rest.pop();
             nodes++;
-            longest = Math.max(
-                    longest, Objects.requireNonNullElse(node.value(), "").length());
+            int length = node.key().length()
+                    + Objects.requireNonNullElse(node.value(), "").length();
+            chars += NODE_CHARS + length;
+            longest = Math.max(longest, length);
             rest.addAll(node.nodes());
         }
-        return nodes * NODE_BYTES + 2 * (PIECE_CHARS + longest);
+        return chars <= PIECE_CHARS ? 0 : nodes * NODE_BYTES + 2 * (PIECE_CHARS + longest);
     }
 
     static String withoutRoot(String path) {

@@ -110,26 +110,26 @@ public final class KeysHandler implements AutoCloseable {
                 .header("X-Raft-Term", Long.toUnsignedString(member.raftTerm()));
     }
 
-    private static void respond(Exchange exchange, V2Event event, boolean noValueOnSuccess) {
+    static void respond(Exchange exchange, V2Event event, boolean noValueOnSuccess) {
         String method = exchange.request().method();
         boolean sets = method.equals("PUT") || method.equals("POST");
-        EventEncoder encoder = new EventEncoder(event, !(sets && noValueOnSuccess));
         int status = event.created() ? 201 : 200;
-        boolean read = event.action().equals("get");
         // A write has happened, so its response is never refused.
-        byte[] first = encoder.next(read ? EventEncoder.PIECE_CHARS : Integer.MAX_VALUE);
-        if (encoder.done()) {
-            exchange.respond(status, first);
+        long held = event.action().equals("get") ? EventEncoder.bytesHeld(event) : 0;
+        if (held == 0) {
+            exchange.respond(status, new EventEncoder(event, !(sets && noValueOnSuccess)).next(Integer.MAX_VALUE));
             return;
         }
+        // Before any encoding: this may be an event loop, which a flood of refused reads must not keep busy.
         try {
-            exchange.reserve(Charge.Kind.REQUEST, EventEncoder.bytesHeld(event));
+            exchange.reserve(Charge.Kind.REQUEST, held);
         } catch (HttpError e) {
             KeyErrors.send(exchange, e);
             return;
         }
+        EventEncoder encoder = new EventEncoder(event, true);
         HttpResponder.HttpBody body = exchange.stream(status);
-        body.write(first);
+        body.write(encoder.next(EventEncoder.PIECE_CHARS));
         body.onWritable(() -> pump(encoder, body));
     }
 

@@ -1,0 +1,120 @@
+package dev.quoin.v2.keys;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+import dev.quoin.api.endpoint.HttpRequest;
+import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.memory.Charge;
+import dev.quoin.api.memory.MemoryBudget;
+import dev.quoin.api.v2store.V2Event;
+import dev.quoin.api.v2store.V2Node;
+import dev.quoin.v2.http.Exchange;
+import java.io.ByteArrayOutputStream;
+import java.lang.management.ManagementFactory;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The response to a read, with and without room in the budget. */
+class ReadResponseTest {
+    private static final int LARGE = 1_000_000;
+    private static final int SMALL_BUDGET = 100_000;
+
+    @ParameterizedTest
+    @CsvSource({"0, 1", "0, 65000", "0, 66000", "0, 1000000", "1, 1000000", "500, 1", "5000, 1", "3, 40000"})
+    void isWholeAtEverySize(int children, int valueLength) {
+        V2Event event = read(children, valueLength);
+        Response response = respond(event, 100 * LARGE);
+
+        assertThat(response.status).isEqualTo(200);
+        assertThat(response.ended).isTrue();
+        assertThat(response.body.toByteArray()).isEqualTo(EventEncoder.encode(event));
+    }
+
+    @Test
+    void aSmallOneNeedsNoReservation() {
+        assertThat(respond(read(10, 1000), SMALL_BUDGET).status).isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0", "1"})
+    void aLargeOneIsRefusedBeforeItIsEncoded(int children) {
+        V2Event event = read(children, LARGE);
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        // The first call loads classes.
+        respond(event, SMALL_BUDGET);
+
+        long before = threads.getCurrentThreadAllocatedBytes();
+        Response response = respond(event, SMALL_BUDGET);
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isBetween(1L, LARGE / 2L);
+        assertThat(response.status).isEqualTo(503);
+    }
+
+    /** One key, or a directory of so many. */
+    private static V2Event read(int children, int valueLength) {
+        V2Node leaf = new V2Node("/1/d/k", "x".repeat(valueLength), false, 0, 0, List.of(), 1, 1);
+        V2Node directory = new V2Node("/1/d", null, true, 0, 0, Collections.nCopies(children, leaf), 1, 1);
+        return new V2Event("get", children == 0 ? leaf : directory, null, false, 1);
+    }
+
+    private static Response respond(V2Event event, long budgetBytes) {
+        Response response = new Response(new MemoryBudget(budgetBytes));
+        HttpRequest request = new HttpRequest("GET", "/v2/keys/d", Map.of(), Map.of(), new byte[0], "client", "", "");
+        KeysHandler.respond(new Exchange(request, response), event, false);
+        return response;
+    }
+
+    private static final class Response implements HttpResponder, HttpResponder.HttpBody {
+        private final MemoryBudget budget;
+        private final ByteArrayOutputStream body = new ByteArrayOutputStream();
+        private int status;
+        private boolean ended;
+
+        Response(MemoryBudget budget) {
+            this.budget = budget;
+        }
+
+        @Override
+        public Charge memory() {
+            return budget.account().open(Charge.Kind.REQUEST);
+        }
+
+        @Override
+        public void respond(int code, Map<String, String> headers, byte[] bytes) {
+            stream(code, headers).write(bytes);
+            end();
+        }
+
+        @Override
+        public HttpResponder.HttpBody stream(int code, Map<String, String> headers) {
+            status = code;
+            return this;
+        }
+
+        @Override
+        public boolean write(byte[] part) {
+            body.writeBytes(part);
+            return true;
+        }
+
+        @Override
+        public void onWritable(Runnable task) {
+            task.run();
+        }
+
+        @Override
+        public boolean open() {
+            return !ended;
+        }
+
+        @Override
+        public void end() {
+            ended = true;
+        }
+    }
+}
