@@ -70,7 +70,8 @@ final class MissingClassTest {
         assertThat(Etcdctl.run("\nget k --prefix\n\n\n", endpoint, "--command-timeout=60s", "txn")
                         .text())
                 .contains(FAILED);
-        assertThat(member.etcdctl("get", "--prefix", "--limit=1", "k")).contains("Error");
+        assertThat(member.etcdctl("get", "--prefix", "--limit=1", "k"))
+                .contains("the service failed; see the member's log");
         member.etcdctl("put", "k", "later");
 
         assertThat(member.etcdctl("compact", "--physical", "3")).contains("compacted revision 3");
