@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.MemberUrl;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.proxy.http.Exchange;
 import dev.quoin.proxy.http.HttpBackends;
 import io.netty.buffer.Unpooled;
@@ -31,7 +32,9 @@ import org.jspecify.annotations.Nullable;
  * received. A long or open-ended response is read only as fast as the client takes it.
  */
 final class Forwarding implements HttpBackends.Receiver {
-    private static final int BUFFERED_BYTES_MAX = 64 << 10;
+    /** The listener may replace a larger whole response with 429, which v2 clients take as final. */
+    private static final int BUFFERED_BYTES_MAX = MemoryBudget.SMALL_BYTES;
+
     private static final Set<String> HOP_BY_HOP = Set.of(
             "connection",
             "keep-alive",

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.client.ClientTls;
 import dev.quoin.proxy.host.Network;
@@ -177,6 +178,19 @@ final class ReverseProxyTest {
             assertThat(answer.streamed.get()).isLessThan(1 << 20);
             answer.writable = true;
             resume.run();
+            assertThat(answer.result.join()).isEqualTo("streamed " + length);
+        }
+    }
+
+    @Test
+    void aResponseThatTheListenerCouldDropIsStreamed() throws IOException {
+        int length = MemoryBudget.SMALL_BYTES + 1;
+        answer.writable = true;
+        send("GET", 0);
+        try (Socket member = first.accept()) {
+            head(member);
+            String response = "HTTP/1.1 200 OK\r\nContent-Length: " + length + "\r\n\r\n" + "x".repeat(length);
+            member.getOutputStream().write(response.getBytes(UTF_8));
             assertThat(answer.result.join()).isEqualTo("streamed " + length);
         }
     }

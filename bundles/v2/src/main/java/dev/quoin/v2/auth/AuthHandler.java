@@ -55,7 +55,12 @@ public final class AuthHandler implements AutoCloseable {
             } else if (response.body == null) {
                 exchange.respond(response.status);
             } else {
-                exchange.respond(response.status, response.body.newline().take());
+                try {
+                    exchange.respondIfFits(
+                            response.status, response.body.newline().take());
+                } catch (HttpError e) {
+                    exchange.error(e);
+                }
             }
         });
     }

@@ -3,6 +3,7 @@ package dev.quoin.v2.http;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.memory.Charge;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import java.nio.charset.StandardCharsets;
@@ -64,8 +65,22 @@ public final class Exchange {
         }
     }
 
-    public void respond(int status, byte[] body) {
+    /**
+     * Responds with a body that may be large. A GET whose response does not fit is refused here, because the listener would
+     * answer 429. A write has happened, so it must not get the 503 after which clients repeat it.
+     */
+    public void respondIfFits(int status, byte[] body) throws HttpError {
+        if (body.length > MemoryBudget.SMALL_BYTES && request.method().equals("GET")) {
+            if (!memory.budget().isShort()) {
+                memory.add(body.length);
+            } else if (!memory.tryAdd(body.length)) {
+                throw HttpError.noMemory(memory.refusal(body.length));
+            }
+        }
+        respond(status, body);
+    }
 
+    public void respond(int status, byte[] body) {
         responder.respond(status, headers, body);
     }
 

@@ -114,14 +114,15 @@ public final class KeysHandler implements AutoCloseable {
         String method = exchange.request().method();
         boolean sets = method.equals("PUT") || method.equals("POST");
         int status = event.created() ? 201 : 200;
-        // A write has happened, so its response is never refused.
+        // A write has happened, so nothing is reserved for its response.
         long held = event.action().equals("get") ? EventEncoder.bytesHeld(event) : 0;
-        if (held == 0) {
-            exchange.respond(status, new EventEncoder(event, !(sets && noValueOnSuccess)).next(Integer.MAX_VALUE));
-            return;
-        }
-        // Before any encoding: this may be an event loop, which a flood of refused reads must not keep busy.
         try {
+            if (held == 0) {
+                EventEncoder whole = new EventEncoder(event, !(sets && noValueOnSuccess));
+                exchange.respondIfFits(status, whole.next(Integer.MAX_VALUE));
+                return;
+            }
+            // Before any encoding: this may be an event loop, which a flood of refused reads must not keep busy.
             exchange.reserve(Charge.Kind.REQUEST, held);
         } catch (HttpError e) {
             KeyErrors.send(exchange, e);

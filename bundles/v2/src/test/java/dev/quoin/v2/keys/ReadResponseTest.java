@@ -55,6 +55,18 @@ class ReadResponseTest {
         assertThat(response.status).isEqualTo(503);
     }
 
+    /** The listener would answer 429, after which v2 clients try no other member. */
+    @ParameterizedTest
+    @CsvSource({"x, 30000, 200", "x, 40000, 503", "<, 10000, 503", "<, 65000, 503"})
+    void oneThatIsNotStreamedGets503WhileMemoryIsShort(String character, int count, int status) {
+        V2Node node = new V2Node("/1/k", character.repeat(count), false, 0, 0, List.of(), 1, 1);
+        MemoryBudget budget = new MemoryBudget(LARGE);
+        budget.account().open(Charge.Kind.REQUEST).add(LARGE / 4 * 3);
+
+        assertThat(respond(new V2Event("get", node, null, false, 1), budget).status)
+                .isEqualTo(status);
+    }
+
     /** One key, or a directory of so many. */
     private static V2Event read(int children, int valueLength) {
         V2Node leaf = new V2Node("/1/d/k", "x".repeat(valueLength), false, 0, 0, List.of(), 1, 1);
@@ -63,7 +75,11 @@ class ReadResponseTest {
     }
 
     private static Response respond(V2Event event, long budgetBytes) {
-        Response response = new Response(new MemoryBudget(budgetBytes));
+        return respond(event, new MemoryBudget(budgetBytes));
+    }
+
+    private static Response respond(V2Event event, MemoryBudget budget) {
+        Response response = new Response(budget);
         HttpRequest request = new HttpRequest("GET", "/v2/keys/d", Map.of(), Map.of(), new byte[0], "client", "", "");
         KeysHandler.respond(new Exchange(request, response), event, false);
         return response;
