@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.MemberUrl;
+import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.proxy.http.Exchange;
 import dev.quoin.proxy.http.HttpBackends;
@@ -34,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 final class Forwarding implements HttpBackends.Receiver {
     /** The listener may replace a larger whole response with 429, which v2 clients take as final. */
     private static final int BUFFERED_BYTES_MAX = MemoryBudget.SMALL_BYTES;
+
+    /** What the listener queues of a response before the proxy stops reading it. */
+    private static final int WINDOW_BYTES = 64 << 10;
 
     private static final Set<String> HOP_BY_HOP = Set.of(
             "connection",
@@ -123,6 +127,15 @@ final class Forwarding implements HttpBackends.Receiver {
     @Override
     public void head(HttpResponse response, Exchange current) {
         status = response.status().code();
+        boolean bodiless = status == 204 || status == 304;
+        long length = bodiless ? 0 : HttpUtil.getContentLength(response, Long.MAX_VALUE);
+        String refusal = length > BUFFERED_BYTES_MAX ? reserve(Math.min(length, WINDOW_BYTES)) : null;
+        if (refusal != null) {
+            meters.dropped(request.method(), "too_many_requests");
+            finish();
+            error(responder, 503, refusal);
+            return;
+        }
         meters.handled(request.method(), status, System.nanoTime() - started);
         for (Map.Entry<String, String> header : response.headers()) {
             String name = header.getKey().toLowerCase(Locale.ROOT);
@@ -131,13 +144,20 @@ final class Forwarding implements HttpBackends.Receiver {
                 headers.merge(header.getKey(), header.getValue(), (first, next) -> first + ", " + next);
             }
         }
-        boolean bodiless = status == 204 || status == 304;
-        if (!bodiless && HttpUtil.getContentLength(response, Long.MAX_VALUE) > BUFFERED_BYTES_MAX) {
+        if (length > BUFFERED_BYTES_MAX) {
             stream = responder.stream(status, headers);
-        } else if (!bodiless && request.method().equals("HEAD")) {
+        } else if (request.method().equals("HEAD")) {
             // The listener derives Content-Length from the body, and sends none for HEAD.
-            buffered.writeBytes(new byte[(int) HttpUtil.getContentLength(response, 0L)]);
+            buffered.writeBytes(new byte[(int) length]);
         }
+    }
+
+    /** The reason for a refusal, or null. Only a read is refused: a write has happened, and a waiting client has its charge. */
+    private @Nullable String reserve(long bytes) {
+        String wait = request.parameter("wait");
+        boolean read = request.method().equals("GET") && (wait.isEmpty() || wait.equals("false"));
+        Charge memory = responder.memory().child(Charge.Kind.REQUEST);
+        return !read || memory.tryAdd(bytes) ? null : memory.refusal(bytes);
     }
 
     @Override

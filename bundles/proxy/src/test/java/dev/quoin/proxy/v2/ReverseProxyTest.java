@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
+import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.client.ClientTls;
@@ -41,6 +42,7 @@ final class ReverseProxyTest {
     private final Director director = new Director(5_000, now::get);
     private final Response answer = new Response();
     private Map<String, String> environment = Map.of();
+    private Map<String, List<String>> query = Map.of();
     private ServerSocket first;
     private ServerSocket second;
 
@@ -70,7 +72,7 @@ final class ReverseProxyTest {
         Map<String, List<String>> headers =
                 Map.of("x-forwarded-for", List.of("earlier"), "connection", List.of("close"));
         new ReverseProxy(members, director, false, Meters.NONE)
-                .handle(new HttpRequest(method, "/k", Map.of(), headers, body, "client", "[::1]:9", ""), answer);
+                .handle(new HttpRequest(method, "/k", query, headers, body, "client", "[::1]:9", ""), answer);
     }
 
     private static List<String> head(Socket member) throws IOException {
@@ -195,6 +197,30 @@ final class ReverseProxyTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "GET, false, Content-Length: 40000, 503",
+        "GET, false, Transfer-Encoding: chunked, 503",
+        "GET, true, Transfer-Encoding: chunked, streamed 40000",
+        "PUT, false, Content-Length: 40000, streamed 40000"
+    })
+    void onlyALargeReadIsRefusedWhileMemoryIsShort(String method, String wait, String framing, String outcome)
+            throws IOException {
+        answer.writable = true;
+        answer.memory = new MemoryBudget(1_000_000).account().open(Charge.Kind.REQUEST);
+        answer.memory.budget().account().open(Charge.Kind.REQUEST).add(700_000);
+        query = Map.of("wait", List.of(wait));
+        send(method, 0);
+        try (Socket member = first.accept()) {
+            head(member);
+            String value = "x".repeat(40_000);
+            String body = framing.endsWith("chunked") ? "9c40\r\n" + value + "\r\n0\r\n\r\n" : value;
+            member.getOutputStream().write(("HTTP/1.1 200 OK\r\n" + framing + "\r\n\r\n" + body).getBytes(UTF_8));
+            assertThat(answer.result.join()).startsWith(outcome);
+            assertThat(answer.memory.budget().refusals()).isEqualTo(outcome.equals("503") ? 1 : 0);
+        }
+    }
+
     @Test
     void aWatchEndsAtTheMemberWhenItsClientLeaves() throws IOException {
         send("GET", 0);
@@ -221,6 +247,12 @@ final class ReverseProxyTest {
         final AtomicLong streamed = new AtomicLong();
         volatile boolean writable;
         volatile Runnable disconnect;
+        volatile Charge memory = Charge.uncounted();
+
+        @Override
+        public Charge memory() {
+            return memory;
+        }
 
         @Override
         public void respond(int status, Map<String, String> headers, byte[] body) {
