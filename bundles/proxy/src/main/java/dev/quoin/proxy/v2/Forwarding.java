@@ -7,6 +7,8 @@ import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.MemberUrl;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
+import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.flags.GoNumbers;
 import dev.quoin.proxy.http.Exchange;
 import dev.quoin.proxy.http.HttpBackends;
 import io.netty.buffer.Unpooled;
@@ -63,9 +65,9 @@ final class Forwarding implements HttpBackends.Receiver {
     private final AtomicBoolean finished = new AtomicBoolean();
     private final long started = System.nanoTime();
     private final Map<String, String> headers = new LinkedHashMap<>();
-    private final ByteArrayOutputStream buffered = new ByteArrayOutputStream();
     private final AtomicBoolean paused = new AtomicBoolean();
     private volatile @Nullable Exchange exchange;
+    private ByteArrayOutputStream buffered = new ByteArrayOutputStream();
     private HttpResponder.@Nullable HttpBody stream;
     private int attempts;
     private int status;
@@ -89,6 +91,16 @@ final class Forwarding implements HttpBackends.Receiver {
 
     static void error(HttpResponder responder, int status, String message) {
         responder.respond(status, "application/json", "{\"message\":\"httpproxy: " + message + "\"}");
+    }
+
+    /** Whether the member takes the request as a watch. */
+    static boolean waits(HttpRequest request) {
+        String wait = request.parameter("wait");
+        try {
+            return !wait.isEmpty() && GoNumbers.bool(wait);
+        } catch (FlagValueException refusedByTheMember) {
+            return false;
+        }
     }
 
     void start() {
@@ -127,15 +139,6 @@ final class Forwarding implements HttpBackends.Receiver {
     @Override
     public void head(HttpResponse response, Exchange current) {
         status = response.status().code();
-        boolean bodiless = status == 204 || status == 304;
-        long length = bodiless ? 0 : HttpUtil.getContentLength(response, Long.MAX_VALUE);
-        String refusal = length > BUFFERED_BYTES_MAX ? reserve(Math.min(length, WINDOW_BYTES)) : null;
-        if (refusal != null) {
-            meters.dropped(request.method(), "too_many_requests");
-            finish();
-            error(responder, 503, refusal);
-            return;
-        }
         meters.handled(request.method(), status, System.nanoTime() - started);
         for (Map.Entry<String, String> header : response.headers()) {
             String name = header.getKey().toLowerCase(Locale.ROOT);
@@ -144,7 +147,11 @@ final class Forwarding implements HttpBackends.Receiver {
                 headers.merge(header.getKey(), header.getValue(), (first, next) -> first + ", " + next);
             }
         }
-        if (length > BUFFERED_BYTES_MAX) {
+        boolean bodiless = status == 204 || status == 304;
+        long length = bodiless ? 0 : HttpUtil.getContentLength(response, Long.MAX_VALUE);
+        // A read is buffered until it is known to be large: etcd also sends small responses without a length.
+        boolean read = request.method().equals("GET") && !waits(request);
+        if (!read && length > BUFFERED_BYTES_MAX) {
             stream = responder.stream(status, headers);
         } else if (request.method().equals("HEAD")) {
             // The listener derives Content-Length from the body, and sends none for HEAD.
@@ -152,18 +159,28 @@ final class Forwarding implements HttpBackends.Receiver {
         }
     }
 
-    /** The reason for a refusal, or null. Only a read is refused: a write has happened, and a waiting client has its charge. */
-    private @Nullable String reserve(long bytes) {
-        String wait = request.parameter("wait");
-        boolean read = request.method().equals("GET") && (wait.isEmpty() || wait.equals("false"));
+    /** Begins to stream a read that has outgrown the buffer, or refuses it so that the client tries another endpoint. */
+    private void overflow() {
         Charge memory = responder.memory().child(Charge.Kind.REQUEST);
-        return !read || memory.tryAdd(bytes) ? null : memory.refusal(bytes);
+        if (memory.tryAdd(WINDOW_BYTES)) {
+            byte[] first = buffered.toByteArray();
+            buffered = new ByteArrayOutputStream(0);
+            stream = responder.stream(status, headers);
+            body(first);
+        } else {
+            meters.dropped(request.method(), "too_many_requests");
+            finish();
+            error(responder, 503, memory.refusal(WINDOW_BYTES));
+        }
     }
 
     @Override
     public void body(byte[] part) {
         if (stream == null) {
             buffered.writeBytes(part);
+            if (buffered.size() > BUFFERED_BYTES_MAX) {
+                overflow();
+            }
         } else if (!stream.write(part) && paused.compareAndSet(false, true)) {
             Exchange current = current();
             current.setReading(false);

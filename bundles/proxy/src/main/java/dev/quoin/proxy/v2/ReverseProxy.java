@@ -68,9 +68,7 @@ final class ReverseProxy implements HttpHandler {
 
     private void forward(HttpRequest request, HttpResponder responder, List<MemberUrl> available) {
         meters.received(request.method());
-        Charge memory = responder
-                .memory()
-                .child(request.parameter("wait").equals("true") ? Charge.Kind.LASTING : Charge.Kind.REQUEST);
+        Charge memory = responder.memory().child(Forwarding.waits(request) ? Charge.Kind.LASTING : Charge.Kind.REQUEST);
         if (available.isEmpty()) {
             meters.dropped(request.method(), "zero_endpoints");
             Forwarding.error(responder, 503, "zero endpoints currently available");

@@ -199,13 +199,16 @@ final class ReverseProxyTest {
 
     @ParameterizedTest
     @CsvSource({
-        "GET, false, Content-Length: 40000, 503",
-        "GET, false, Transfer-Encoding: chunked, 503",
-        "GET, true, Transfer-Encoding: chunked, streamed 40000",
-        "PUT, false, Content-Length: 40000, streamed 40000"
+        "GET, '', false, 40000, 503",
+        "GET, false, true, 40000, 503",
+        "GET, 0, true, 40000, 503",
+        "GET, '', true, 3000, 200",
+        "GET, true, true, 40000, streamed 40000",
+        "GET, 1, true, 3000, streamed 3000",
+        "PUT, '', false, 40000, streamed 40000"
     })
-    void onlyALargeReadIsRefusedWhileMemoryIsShort(String method, String wait, String framing, String outcome)
-            throws IOException {
+    void onlyALargeReadIsRefusedWhileMemoryIsShort(
+            String method, String wait, boolean chunked, int length, String outcome) throws IOException {
         answer.writable = true;
         answer.memory = new MemoryBudget(1_000_000).account().open(Charge.Kind.REQUEST);
         answer.memory.budget().account().open(Charge.Kind.REQUEST).add(700_000);
@@ -213,9 +216,12 @@ final class ReverseProxyTest {
         send(method, 0);
         try (Socket member = first.accept()) {
             head(member);
-            String value = "x".repeat(40_000);
-            String body = framing.endsWith("chunked") ? "9c40\r\n" + value + "\r\n0\r\n\r\n" : value;
-            member.getOutputStream().write(("HTTP/1.1 200 OK\r\n" + framing + "\r\n\r\n" + body).getBytes(UTF_8));
+            String value = "x".repeat(length);
+            String rest = chunked
+                    ? "Transfer-Encoding: chunked\r\n\r\n" + Integer.toHexString(length) + "\r\n" + value
+                            + "\r\n0\r\n\r\n"
+                    : "Content-Length: " + length + "\r\n\r\n" + value;
+            member.getOutputStream().write(("HTTP/1.1 200 OK\r\n" + rest).getBytes(UTF_8));
             assertThat(answer.result.join()).startsWith(outcome);
             assertThat(answer.memory.budget().refusals()).isEqualTo(outcome.equals("503") ? 1 : 0);
         }
