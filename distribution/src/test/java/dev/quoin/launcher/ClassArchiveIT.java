@@ -80,8 +80,36 @@ class ClassArchiveIT {
                     .noneMatch(line -> line.contains("share-classes"));
             assertThat(finish(member, 0)).doesNotContain("SharedArchiveFile", BUNDLE);
         }
+        String script = home.resolve("bin/share-classes").toString();
+        Await.that("the end of the other starts' scripts")
+                .atMost(PATIENCE)
+                .until(() -> ProcessHandle.allProcesses()
+                        .noneMatch(
+                                other -> other.info().commandLine().orElse("").contains(script)));
         assertThat(trainings()).containsExactly("features=quoin");
         assertThat(options(Map.of())).contains("-XX:SharedArchiveFile=" + home.resolve("shared/classes-17-"), BUNDLE);
+    }
+
+    @Test
+    void aStartThatGetsTheLockJustAfterAnotherHasFinishedDoesNotTrainAgain() throws Exception {
+        Path tools = Files.createDirectory(directory.resolve("tools"));
+        executable(tools.resolve("sleep"), "#!/bin/sh\n");
+        executable(tools.resolve("mkdir"), """
+                #!/bin/sh
+                PATH=${PATH#*:}
+                case $1 in *.lock) "$OTHER" ;; esac
+                exec mkdir "$@"
+                """);
+        share(
+                Map.of(
+                        "PATH",
+                        tools + ":" + System.getenv("PATH"),
+                        "OTHER",
+                        home.resolve("bin/share-classes").toString()),
+                "--beside",
+                Long.toString(ProcessHandle.current().pid()));
+        assertThat(trainings()).containsExactly("features=quoin");
+        assertThat(home.resolve("shared")).isDirectoryNotContaining("glob:**.lock");
     }
 
     @Test
