@@ -1,16 +1,16 @@
 package dev.quoin.server.config;
 
 import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.flags.GoNumbers;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /** etcd's {@code --feature-gates}: features by name, on or off. The launcher refuses what is not of this form. */
 public record FeatureGates(Map<String, Boolean> gates) {
 
-    private static final Set<String> ON = Set.of("1", "t", "T", "TRUE", "true", "True");
     private static final String ALL_ALPHA = "AllAlpha";
     private static final List<String> ALPHA = List.of(
             ALL_ALPHA,
@@ -48,10 +48,18 @@ public record FeatureGates(Map<String, Boolean> gates) {
         for (String gate : text.split(",", -1)) {
             String[] parts = gate.strip().split("=", 2);
             if (parts.length == 2) {
-                gates.put(parts[0].strip(), ON.contains(parts[1].strip()));
+                gates.put(parts[0].strip(), isTrue(parts[1].strip()));
             }
         }
         return new FeatureGates(Map.copyOf(gates));
+    }
+
+    private static boolean isTrue(String text) {
+        try {
+            return GoNumbers.bool(text);
+        } catch (FlagValueException e) {
+            return false;
+        }
     }
 
     /**

@@ -3,6 +3,8 @@ package dev.quoin.v2.keys;
 import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
 import dev.quoin.api.v2store.V2Exception;
+import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.flags.GoNumbers;
 import dev.quoin.rpc.etcdserverpb.Request;
 import dev.quoin.v2.http.Exchange;
 import dev.quoin.v2.http.Form;
@@ -127,11 +129,11 @@ record KeyRequest(Request request, String key, boolean noValueOnSuccess) {
     }
 
     private static boolean bool(String text, String shownName) throws V2Exception {
-        return switch (text) {
-            case "1", "t", "T", "true", "TRUE", "True" -> true;
-            case "0", "f", "F", "false", "FALSE", "False" -> false;
-            default -> throw invalid("invalid value for " + shownName);
-        };
+        try {
+            return GoNumbers.bool(text);
+        } catch (FlagValueException e) {
+            throw invalid("invalid value for " + shownName);
+        }
     }
 
     private static ByteString bytes(String oneCharacterEach) {
