@@ -9,13 +9,17 @@ import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.env.DiskFile;
+import dev.quoin.api.peer.SnapshotCargo;
+import dev.quoin.api.peer.SnapshotSink;
 import dev.quoin.api.snapshot.DamagedImageException;
+import dev.quoin.api.snapshot.DigestChannel;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.Crash;
 import dev.quoin.env.fixture.CrashableDisk;
 import dev.quoin.itests.support.Await;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.bootstrap.BootException;
+import dev.quoin.server.fixture.FlippedBits;
 import dev.quoin.server.fixture.KeptBackend;
 import dev.quoin.server.fixture.MapStore;
 import dev.quoin.server.fixture.WiredPeers;
@@ -122,7 +126,7 @@ final class TakenOverDirectoryTest {
     @Test
     void isTakenOverByTheDatabaseThatCameWithTheSnapshotWhereItsOwnIsOlder() throws Exception {
         write(older, DATABASE);
-        write(newest, SNAP.resolve(String.format("%016x.snap.db", snapshotIndex)));
+        write(newest, atSnapshot(".snap.db"));
         assertHolds(new KeptBackend());
         assertThat(disk.list(SNAP)).doesNotContain("db");
     }
@@ -207,15 +211,15 @@ final class TakenOverDirectoryTest {
         assertThat(disk.list(SNAP)).contains("db.imported");
     }
 
-    /** Where it were renamed before, a crash would leave neither. */
+    /** Where it were renamed before, a crash would leave neither; after the import, no start writes the checkpoint. */
     @Test
-    void keepsTheNameOfItsDatabaseUntilTheImportIsDurable() throws Exception {
+    void hasItsDatabaseAndACheckpointUntilTheImportIsDurable() throws Exception {
         write(newest, DATABASE);
         KeptBackend backend = new KeptBackend();
         List<Boolean> named = new ArrayList<>();
         StateStore watched = forwarding(StateStore.class, backend.open(SNAP), method -> {
             if (method.equals("commit")) {
-                named.add(disk.exists(DATABASE));
+                named.add(disk.exists(DATABASE) && disk.exists(atSnapshot(".checkpoint")));
             }
         });
         ActiveBackend opening = (ActiveBackend) Proxy.newProxyInstance(
@@ -286,6 +290,57 @@ final class TakenOverDirectoryTest {
                 .isInstanceOf(DamagedImageException.class)
                 .hasMessageContaining("the entries in between would be lost");
         assertThat(disk.list(SNAP)).noneMatch(name -> name.startsWith("tmp") || name.endsWith(".snap.db"));
+    }
+
+    @Test
+    void isNotRebuiltFromACheckpointOfItsDatabaseWithAFlippedBit() throws Exception {
+        write(newest, DATABASE);
+        byte[] before = disk.bytes(DATABASE);
+        assertHolds(new KeptBackend());
+        assertThat(disk.bytes(SNAP.resolve("db.imported"))).isEqualTo(before);
+        FlippedBits.inValue(disk, atSnapshot(".checkpoint"), VALUE);
+        assertThatThrownBy(() -> open(new KeptBackend()).close())
+                .isInstanceOf(BootException.class)
+                .hasMessageContaining("there is no checkpoint to rebuild it from");
+        assertThat(disk.exists(atSnapshot(".checkpoint.broken"))).isTrue();
+    }
+
+    @Test
+    void aReceivedDatabaseWithAFlippedBitIsRefusedUntilAnotherIsFetched() throws Exception {
+        ReceivedDatabases received =
+                new ReceivedDatabases(Flags.options(SETTINGS).directory(), disk, new BboltImages(disk));
+        write(newest, Path.of("/a/sent"));
+        SnapshotSink sink = received.sink(SnapshotCargo.DATABASE);
+        sink.write(ByteBuffer.wrap(disk.bytes(Path.of("/a/sent"))));
+        received.accept(sink.finish(), snapshotIndex);
+        FlippedBits.inValue(disk, atSnapshot(".snap.db"), VALUE);
+        for (int start = 0; start < 2; start++) {
+            assertThatThrownBy(() -> open(new KeptBackend()).close())
+                    .isInstanceOf(BootException.class)
+                    .hasMessageContaining(".snap.db does not match the SHA-256")
+                    .hasMessageContaining("etcdutl rebuild");
+        }
+        write(newest, SNAP.resolve("rebuild.db"));
+        assertHolds(new KeptBackend());
+        assertHolds(new KeptBackend());
+    }
+
+    @Test
+    void isNotRebuiltFromAnotherMembersDatabaseWithAFlippedBit() throws Exception {
+        Path fetched = SNAP.resolve("rebuild.db");
+        try (BackendSnapshot pinned = newest.open(SNAP).pin();
+                DiskFile target = disk.create(fetched)) {
+            DigestChannel channel = new DigestChannel(target.appender());
+            new BboltImages(disk).prepare(pinned).writeTo(channel, bytes -> {});
+            channel.finish();
+        }
+        FlippedBits.inValue(disk, fetched, VALUE);
+        assertHolds(newest.copy());
+        assertThat(disk.list(SNAP)).contains("rebuild.db.refused");
+    }
+
+    private Path atSnapshot(String suffix) {
+        return SNAP.resolve(String.format("%016x%s", snapshotIndex, suffix));
     }
 
     /** Starts, and what was acknowledged is in the store or in the entries behind it. */

@@ -23,6 +23,15 @@ public interface DatabaseImages {
     StoredImage read(Path file) throws IOException;
 
     /**
+     * As {@link #read}, after it has checked the digest of a file that has one. Not for etcd's own {@code db}: etcd changes
+     * that file and leaves a digest behind it as it is.
+     */
+    default StoredImage readVerified(Path file) throws IOException {
+        verifyDigest(file);
+        return read(file);
+    }
+
+    /**
      * Checks the SHA-256 that {@code snapshot save} puts behind the database; reads the whole file.
      *
      * @return false where the length shows that the file carries none

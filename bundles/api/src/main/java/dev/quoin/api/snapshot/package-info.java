@@ -5,7 +5,7 @@
  * the interchange format between every storage backend, etcd's tools and other members.
  */
 @Export
-@Version("1.0.1")
+@Version("1.0.2")
 @NullMarked
 package dev.quoin.api.snapshot;
 

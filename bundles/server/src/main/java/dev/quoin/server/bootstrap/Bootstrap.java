@@ -270,14 +270,26 @@ public final class Bootstrap {
             try {
                 return new Rebuilt(source, rebuild(source));
             } catch (DamagedImageException e) {
-                if (etcdDatabase.exists()) {
-                    throw e;
-                }
+                refuseIfIrreplaceable(indexOf(source), e);
                 LOG.atError()
                         .setCause(e)
                         .log("a checkpoint is damaged; the member sets it aside and takes the next best");
                 checkpoints.setAside(indexOf(source));
             }
+        }
+    }
+
+    /** Neither a received database nor the checkpoint of index 0 can be made again from older files and the log. */
+    private void refuseIfIrreplaceable(long index, DamagedImageException damage) throws BootException {
+        String advice = "; in a cluster, run etcdutl rebuild on this member, and otherwise restore a snapshot";
+        if (received.has(index)) {
+            throw new BootException(damage.getMessage() + advice, damage);
+        }
+        if (index == 0) {
+            throw new BootException(
+                    damage.getMessage() + advice + ". If no v2 keys were migrated to v3, the log holds all data: move"
+                            + " the file away and start again",
+                    damage);
         }
     }
 

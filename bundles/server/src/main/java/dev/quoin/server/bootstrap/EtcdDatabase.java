@@ -61,8 +61,8 @@ final class EtcdDatabase {
     }
 
     /**
-     * Copies it into an empty store, and makes it the checkpoint of the newest snapshot: what it holds may be in no entry of the
-     * log, and the store may be one that keeps nothing.
+     * Copies it to the checkpoint of the newest snapshot, and into an empty store. What it holds may be in no entry of the log,
+     * and the store may be one that keeps nothing. The checkpoint comes first: once the store is complete, no start comes here.
      *
      * @param snapshotIndex index of the newest {@code .snap}, which it must have reached
      */
@@ -72,15 +72,17 @@ final class EtcdDatabase {
             if (!authInstalled) {
                 AbsentAuthStore.refuseEnabled(image);
             }
+            long reached = ConsistentIndex.read(image);
+            if (reached < snapshotIndex) {
+                throw new BootException(
+                        "the database " + file + " ends at index " + reached + ", before the newest snapshot at "
+                                + snapshotIndex + "; start etcd once on this directory first");
+            }
+            checkpoints.write(snapshotIndex, image);
             ImageImport.copy(image, store);
         } catch (DamagedImageException e) {
             throw new BootException(e.getMessage() + HELP, e);
         }
-        if (ConsistentIndex.read(store) < snapshotIndex) {
-            throw new BootException("the database " + file + " ends at index " + ConsistentIndex.read(store)
-                    + ", before the newest snapshot at " + snapshotIndex + "; start etcd once on this directory first");
-        }
-        checkpoints.adopt(snapshotIndex, file);
         checkpoints.deleteBefore(snapshotIndex);
         setAside();
     }

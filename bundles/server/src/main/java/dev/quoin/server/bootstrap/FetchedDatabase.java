@@ -67,7 +67,7 @@ public final class FetchedDatabase {
         if (!waits()) {
             return null;
         }
-        try (BackendSnapshot image = images.read(file)) {
+        try (BackendSnapshot image = images.readVerified(file)) {
             long reached = ConsistentIndex.read(image);
             if (reached < newest) {
                 setAside("it ends at index " + reached + ", before the newest snapshot at " + newest);
@@ -87,17 +87,13 @@ public final class FetchedDatabase {
 
     /**
      * The backend holds it now: the fence is lifted, and what it was fetched as becomes the checkpoint of the newest
-     * snapshot. Older checkpoints may hold what was wrong and go.
+     * snapshot, or of index 0. Other checkpoints may hold what was wrong and go.
      */
     void taken(long newest, Checkpoints checkpoints) throws IOException {
         new FenceMarker(directory, disk).lift();
-        if (newest == 0) {
-            disk.delete(file);
-        } else {
-            disk.rename(file, directory.checkpoint(newest));
-        }
-        disk.syncDirectory(directory.snap());
         checkpoints.deleteBefore(newest == 0 ? Long.MAX_VALUE : newest);
+        disk.rename(file, directory.checkpoint(newest));
+        disk.syncDirectory(directory.snap());
         LOG.info("the backend was rebuilt from another member's database; this member is no longer fenced");
     }
 

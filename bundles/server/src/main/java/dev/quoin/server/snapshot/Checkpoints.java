@@ -4,6 +4,7 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.snapshot.DatabaseImages;
+import dev.quoin.api.snapshot.DigestChannel;
 import dev.quoin.server.config.DataDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,6 +21,8 @@ import org.slf4j.LoggerFactory;
  * <p>A file gets a checkpoint's name only when it is whole, and its {@code .snap} and the log's mark are durable: the log is kept
  * from the newest one on, and older ones go. Before the first snapshot there may be one of index 0: a database that came from
  * etcd or from a migration of v2 keys, and may hold what no entry does.
+ *
+ * <p>A checkpoint ends with its SHA-256, since bbolt has no checksum over data. Those of earlier releases have none.
  */
 public final class Checkpoints {
 
@@ -65,17 +68,21 @@ public final class Checkpoints {
         return indexes.isEmpty() ? 0 : indexes.get(0);
     }
 
-    /** Opens a checkpoint for reading. */
+    /** Verifies a checkpoint and opens it for reading. */
     public BackendSnapshot open(long index) throws IOException {
-        return images.read(directory.checkpoint(index));
+        return images.readVerified(directory.checkpoint(index));
     }
 
     /** Writes a checkpoint of a pinned state and makes it durable. */
     public void write(long index, BackendSnapshot pinned) throws IOException {
-        Path temporary = begin(index);
+        Path file = directory.checkpoint(index);
+        Path temporary = file.resolveSibling(file.getFileName() + UNFINISHED);
+        disk.delete(temporary);
         var image = images.prepare(pinned);
         try (DiskFile target = disk.create(temporary)) {
-            image.writeTo(throttled(target, pinned), bytes -> written = new Written(bytes, image.size()));
+            var channel = new DigestChannel(throttled(target, pinned));
+            image.writeTo(channel, bytes -> written = new Written(bytes, image.size()));
+            channel.finish();
             target.sync();
         } catch (IOException e) {
             // Mostly the disk is full, and the log needs the room.
@@ -84,7 +91,8 @@ public final class Checkpoints {
         } finally {
             written = Written.NOTHING;
         }
-        finish(index, temporary);
+        disk.rename(temporary, file);
+        disk.syncDirectory(directory.snap());
         LOG.atInfo()
                 .addKeyValue("index", index)
                 .addKeyValue("bytes", image.size())
@@ -119,25 +127,6 @@ public final class Checkpoints {
                 end.close();
             }
         };
-    }
-
-    /** Makes a durable database that has reached an index the checkpoint of that index. It keeps its own name too. */
-    public void adopt(long index, Path database) throws IOException {
-        Path temporary = begin(index);
-        disk.link(database, temporary);
-        finish(index, temporary);
-    }
-
-    private Path begin(long index) throws IOException {
-        Path file = directory.checkpoint(index);
-        Path temporary = file.resolveSibling(file.getFileName() + UNFINISHED);
-        disk.delete(temporary);
-        return temporary;
-    }
-
-    private void finish(long index, Path temporary) throws IOException {
-        disk.rename(temporary, directory.checkpoint(index));
-        disk.syncDirectory(directory.snap());
     }
 
     /** Deletes what a crash cut short, each as large as the store at most. Before any is written. */

@@ -3,6 +3,7 @@ package dev.quoin.server.snapshot;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.peer.SnapshotSink;
+import dev.quoin.api.snapshot.DigestChannel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -10,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes a bbolt file, as it is, and syncs it while it comes in, as {@link ArchiveSink} does. */
+/**
+ * Takes a bbolt file and syncs it while it comes in, as {@link ArchiveSink} does. It appends the SHA-256, since the file becomes
+ * a checkpoint.
+ */
 final class DatabaseSink implements SnapshotSink {
 
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseSink.class);
@@ -21,8 +25,8 @@ final class DatabaseSink implements SnapshotSink {
     private final Disk disk;
     private final Path path;
     private @Nullable DiskFile file;
-    private long at;
-    private long syncedTo;
+    private @Nullable DigestChannel channel;
+    private long unsynced;
 
     DatabaseSink(Disk disk, Path path) {
         this.disk = disk;
@@ -31,18 +35,16 @@ final class DatabaseSink implements SnapshotSink {
 
     @Override
     public void write(ByteBuffer bytes) throws IOException {
-        DiskFile open = open();
-        int count = bytes.remaining();
-        open.write(bytes, at);
-        at += count;
-        if (at - syncedTo >= SYNCED_BYTES) {
-            open.sync();
-            syncedTo = at;
+        unsynced += channel().write(bytes);
+        if (unsynced >= SYNCED_BYTES) {
+            open().sync();
+            unsynced = 0;
         }
     }
 
     @Override
     public Path finish() throws IOException {
+        channel().finish();
         open().sync();
         close();
         return path;
@@ -56,6 +58,13 @@ final class DatabaseSink implements SnapshotSink {
         } catch (IOException e) {
             LOG.warn("cannot delete {}", path, e);
         }
+    }
+
+    private DigestChannel channel() throws IOException {
+        if (channel == null) {
+            channel = new DigestChannel(open().appender());
+        }
+        return channel;
     }
 
     private DiskFile open() throws IOException {
@@ -72,6 +81,7 @@ final class DatabaseSink implements SnapshotSink {
     private void close() throws IOException {
         DiskFile open = file;
         file = null;
+        channel = null;
         if (open != null) {
             open.close();
         }

@@ -97,7 +97,7 @@ public final class ReceivedDatabases {
     }
 
     public BackendSnapshot open(long index) throws IOException {
-        return images.read(path(index));
+        return images.readVerified(path(index));
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.quoin.compat.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.env.LocalDisk;
 import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.Cluster;
@@ -13,10 +14,13 @@ import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.Server.Kind;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import dev.quoin.snapshot.BboltImages;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -81,7 +85,19 @@ class RebuildTest {
         Output done = Etcdutl.run("rebuild", "--data-dir=" + wrong.data(), "--endpoints=" + cluster.endpoints());
         assertThat(done.status()).as(done.text()).isZero();
         assertThat(done.text()).contains("is fenced and is running", "fetched ", "is serving again; hash ");
+        assertCheckpointsHaveChecksums(wrong);
         isWhole(cluster, wrong);
+    }
+
+    private static void assertCheckpointsHaveChecksums(Server member) throws IOException {
+        try (DirectoryStream<Path> checkpoints =
+                Files.newDirectoryStream(member.data().resolve("member/snap"), "*.checkpoint")) {
+            List<Boolean> verified = new ArrayList<>();
+            for (Path checkpoint : checkpoints) {
+                verified.add(new BboltImages(new LocalDisk()).verifyDigest(checkpoint));
+            }
+            assertThat(verified).containsOnly(true);
+        }
     }
 
     private void doesNotRun(Cluster cluster, Server wrong) throws IOException {

@@ -47,11 +47,11 @@ final class Databases {
         }
         String advice = "; for the latest data, start the member and use 'etcdctl snapshot save'";
         String checkpoint = member.disk().list(snap).stream()
-                .filter(name -> name.matches("[0-9a-f]{16}\\.checkpoint"))
+                .filter(StoredState::isCheckpoint)
                 .max(Comparator.naturalOrder())
                 .orElseThrow(() -> new CommandException("the backend is in memory and has no checkpoint" + advice));
         warnings.accept("Warning: the backend is in memory, so this is its last checkpoint, " + checkpoint + advice);
-        return new StoredState(member.images().read(snap.resolve(checkpoint)), null);
+        return StoredState.ofCheckpoint(member.images(), snap.resolve(checkpoint));
     }
 
     /** The buckets that a copy would lack. */
@@ -72,7 +72,8 @@ final class Databases {
         Path part = file.resolveSibling("db.tmp.etcdutl");
         disk.delete(part);
         try {
-            edited.write(member, part, progress);
+            edited.write(
+                    member, part, StoredState.isCheckpoint(file.getFileName().toString()), progress);
             disk.rename(part, file);
         } finally {
             disk.delete(part);

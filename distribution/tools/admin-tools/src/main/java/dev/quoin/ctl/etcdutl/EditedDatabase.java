@@ -8,6 +8,7 @@ import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.snapshot.DatabaseImage;
+import dev.quoin.api.snapshot.DigestChannel;
 import dev.quoin.ctl.offline.NewCluster;
 import dev.quoin.ctl.offline.OfflineMember;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A database with changes that are held in memory until it is written as a whole. */
@@ -72,12 +74,23 @@ final class EditedDatabase implements BackendSnapshot {
                 value.ifPresentOrElse(bytes -> txn.put(bucket, key, bytes), () -> txn.delete(bucket, key))));
     }
 
-    /** Writes and syncs a new bbolt file. */
-    void write(OfflineMember member, Path file, Progress progress) throws IOException {
+    /**
+     * Writes and syncs a new bbolt file.
+     *
+     * @param checkpoint whether it is one, and so ends with its SHA-256
+     */
+    void write(OfflineMember member, Path file, boolean checkpoint, Progress progress) throws IOException {
         progress.step("Reading the database", 0);
         DatabaseImage image = member.images().prepare(this);
         try (DiskFile target = member.disk().create(file)) {
-            image.writeTo(target.appender(), progress.step("Writing the database", image.size()));
+            LongConsumer written = progress.step("Writing the database", image.size());
+            if (checkpoint) {
+                var channel = new DigestChannel(target.appender());
+                image.writeTo(channel, written);
+                channel.finish();
+            } else {
+                image.writeTo(target.appender(), written);
+            }
             target.sync();
         }
     }

@@ -54,7 +54,7 @@ final class NewDirectory implements AutoCloseable {
     }
 
     void writeDatabase(EditedDatabase database, Progress progress) throws IOException {
-        database.write(member, snapDirectory().resolve("db"), progress);
+        database.write(member, snapDirectory().resolve("db"), false, progress);
     }
 
     /** The snapshot that a new directory starts from, with its v2 tree as JSON. */

@@ -5,6 +5,7 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.env.Disk;
+import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.SnapshotFiles;
 import dev.quoin.api.snapshot.StoredSnapshot;
@@ -63,9 +64,22 @@ record StoredState(
 
     /** From what a backend in memory leaves on disk: the checkpoint of a snapshot, or the log alone. */
     static StoredState ofCheckpoint(Disk disk, DatabaseImages images, Path snap, Optional<StoredSnapshot> start)
-            throws IOException {
+            throws IOException, CommandException {
         Path file = checkpoint(snap, start);
-        return new StoredState(start.isEmpty() && !disk.exists(file) ? null : images.read(file), null);
+        return start.isEmpty() && !disk.exists(file) ? new StoredState(null, null) : ofCheckpoint(images, file);
+    }
+
+    static StoredState ofCheckpoint(DatabaseImages images, Path file) throws IOException, CommandException {
+        try {
+            return new StoredState(images.readVerified(file), null);
+        } catch (DamagedImageException e) {
+            throw new CommandException(e.getMessage() + "; nothing was changed. Start the member once: it rebuilds its"
+                    + " data without this checkpoint, or says what it needs");
+        }
+    }
+
+    static boolean isCheckpoint(String name) {
+        return name.matches("[0-9a-f]{16}\\.checkpoint");
     }
 
     /** The checkpoint of a snapshot; without one, that of index 0, to which the whole log is applied. */
@@ -80,7 +94,7 @@ record StoredState(
             throws IOException, CommandException {
         Set<Long> indexes = new HashSet<>();
         for (String name : disk.list(snap)) {
-            if (name.length() == INDEX_DIGITS + CHECKPOINT.length() && name.endsWith(CHECKPOINT)) {
+            if (isCheckpoint(name)) {
                 indexes.add(Long.parseUnsignedLong(name.substring(0, INDEX_DIGITS), 16));
             }
         }

@@ -5,6 +5,7 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
+import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.rpc.etcdserverpb.SnapshotRequest;
@@ -14,9 +15,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -26,7 +24,6 @@ final class Download {
 
     private static final byte[] INDEX_KEY = "consistent_index".getBytes(StandardCharsets.UTF_8);
     private static final byte[] FIRST = {};
-    private static final int SUM_BYTES = 32;
     private static final long BETWEEN_LINES_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final double MIB = 1 << 20;
 
@@ -42,42 +39,45 @@ final class Download {
 
     /** Fetches into a file and makes it durable; the index that the database has reached. */
     long fetch(RunningMember from, Path file) throws IOException, CommandException {
+        long bytes;
         try (DiskFile target = disk.create(file)) {
-            long bytes = write(from, target);
-            progress.accept(String.format("fetched %.1f MiB; checksum verified", bytes / MIB));
+            bytes = write(from, target);
             target.sync();
         } catch (StatusRuntimeException e) {
             throw new CommandException("the download from " + from.url() + " failed: " + Refusal.text(e));
         }
+        if (!matchesChecksum(file)) {
+            throw new CommandException("the database from " + from.url() + " does not match its checksum");
+        }
+        progress.accept(String.format("fetched %.1f MiB; checksum verified", bytes / MIB));
         long index = check(file);
         progress.accept("verified the database; its applied index is " + index);
         return index;
     }
 
-    /** The last bytes of the stream are the sum of those before them, as with {@code etcdctl snapshot save}. */
-    private long write(RunningMember from, DiskFile target) throws IOException, CommandException {
-        MessageDigest sum = sha256();
+    /** The stream ends with its SHA-256. That stays in the file, which becomes a checkpoint. */
+    private long write(RunningMember from, DiskFile target) throws IOException {
         Iterator<SnapshotResponse> pieces = from.longRunning().snapshot(SnapshotRequest.getDefaultInstance());
-        ByteString held = ByteString.EMPTY;
         long written = 0;
         long lastLine = System.nanoTime();
         while (pieces.hasNext()) {
-            ByteString all = held.concat(pieces.next().getBlob());
-            int sure = Math.max(0, all.size() - SUM_BYTES);
-            ByteBuffer bytes = ByteBuffer.wrap(all.substring(0, sure).toByteArray());
-            sum.update(bytes.duplicate());
-            target.write(bytes, written);
-            written += sure;
-            held = all.substring(sure);
+            ByteString blob = pieces.next().getBlob();
+            target.write(blob.asReadOnlyByteBuffer(), written);
+            written += blob.size();
             if (System.nanoTime() - lastLine > BETWEEN_LINES_NANOS) {
                 lastLine = System.nanoTime();
                 progress.accept(String.format("fetched %.1f MiB", written / MIB));
             }
         }
-        if (!Arrays.equals(held.toByteArray(), sum.digest())) {
-            throw new CommandException("the database from " + from.url() + " does not match its checksum");
-        }
         return written;
+    }
+
+    private boolean matchesChecksum(Path file) throws IOException {
+        try {
+            return images.verifyDigest(file);
+        } catch (DamagedImageException e) {
+            return false;
+        }
     }
 
     private long check(Path file) throws IOException {
@@ -93,14 +93,6 @@ final class Download {
             }
             byte[] index = image.get(Bucket.META, INDEX_KEY);
             return index == null ? 0 : ByteBuffer.wrap(index).getLong();
-        }
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
         }
     }
 }
