@@ -38,12 +38,15 @@ final class Databases {
         OfflineMember member =
                 OfflineMember.at(directory ? path : absolute.resolve("../../..").normalize(), null);
         if (!(directory || absolute.endsWith(IN_DATA_DIRECTORY)) || !isQuoin(member)) {
-            return new StoredState(member.images().read(directory ? etcdFile(member) : path), null);
+            Path file = directory ? etcdFile(member) : path;
+            return StoredState.isCheckpoint(file.getFileName().toString())
+                    ? StoredState.ofCheckpoint(member.images(), file)
+                    : new StoredState(member.images().read(file), null);
         }
         StoppedMember.requireStopped(member);
         Path snap = member.snapDirectory();
         if (member.backend().durable(snap)) {
-            return StoredState.ofStore(member.backend(), snap, Optional.empty());
+            return StoredState.ofStore(member.disk(), member.backend(), snap, Optional.empty());
         }
         String advice = "; for the latest data, start the member and use 'etcdctl snapshot save'";
         String checkpoint = member.disk().list(snap).stream()

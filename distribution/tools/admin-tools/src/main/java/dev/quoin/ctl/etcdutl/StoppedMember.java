@@ -47,7 +47,7 @@ final class StoppedMember implements AutoCloseable {
             if (inMemory) {
                 state = StoredState.ofCheckpoint(member.disk(), member.images(), snap, start);
             } else if (quoin) {
-                state = StoredState.ofStore(member.backend(), snap, start);
+                state = StoredState.ofStore(member.disk(), member.backend(), snap, start);
             } else {
                 // etcd 2 has no database, and write-back writes none where the WAL is complete.
                 boolean none = !member.disk().exists(Databases.etcdFile(member));

@@ -89,7 +89,7 @@ final class WriteBack {
         try (WriteAheadLog log = logs.open(wal, mark(start))) {
             String done;
             try (StoredState state = onDisk
-                    ? StoredState.ofStore(backend, snap, start)
+                    ? StoredState.ofStore(disk, backend, snap, start)
                     : StoredState.ofCheckpoint(disk, images, snap, start)) {
                 done = writeBack(state, start, log.takeContent());
             }
@@ -185,7 +185,7 @@ final class WriteBack {
         disk.delete(snap.resolve(BACKEND));
         member.forgetEarlierRelease();
         for (String name : disk.list(snap)) {
-            if (name.matches("[0-9a-f]{16}\\.checkpoint(\\..*)?") || name.equals(UNFINISHED)) {
+            if (name.matches("[0-9a-f]{16}\\.checkpoint(\\.tmp)?") || name.equals(UNFINISHED)) {
                 disk.delete(snap.resolve(name));
             }
         }

@@ -29,6 +29,8 @@ class StoredStateTest {
         assertThatThrownBy(() -> StoredState.ofCheckpoint(member.disk(), member.images(), snap, Optional.empty()))
                 .hasMessageContaining("does not match the SHA-256")
                 .hasMessageContaining("Start the member once");
+        assertThatThrownBy(() -> Databases.open(checkpoint, warning -> {}))
+                .hasMessageContaining("does not match the SHA-256");
     }
 
     @Test

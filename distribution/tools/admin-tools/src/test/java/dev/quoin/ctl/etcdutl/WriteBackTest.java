@@ -2,6 +2,7 @@ package dev.quoin.ctl.etcdutl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
@@ -13,6 +14,7 @@ import dev.quoin.api.env.Disk;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.HardState;
 import dev.quoin.api.wal.WriteAheadLog;
+import dev.quoin.backend.directory.Marker;
 import dev.quoin.ctl.offline.OfflineMember;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.env.SystemClock;
@@ -21,10 +23,13 @@ import dev.quoin.snapshot.BboltImages;
 import dev.quoin.wal.SegmentedLogs;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A directory is given back to etcd by as many runs as it takes. */
 class WriteBackTest {
@@ -64,6 +69,28 @@ class WriteBackTest {
         throw new AssertionError("never whole");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"xodus", "memory"})
+    void etcdsDatabaseStaysWhereTheMemberEndedBeforeItsImport(String engine) throws Exception {
+        Path member = root.resolve("member");
+        writeLog(member);
+        Path snap = member.resolve("snap");
+        new OfflineMember(disk, root, null).backend().open(snap).close();
+        Files.write(snap.resolve("backend/active"), new Marker(engine + "-1", engine).encode());
+        Path database = Files.writeString(snap.resolve("db"), "etcd's");
+        assertThatThrownBy(() -> run(member, disk)).hasMessageContaining("has not been imported yet");
+        assertThat(database).hasContent("etcd's");
+    }
+
+    @Test
+    void aCheckpointThatWasSetAsideStays() throws Exception {
+        Path member = root.resolve("member");
+        write(member);
+        Path broken = Files.createFile(member.resolve("snap/0000000000000001.checkpoint.broken"));
+        assertThat(run(member, disk)).isTrue();
+        assertThat(broken).exists();
+    }
+
     /** Whether it came to its end. */
     private boolean run(Path member, Disk on) throws Exception {
         try {
@@ -75,13 +102,17 @@ class WriteBackTest {
         }
     }
 
-    /** What a member leaves that has applied one entry. */
-    private void write(Path member) throws IOException {
+    private void writeLog(Path member) throws IOException {
         disk.createDirectories(member.resolve("snap"));
         try (WriteAheadLog log = new SegmentedLogs(disk, clock).create(member.resolve("wal"), new byte[0])) {
             log.save(new HardState(1, 1, 1), List.of(Entry.empty(1, 1)));
             log.sync();
         }
+    }
+
+    /** What a member leaves that has applied one entry. */
+    private void write(Path member) throws IOException {
+        writeLog(member);
         try (StateStore store = new OfflineMember(disk, root, null).backend().open(member.resolve("snap"))) {
             StoreTxn txn = store.begin();
             txn.put(Bucket.META, INDEX, APPLIED);
