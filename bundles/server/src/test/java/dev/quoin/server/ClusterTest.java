@@ -285,6 +285,30 @@ final class ClusterTest {
     }
 
     @Test
+    void theGapThatASnapshotLeftInTheLogIsNotCalledDamageWhereTheCheckpointIsLost() throws Exception {
+        startThree();
+        WiredMember away = follower();
+        WiredMember other = otherThan(away);
+        network.isolate(away.id(), true);
+        other.putMany(200);
+        network.isolate(away.id(), false);
+        await(() -> network.snapshots.get() > 0 && away.applied() >= other.applied());
+        away.putAndWait("behind", "the gap");
+        closeAll();
+        members.clear();
+        CrashableDisk disk = away.disk.crashed(Crash.KEEP_UNSYNCED, new Random(1));
+        Path snap = Path.of("/" + away.name + "/member/snap");
+        for (String name : disk.list(snap)) {
+            if (name.endsWith(".checkpoint")) {
+                disk.delete(snap.resolve(name));
+            }
+        }
+        assertThatThrownBy(() -> WiredMember.start(disk, network, WiredMember.settings(away.name, CLUSTER)))
+                .hasMessageContaining("no checkpoint to rebuild it from")
+                .hasMessageContaining("etcdutl rebuild");
+    }
+
+    @Test
     void aLeaderWhoseDiskStallsStepsDownAndStandsBackUntilItSyncsAgain() throws Exception {
         startThree();
         WiredMember first = WiredMember.leaderOf(members);

@@ -207,9 +207,25 @@ public final class Bootstrap {
                 etcdDatabase.setAsideUnneeded();
             }
             tidy(newest);
-            return storedLog.open(start, store);
+            return openLog(start, store, indexOf(newest));
         } catch (IOException | BootException | RuntimeException | LinkageError e) {
             store.close();
+            throw e;
+        }
+    }
+
+    /**
+     * A log has a gap where a snapshot came from the leader. No repair of the log helps a store that is behind the newest
+     * snapshot.
+     */
+    private Booted openLog(Optional<StoredSnapshot> start, StateStore store, long newest)
+            throws IOException, BootException {
+        try {
+            return storedLog.open(start, store);
+        } catch (DamagedLogException e) {
+            if (ConsistentIndex.read(store) < newest) {
+                throw new BootException(nothingToRebuildFrom(newest), e);
+            }
             throw e;
         }
     }
@@ -312,11 +328,13 @@ public final class Bootstrap {
         if (SnapshotMark.wholeHistory(marks)) {
             return Optional.empty();
         }
-        throw new BootException(
-                "the backend in " + directory.snap() + " lacks entries that the log no longer holds (up to "
-                        + indexOf(newest)
-                        + "), and there is no checkpoint to rebuild it from; restore the backend directory or a "
-                        + "snapshot, or, in a cluster, remove this member and add it again with an empty --data-dir");
+        throw new BootException(nothingToRebuildFrom(indexOf(newest)));
+    }
+
+    private String nothingToRebuildFrom(long newest) {
+        return "the backend in " + directory.snap() + " lacks entries that the log no longer holds (up to " + newest
+                + "), and there is no checkpoint to rebuild it from; restore the backend directory or a snapshot, or, in a"
+                + " cluster, run etcdutl rebuild on this member, or remove it and add it again with an empty --data-dir";
     }
 
     private StateStore rebuild(Optional<StoredSnapshot> source) throws IOException, BootException {
