@@ -1,6 +1,7 @@
 package dev.quoin.ctl.etcdutl;
 
 import dev.quoin.api.backend.BackendSnapshot;
+import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.snapshot.StoredImage;
 import dev.quoin.ctl.CommandException;
@@ -44,9 +45,10 @@ final class Databases {
                     : new StoredState(member.images().read(file), null);
         }
         StoppedMember.requireStopped(member);
+        requireImported(member);
         Path snap = member.snapDirectory();
         if (member.backend().durable(snap)) {
-            return StoredState.ofStore(member.disk(), member.backend(), snap, Optional.empty());
+            return StoredState.ofStore(member.backend(), snap, Optional.empty());
         }
         String advice = "; for the latest data, start the member and use 'etcdctl snapshot save'";
         String checkpoint = member.disk().list(snap).stream()
@@ -55,6 +57,27 @@ final class Databases {
                 .orElseThrow(() -> new CommandException("the backend is in memory and has no checkpoint" + advice));
         warnings.accept("Warning: the backend is in memory, so this is its last checkpoint, " + checkpoint + advice);
         return StoredState.ofCheckpoint(member.images(), snap.resolve(checkpoint));
+    }
+
+    /** A first start that ended before its import leaves an empty backend, which must not be taken for the data. */
+    static void requireImported(OfflineMember member) throws IOException, CommandException {
+        Path database = etcdFile(member);
+        if (isQuoin(member) && member.disk().exists(database) && Files.size(database) > 0 && hasStoredNothing(member)) {
+            throw new CommandException(
+                    database + " has not been imported yet; nothing was changed. Start the member once"
+                            + " to import it, or, to stay with etcd, delete "
+                            + member.snapDirectory().resolve("backend"));
+        }
+    }
+
+    private static boolean hasStoredNothing(OfflineMember member) throws IOException {
+        Path snap = member.snapDirectory();
+        if (!member.backend().durable(snap)) {
+            return member.disk().list(snap).stream().noneMatch(StoredState::isCheckpoint);
+        }
+        try (StateStore store = member.backend().open(snap)) {
+            return StoredState.index(store) == 0;
+        }
     }
 
     /** The buckets that a copy would lack. */

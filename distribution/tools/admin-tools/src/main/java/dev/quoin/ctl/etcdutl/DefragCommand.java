@@ -43,6 +43,7 @@ final class DefragCommand extends OfflineCommand {
             return;
         }
         StoppedMember.requireStopped(member);
+        Databases.requireImported(member);
         if (!member.backend().durable(member.snapDirectory())) {
             notes.accept("The backend is in memory: there is nothing to defragment.");
             return;

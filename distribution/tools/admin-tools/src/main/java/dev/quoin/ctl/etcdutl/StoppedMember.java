@@ -34,6 +34,7 @@ final class StoppedMember implements AutoCloseable {
     static StoppedMember open(OfflineMember member) throws IOException, CommandException {
         requireLog(member);
         requireStopped(member);
+        Databases.requireImported(member);
         Path snap = member.snapDirectory();
         List<SnapshotMark> marks = member.logs().marks(member.walDirectory());
         boolean quoin = Databases.isQuoin(member);
@@ -47,7 +48,7 @@ final class StoppedMember implements AutoCloseable {
             if (inMemory) {
                 state = StoredState.ofCheckpoint(member.disk(), member.images(), snap, start);
             } else if (quoin) {
-                state = StoredState.ofStore(member.disk(), member.backend(), snap, start);
+                state = StoredState.ofStore(member.backend(), snap, start);
             } else {
                 // etcd 2 has no database, and write-back writes none where the WAL is complete.
                 boolean none = !member.disk().exists(Databases.etcdFile(member));

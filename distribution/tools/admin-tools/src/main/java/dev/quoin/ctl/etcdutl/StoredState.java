@@ -38,7 +38,7 @@ record StoredState(
     private static final byte[] IMPORTING = "importing".getBytes(StandardCharsets.UTF_8);
 
     /** From a backend on disk, which must not be behind the newest snapshot. */
-    static StoredState ofStore(Disk disk, ActiveBackend backend, Path snap, Optional<StoredSnapshot> newest)
+    static StoredState ofStore(ActiveBackend backend, Path snap, Optional<StoredSnapshot> newest)
             throws IOException, CommandException {
         StateStore store = backend.open(snap);
         boolean good = false;
@@ -46,10 +46,7 @@ record StoredState(
             if (store.get(Bucket.LOCAL, IMPORTING) != null) {
                 throw new CommandException("the backend is incomplete: start the member once to finish its import");
             }
-            long index = index(store.get(Bucket.META, INDEX_KEY));
-            if (index == 0) {
-                requireImported(disk, snap);
-            }
+            long index = index(store);
             long needed = newest.map(StoredSnapshot::index).orElse(0L);
             if (index < needed) {
                 throw new CommandException("the backend ends at index " + index + ", before the newest snapshot at "
@@ -101,9 +98,6 @@ record StoredState(
                 indexes.add(Long.parseUnsignedLong(name.substring(0, INDEX_DIGITS), 16));
             }
         }
-        if (indexes.isEmpty()) {
-            requireImported(disk, snap);
-        }
         Optional<StoredSnapshot> newest = snapshots.newestStored(
                 snap,
                 marks.stream().filter(mark -> indexes.contains(mark.index())).toList());
@@ -115,18 +109,13 @@ record StoredState(
         return newest;
     }
 
-    /** For a member that has stored nothing yet: its data may still be in etcd's database alone. */
-    private static void requireImported(Disk disk, Path snap) throws CommandException {
-        Path database = snap.resolve("db");
-        if (disk.exists(database)) {
-            throw new CommandException(database + " has not been imported yet; nothing was changed. Start the member"
-                    + " once to import it, or go on with etcd, for which the directory needs no write-back");
-        }
-    }
-
     /** Index of the last entry whose effect is in the database; 0 where there is none. */
     long index() throws IOException {
         return index(database == null ? null : database.get(Bucket.META, INDEX_KEY));
+    }
+
+    static long index(StateStore store) throws IOException {
+        return index(store.get(Bucket.META, INDEX_KEY));
     }
 
     private static long index(byte @Nullable [] stored) {

@@ -81,6 +81,7 @@ final class WriteBack {
                     + " them; nothing was changed. Run the member in its cluster until /readyz is ok, then stop it"
                     + " and try again");
         }
+        Databases.requireImported(member);
         List<SnapshotMark> marks = logs.marks(wal);
         boolean onDisk = backend.durable(snap);
         Optional<StoredSnapshot> start = onDisk
@@ -89,7 +90,7 @@ final class WriteBack {
         try (WriteAheadLog log = logs.open(wal, mark(start))) {
             String done;
             try (StoredState state = onDisk
-                    ? StoredState.ofStore(disk, backend, snap, start)
+                    ? StoredState.ofStore(backend, snap, start)
                     : StoredState.ofCheckpoint(disk, images, snap, start)) {
                 done = writeBack(state, start, log.takeContent());
             }

@@ -26,6 +26,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,8 +79,19 @@ class WriteBackTest {
         new OfflineMember(disk, root, null).backend().open(snap).close();
         Files.write(snap.resolve("backend/active"), new Marker(engine + "-1", engine).encode());
         Path database = Files.writeString(snap.resolve("db"), "etcd's");
-        assertThatThrownBy(() -> run(member, disk)).hasMessageContaining("has not been imported yet");
+        OfflineMember offline = new OfflineMember(disk, root, null);
+        for (ThrowingCallable command : List.<ThrowingCallable>of(
+                () -> run(member, disk),
+                () -> DefragCommand.defragment(offline, Progress.hidden(), note -> {}),
+                () -> Databases.open(database, warning -> {}),
+                () -> StoppedMember.open(offline))) {
+            assertThatThrownBy(command).hasMessageContaining("has not been imported yet");
+        }
         assertThat(database).hasContent("etcd's");
+
+        // As etcd's "etcdctl backup --with-v3" leaves it.
+        Files.writeString(database, "");
+        assertThat(run(member, disk)).isTrue();
     }
 
     @Test
