@@ -285,7 +285,7 @@ final class ClusterTest {
     }
 
     @Test
-    void theGapThatASnapshotLeftInTheLogIsNotCalledDamageWhereTheCheckpointIsLost() throws Exception {
+    void aLostCheckpointIsNamedWhereASnapshotHasLeftAGapInTheLog() throws Exception {
         startThree();
         WiredMember away = follower();
         WiredMember other = otherThan(away);
@@ -304,7 +304,8 @@ final class ClusterTest {
             }
         }
         assertThatThrownBy(() -> WiredMember.start(disk, network, WiredMember.settings(away.name, CLUSTER)))
-                .hasMessageContaining("no checkpoint to rebuild it from")
+                .hasMessageContaining("there is no checkpoint after index 0")
+                .hasMessageContaining(".wal")
                 .hasMessageContaining("etcdutl rebuild");
     }
 

@@ -223,8 +223,16 @@ public final class Bootstrap {
         try {
             return storedLog.open(start, store);
         } catch (DamagedLogException e) {
-            if (ConsistentIndex.read(store) < newest) {
-                throw new BootException(nothingToRebuildFrom(newest), e);
+            long reached = ConsistentIndex.read(store);
+            if (reached < newest) {
+                throw new BootException(
+                        "cannot rebuild the backend in " + directory.snap() + ": there is no checkpoint after index "
+                                + reached
+                                + ", and the log from there on has a gap or is damaged (" + e.getMessage()
+                                + "); copy the"
+                                + " missing checkpoint or the damaged file back from a backup, restore a snapshot, or, in a"
+                                + " cluster, run etcdutl rebuild on this member",
+                        e);
             }
             throw e;
         }
@@ -328,13 +336,12 @@ public final class Bootstrap {
         if (SnapshotMark.wholeHistory(marks)) {
             return Optional.empty();
         }
-        throw new BootException(nothingToRebuildFrom(indexOf(newest)));
-    }
-
-    private String nothingToRebuildFrom(long newest) {
-        return "the backend in " + directory.snap() + " lacks entries that the log no longer holds (up to " + newest
-                + "), and there is no checkpoint to rebuild it from; restore the backend directory or a snapshot, or, in a"
-                + " cluster, run etcdutl rebuild on this member, or remove it and add it again with an empty --data-dir";
+        throw new BootException(
+                "the backend in " + directory.snap() + " lacks entries that the log no longer holds (up to "
+                        + indexOf(newest)
+                        + "), and there is no checkpoint to rebuild it from; restore the backend directory or a"
+                        + " snapshot, or, in a cluster, run etcdutl rebuild on this member, or remove it and add it again with an"
+                        + " empty --data-dir");
     }
 
     private StateStore rebuild(Optional<StoredSnapshot> source) throws IOException, BootException {
