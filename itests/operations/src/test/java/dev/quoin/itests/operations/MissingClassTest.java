@@ -70,8 +70,9 @@ final class MissingClassTest {
         assertThat(Etcdctl.run("\nget k --prefix\n\n\n", endpoint, "--command-timeout=60s", "txn")
                         .text())
                 .contains(FAILED);
+        // The endpoint or the server reports it, whichever is on the stack of the thread that reads.
         assertThat(member.etcdctl("get", "--prefix", "--limit=1", "k"))
-                .contains("the service failed; see the member's log");
+                .containsAnyOf(FAILED, "the service failed; see the member's log");
         member.etcdctl("put", "k", "later");
 
         assertThat(member.etcdctl("compact", "--physical", "3")).contains("compacted revision 3");
