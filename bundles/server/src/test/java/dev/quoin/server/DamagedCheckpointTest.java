@@ -14,7 +14,9 @@ import dev.quoin.server.fixture.KeptBackend;
 import dev.quoin.server.fixture.WiredPeers;
 import dev.quoin.server.snapshot.Checkpoints;
 import dev.quoin.snapshot.BboltImages;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -47,6 +49,20 @@ final class DamagedCheckpointTest {
         }
         assertThat(firstValue()).isEqualTo(FIRST);
         assertThat(disk.list(SNAP)).noneMatch(name -> name.endsWith(".broken"));
+    }
+
+    /** An earlier release hard-linked etcd's db, which may be a saved snapshot that etcd has changed since. */
+    @Test
+    void aCheckpointWithAnOutdatedChecksumIsKeptAndLoadedOnceThatIsCutOff() throws Exception {
+        writeDatabaseWith(FIRST, BEFORE_FIRST_SNAPSHOT.getFileName().toString());
+        try (DiskFile file = disk.open(BEFORE_FIRST_SNAPSHOT)) {
+            file.write(ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest()), file.size());
+        }
+        assertThatThrownBy(this::firstValue).hasMessageContaining("does not match the SHA-256");
+        try (DiskFile file = disk.open(BEFORE_FIRST_SNAPSHOT)) {
+            file.truncate(file.size() - 32);
+        }
+        assertThat(firstValue()).isEqualTo(FIRST);
     }
 
     @Test
