@@ -53,16 +53,15 @@ final class DamagedCheckpointTest {
 
     /** An earlier release hard-linked etcd's db, which may be a saved snapshot that etcd has changed since. */
     @Test
-    void aCheckpointWithAnOutdatedChecksumIsKeptAndLoadedOnceThatIsCutOff() throws Exception {
+    void aCheckpointOfAnEarlierReleaseWithAnOutdatedChecksumIsLoaded() throws Exception {
         writeDatabaseWith(FIRST, BEFORE_FIRST_SNAPSHOT.getFileName().toString());
         try (DiskFile file = disk.open(BEFORE_FIRST_SNAPSHOT)) {
             file.write(ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest()), file.size());
         }
-        assertThatThrownBy(this::firstValue).hasMessageContaining("does not match the SHA-256");
-        try (DiskFile file = disk.open(BEFORE_FIRST_SNAPSHOT)) {
-            file.truncate(file.size() - 32);
+        disk.delete(SNAP.resolve("upgraded"));
+        for (int start = 0; start < 2; start++) {
+            assertThat(firstValue()).isEqualTo(FIRST);
         }
-        assertThat(firstValue()).isEqualTo(FIRST);
     }
 
     @Test

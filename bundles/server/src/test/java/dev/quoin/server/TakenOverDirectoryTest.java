@@ -2,12 +2,14 @@ package dev.quoin.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
+import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.peer.SnapshotCargo;
 import dev.quoin.api.peer.SnapshotSink;
@@ -16,6 +18,7 @@ import dev.quoin.api.snapshot.DigestChannel;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.Crash;
 import dev.quoin.env.fixture.CrashableDisk;
+import dev.quoin.env.fixture.ForwardingDisk;
 import dev.quoin.itests.support.Await;
 import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.bootstrap.BootException;
@@ -25,6 +28,7 @@ import dev.quoin.server.fixture.MapStore;
 import dev.quoin.server.fixture.WiredPeers;
 import dev.quoin.server.snapshot.ReceivedDatabases;
 import dev.quoin.snapshot.BboltImages;
+import dev.quoin.wal.SegmentedLogs;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
@@ -222,15 +226,56 @@ final class TakenOverDirectoryTest {
                 named.add(disk.exists(DATABASE) && disk.exists(atSnapshot(".checkpoint")));
             }
         });
-        ActiveBackend opening = (ActiveBackend) Proxy.newProxyInstance(
+        open(opening(backend, watched)).close();
+        assertThat(named).isNotEmpty().containsOnly(true);
+        assertThat(disk.list(SNAP)).contains("db.imported");
+    }
+
+    /** A backend in memory has no lock of its own that would keep the offline tools out. */
+    @Test
+    void isLockedDuringTheImport() throws Exception {
+        write(newest, DATABASE);
+        KeptBackend backend = new KeptBackend();
+        SegmentedLogs other = new SegmentedLogs(disk, new SystemClock());
+        List<Throwable> refusals = new ArrayList<>();
+        StateStore watched = forwarding(StateStore.class, backend.open(SNAP), method -> {
+            if (method.equals("commit")) {
+                refusals.add(catchThrowable(() -> other.checkUnused(WAL)));
+            }
+        });
+        open(opening(backend, watched)).close();
+        assertThat(refusals)
+                .isNotEmpty()
+                .allSatisfy(refusal -> assertThat(refusal).hasMessageContaining("in use"));
+        other.checkUnused(WAL);
+    }
+
+    @Test
+    void aFullDiskIsReportedWithWhatHelps() throws Exception {
+        write(newest, DATABASE);
+        Disk full = new ForwardingDisk(disk) {
+            @Override
+            public DiskFile create(Path file) throws IOException {
+                if (file.toString().contains(".checkpoint")) {
+                    throw new IOException("No space left on device");
+                }
+                return super.create(file);
+            }
+        };
+        KeptBackend backend = new KeptBackend();
+        assertThatThrownBy(() -> OpenedDirectory.open(full, backend, SETTINGS).close())
+                .hasMessageContaining(
+                        DATABASE + " to a checkpoint: No space left on device; the database is unchanged");
+        assertHolds(backend);
+    }
+
+    private static ActiveBackend opening(KeptBackend backend, StateStore store) {
+        return (ActiveBackend) Proxy.newProxyInstance(
                 ActiveBackend.class.getClassLoader(),
                 new Class<?>[] {ActiveBackend.class},
                 (proxy, method, arguments) -> method.getName().equals("open")
-                        ? watched
+                        ? store
                         : method.getName().equals("discard") ? null : method.invoke(backend, arguments));
-        open(opening).close();
-        assertThat(named).isNotEmpty().containsOnly(true);
-        assertThat(disk.list(SNAP)).contains("db.imported");
     }
 
     /** The same, which tells beforehand what it is asked. */

@@ -7,6 +7,7 @@ import dev.quoin.api.wal.DamagedLogException;
 import dev.quoin.api.wal.LogContent;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WalException;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,13 +38,19 @@ final class LogDirectory {
     }
 
     /** An owner always holds the lock of the newest segment. */
-    void checkUnused() throws IOException {
+    Closeable lock() throws IOException {
         List<SegmentName> names = SegmentName.list(disk, directory);
-        if (!names.isEmpty() && context.retained().newestMark(directory).isEmpty()) {
-            SegmentName newest = names.get(names.size() - 1);
-            try (DiskFile file = disk.open(newest.in(directory))) {
-                lock(file, newest);
-            }
+        if (names.isEmpty() || context.retained().newestMark(directory).isPresent()) {
+            return () -> {};
+        }
+        SegmentName newest = names.get(names.size() - 1);
+        DiskFile file = disk.open(newest.in(directory));
+        try {
+            lock(file, newest);
+            return file::close;
+        } catch (IOException | RuntimeException | LinkageError e) {
+            file.close();
+            throw e;
         }
     }
 

@@ -8,6 +8,7 @@ import dev.quoin.api.wal.SalvagedLog;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.api.wal.WriteAheadLogs;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -65,7 +66,12 @@ public final class SegmentedLogs implements WriteAheadLogs {
 
     @Override
     public void checkUnused(Path directory) throws IOException {
-        new LogDirectory(context, directory).checkUnused();
+        lock(directory).close();
+    }
+
+    @Override
+    public Closeable lock(Path directory) throws IOException {
+        return new LogDirectory(context, directory).lock();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.quoin.api.wal;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,6 +20,17 @@ public interface WriteAheadLogs {
      * @throws WalException if another process, or another member in this one, has the log open
      */
     default void checkUnused(Path directory) throws IOException {}
+
+    /**
+     * Marks a log as in use without opening it, while the rest of a member's directory is changed. Close the result before
+     * {@link #open}.
+     *
+     * @throws WalException as {@link #checkUnused}
+     */
+    default Closeable lock(Path directory) throws IOException {
+        checkUnused(directory);
+        return () -> {};
+    }
 
     /**
      * Makes a new log in a directory that holds none, built under a temporary name and renamed, so that a crash leaves a

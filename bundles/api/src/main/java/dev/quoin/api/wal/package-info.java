@@ -6,7 +6,7 @@
  * leaves this member. Threading: one owner thread for each open log.
  */
 @Export
-@Version("1.0.0")
+@Version("1.0.1")
 @NullMarked
 package dev.quoin.api.wal;
 

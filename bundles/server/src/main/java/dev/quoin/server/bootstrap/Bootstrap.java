@@ -25,6 +25,7 @@ import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.snapshot.Checkpoints;
 import dev.quoin.server.snapshot.ImageImport;
 import dev.quoin.server.snapshot.ReceivedDatabases;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -83,6 +84,9 @@ public final class Bootstrap {
             etcdDatabase.deleteIfEmpty();
         }
         createDirectories();
+        if (!earlier.isRecorded()) {
+            checkpoints.removeOutdatedDigests();
+        }
         earlier.endAt(Long.MAX_VALUE);
         return restartRepaired(false);
     }
@@ -185,7 +189,14 @@ public final class Bootstrap {
         return new ClusterLookup(ClusterLookup.transports(dependencies, why).requests());
     }
 
+    /** An import may take minutes, and the offline tools know a running member by the log's lock. */
     private Booted restart(boolean damaged) throws IOException, BootException {
+        try (Closeable logLock = dependencies.logs().lock(directory.wal())) {
+            return restart(damaged, logLock);
+        }
+    }
+
+    private Booted restart(boolean damaged, Closeable logLock) throws IOException, BootException {
         Optional<StoredSnapshot> newest = newestSnapshot();
         StateStore rebuiltByPeer = fetched.takeOver(indexOf(newest));
         StateStore store = rebuiltByPeer == null ? openStore() : rebuiltByPeer;
@@ -195,6 +206,7 @@ public final class Bootstrap {
                 KeptIndex.forget(dependencies.disk(), directory.keptIndex());
                 tidy(newest);
                 fetched.taken(indexOf(newest), checkpoints);
+                logLock.close();
                 return storedLog.open(start, store);
             }
             if (damaged || mustRebuild(store, indexOf(newest))) {
@@ -207,6 +219,7 @@ public final class Bootstrap {
                 etcdDatabase.setAsideUnneeded();
             }
             tidy(newest);
+            logLock.close();
             return openLog(start, store, indexOf(newest));
         } catch (IOException | BootException | RuntimeException | LinkageError e) {
             store.close();

@@ -34,6 +34,11 @@ public final class EarlierRelease {
         return line.get().matches("\\d{1,18}|" + Long.MAX_VALUE) ? Long.parseLong(line.get()) : 0;
     }
 
+    /** False until this release has started here. */
+    boolean isRecorded() throws IOException {
+        return marker.read().isPresent();
+    }
+
     /** Whether Quoin has run here, on any engine. */
     boolean hasBackend() {
         return disk.exists(snap.resolve("backend"));

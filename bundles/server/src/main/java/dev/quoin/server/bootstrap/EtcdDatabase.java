@@ -78,13 +78,26 @@ final class EtcdDatabase {
                         "the database " + file + " ends at index " + reached + ", before the newest snapshot at "
                                 + snapshotIndex + "; start etcd once on this directory first");
             }
-            checkpoints.write(snapshotIndex, image);
+            writeCheckpoint(snapshotIndex, image, checkpoints);
             ImageImport.copy(image, store);
         } catch (DamagedImageException e) {
             throw new BootException(e.getMessage() + HELP, e);
         }
         checkpoints.deleteBefore(snapshotIndex);
         setAside();
+    }
+
+    private void writeCheckpoint(long index, BackendSnapshot image, Checkpoints checkpoints) throws IOException {
+        try {
+            checkpoints.write(index, image);
+        } catch (DamagedImageException e) {
+            throw e;
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot copy " + file + " to a checkpoint: " + e.getMessage()
+                            + "; the database is unchanged. Check the disk and its free space, then start again",
+                    e);
+        }
     }
 
     private void setAside() throws IOException {

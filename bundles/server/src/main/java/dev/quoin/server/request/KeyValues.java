@@ -37,9 +37,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The KV requests. */
 public final class KeyValues implements KeyValueRequests {
+
+    private static final Logger LOG = LoggerFactory.getLogger(KeyValues.class);
 
     private final Proposals proposals;
     private final ReadIndexes reads;
@@ -170,10 +174,17 @@ public final class KeyValues implements KeyValueRequests {
             return;
         }
         reads.whenLinearizable(failure -> {
-            if (failure == null) {
-                read.run();
-            } else {
+            if (failure != null) {
                 responses.failed(request, reply, began, failure);
+                return;
+            }
+            try {
+                read.run();
+            } catch (LinkageError e) {
+                // This may be the Raft thread or the apply thread, whose failure stops the member.
+                LOG.atError().setCause(e).log("failed to serve a read");
+                reply.failed(new MemberException(
+                        EtcdError.Code.INTERNAL, "etcdserver: request failed; see the member's log"));
             }
         });
     }

@@ -3,6 +3,7 @@ package dev.quoin.server.snapshot;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
+import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.DigestChannel;
 import dev.quoin.server.config.DataDirectory;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * from the newest one on, and older ones go. Before the first snapshot there may be one of index 0: a database that came from
  * etcd or from a migration of v2 keys, and may hold what no entry does.
  *
- * <p>A checkpoint ends with its SHA-256, since bbolt has no checksum over data. Those of earlier releases have none.
+ * <p>A checkpoint ends with its SHA-256, since bbolt has no checksum over data. Most of earlier releases have none.
  */
 public final class Checkpoints {
 
@@ -30,6 +31,7 @@ public final class Checkpoints {
     private static final String SUFFIX = ".checkpoint";
     private static final String UNFINISHED = ".tmp";
     private static final int INDEX_DIGITS = 16;
+    private static final int DIGEST_BYTES = 32;
 
     /** Bytes between two syncs. One large sync at the end would stall the WAL's syncs. */
     private static final long UNSYNCED_BYTES_MAX = 4L << 20;
@@ -71,6 +73,27 @@ public final class Checkpoints {
     /** Verifies a checkpoint and opens it for reading. */
     public BackendSnapshot open(long index) throws IOException {
         return images.readVerified(directory.checkpoint(index));
+    }
+
+    /**
+     * Migrates the checkpoints of earlier releases, which kept etcd's {@code db} as it was. That file may be a saved snapshot
+     * which etcd has changed since, without updating the SHA-256 at its end.
+     */
+    public void removeOutdatedDigests() throws IOException {
+        for (long index : indexes()) {
+            Path path = directory.checkpoint(index);
+            try {
+                images.verifyDigest(path);
+            } catch (DamagedImageException outdated) {
+                LOG.atWarn()
+                        .addKeyValue("path", path)
+                        .log("removing the outdated SHA-256 from a checkpoint of an earlier release");
+                try (DiskFile file = disk.open(path)) {
+                    file.truncate(file.size() - DIGEST_BYTES);
+                    file.sync();
+                }
+            }
+        }
     }
 
     /** Writes a checkpoint of a pinned state and makes it durable. */

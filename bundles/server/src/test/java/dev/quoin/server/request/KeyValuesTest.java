@@ -3,6 +3,7 @@ package dev.quoin.server.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.quoin.api.raft.ReadState;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
@@ -57,6 +58,8 @@ class KeyValuesTest {
     private final Guard guard = new Guard(() -> learner, CompatibilityLevel.V3_4);
     private KeyValueState state;
     private Proposals proposals;
+    private ReadIndexes reads;
+    private boolean classIsMissing;
     private KeyValues keyValues;
 
     @BeforeEach
@@ -66,10 +69,16 @@ class KeyValuesTest {
         AppliedIndex applied = new AppliedIndex(0);
         RequestIds ids = new RequestIds(ScriptedLoop.ID, 0);
         proposals = new Proposing(scripted, new FakeMembers().membership, clock, meters).proposals;
+        reads = new ReadIndexes(scripted.loop, applied, ids, clock, 7_000, meters);
         keyValues = new KeyValues(
-                () -> state.keyValues,
+                () -> {
+                    if (classIsMissing) {
+                        throw new NoClassDefFoundError("missing from an updated bundle");
+                    }
+                    return state.keyValues;
+                },
                 proposals,
-                new ReadIndexes(scripted.loop, applied, ids, clock, 7_000, meters),
+                reads,
                 guard,
                 headers,
                 new TxnApplier(() -> state.keyValues, headers, () -> false),
@@ -162,6 +171,17 @@ class KeyValuesTest {
         assertThat(answer.answered()).isTrue();
         scripted.settle();
         assertThat(scripted.raft.readContexts).isEmpty();
+    }
+
+    @Test
+    void aReadThatLacksAClassFailsAndSparesTheThreadThatConfirmsIt() throws Exception {
+        classIsMissing = true;
+        RecordedReply<RangeResponse> answer = new RecordedReply<>();
+        keyValues.range(
+                Caller.ANONYMOUS, RangeRequest.newBuilder().setKey(PUT.getKey()).build(), answer);
+        scripted.settle();
+        reads.confirmed(new ReadState(0, scripted.raft.readContexts.get(0)));
+        assertThat(answer.failure()).contains("request failed; see the member's log");
     }
 
     @Test
