@@ -1,14 +1,19 @@
 package dev.quoin.ctl.etcdutl;
 
 import dev.quoin.api.backend.BackendSnapshot;
+import dev.quoin.api.backend.BackendSnapshot.Cursor;
+import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.env.Disk;
+import dev.quoin.api.snapshot.DamagedImageException;
+import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.StoredImage;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.OfflineMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -51,18 +56,16 @@ final class Databases {
             return StoredState.ofStore(member.backend(), snap, Optional.empty());
         }
         String advice = "; for the latest data, start the member and use 'etcdctl snapshot save'";
-        String checkpoint = member.disk().list(snap).stream()
-                .filter(StoredState::isCheckpoint)
-                .max(Comparator.naturalOrder())
+        String checkpoint = newestCheckpoint(member)
                 .orElseThrow(() -> new CommandException("the backend is in memory and has no checkpoint" + advice));
         warnings.accept("Warning: the backend is in memory, so this is its last checkpoint, " + checkpoint + advice);
         return StoredState.ofCheckpoint(member.images(), snap.resolve(checkpoint));
     }
 
-    /** A first start that ended before its import leaves an empty backend, which must not be taken for the data. */
+    /** A first start that ended before its import leaves an empty backend or an old checkpoint, which must not be taken for the data. */
     static void requireImported(OfflineMember member) throws IOException, CommandException {
         Path database = etcdFile(member);
-        if (isQuoin(member) && member.disk().exists(database) && Files.size(database) > 0 && hasStoredNothing(member)) {
+        if (isQuoin(member) && member.disk().exists(database) && Files.size(database) > 0 && awaitsImport(member)) {
             throw new CommandException(
                     database + " has not been imported yet; nothing was changed. Start the member once"
                             + " to import it, or, to stay with etcd, delete "
@@ -70,14 +73,52 @@ final class Databases {
         }
     }
 
-    private static boolean hasStoredNothing(OfflineMember member) throws IOException {
+    private static boolean awaitsImport(OfflineMember member) throws IOException {
         Path snap = member.snapDirectory();
-        if (!member.backend().durable(snap)) {
-            return member.disk().list(snap).stream().noneMatch(StoredState::isCheckpoint);
+        if (member.backend().durable(snap)) {
+            try (StateStore store = member.backend().open(snap)) {
+                return StoredState.index(store) == 0;
+            }
         }
-        try (StateStore store = member.backend().open(snap)) {
-            return StoredState.index(store) == 0;
+        Optional<String> checkpoint = newestCheckpoint(member);
+        if (checkpoint.isEmpty()) {
+            return true;
         }
+        // The checkpoint may be from before etcd last ran here. An interrupted write-back leaves the same data in both.
+        DatabaseImages images = member.images();
+        try (BackendSnapshot own = images.readVerified(snap.resolve(checkpoint.get()));
+                BackendSnapshot etcd = images.read(etcdFile(member))) {
+            long ahead = StoredState.index(etcd) - StoredState.index(own);
+            return ahead > 0 || (ahead == 0 && !samePairs(etcd, own));
+        } catch (DamagedImageException e) {
+            // The member says what it needs.
+            return true;
+        }
+    }
+
+    private static Optional<String> newestCheckpoint(OfflineMember member) throws IOException {
+        return member.disk().list(member.snapDirectory()).stream()
+                .filter(StoredState::isCheckpoint)
+                .max(Comparator.naturalOrder());
+    }
+
+    private static boolean samePairs(BackendSnapshot one, BackendSnapshot other) throws IOException {
+        for (Bucket bucket : Bucket.values()) {
+            try (Cursor left = one.scan(bucket, new byte[0], null);
+                    Cursor right = other.scan(bucket, new byte[0], null)) {
+                while (left.next()) {
+                    if (!right.next()
+                            || !Arrays.equals(left.key(), right.key())
+                            || !Arrays.equals(left.value(), right.value())) {
+                        return false;
+                    }
+                }
+                if (right.next()) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     /** The buckets that a copy would lack. */

@@ -111,7 +111,11 @@ record StoredState(
 
     /** Index of the last entry whose effect is in the database; 0 where there is none. */
     long index() throws IOException {
-        return index(database == null ? null : database.get(Bucket.META, INDEX_KEY));
+        return database == null ? 0 : index(database);
+    }
+
+    static long index(BackendSnapshot database) throws IOException {
+        return index(database.get(Bucket.META, INDEX_KEY));
     }
 
     static long index(StateStore store) throws IOException {

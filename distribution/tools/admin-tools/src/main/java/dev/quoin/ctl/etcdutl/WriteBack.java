@@ -17,6 +17,7 @@ import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.OfflineMember;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -81,6 +82,7 @@ final class WriteBack {
                     + " them; nothing was changed. Run the member in its cluster until /readyz is ok, then stop it"
                     + " and try again");
         }
+        StoppedMember.requireStopped(member);
         Databases.requireImported(member);
         List<SnapshotMark> marks = logs.marks(wal);
         boolean onDisk = backend.durable(snap);
@@ -154,6 +156,7 @@ final class WriteBack {
             }
         }
         setAsideSnapshotsAfter(start.map(StoredSnapshot::index).orElse(0L));
+        setAsideOtherDatabase(unfinished);
         if (database == null) {
             disk.delete(snap.resolve(DATABASE));
         } else {
@@ -161,6 +164,16 @@ final class WriteBack {
         }
         disk.syncDirectory(snap);
         return size;
+    }
+
+    /** An etcd that ran here may have stored what no entry of the WAL holds. */
+    private void setAsideOtherDatabase(Path replacement) throws IOException {
+        Path old = snap.resolve(DATABASE);
+        if (disk.exists(old)
+                && Files.size(old) > 0
+                && (!disk.exists(replacement) || Files.mismatch(old, replacement) >= 0)) {
+            disk.rename(old, snap.resolve(DATABASE + SET_ASIDE));
+        }
     }
 
     /** Etcd begins at the newest {@code .snap}, which a database that is older cannot follow. */

@@ -11,6 +11,7 @@ import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.Disk;
+import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.HardState;
 import dev.quoin.api.wal.WriteAheadLog;
@@ -21,6 +22,7 @@ import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.FaultyDisk;
 import dev.quoin.snapshot.BboltImages;
 import dev.quoin.wal.SegmentedLogs;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -48,11 +50,15 @@ class WriteBackTest {
     @TempDir
     private Path root;
 
-    @Test
-    void whatWasInterruptedAnywhereIsFinishedByTheNextRun() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void whatWasInterruptedAnywhereIsFinishedByTheNextRun(boolean inMemory) throws Exception {
         for (int operation = 0; operation < OPERATIONS_MAX; operation++) {
             Path member = root.resolve("data-" + operation).resolve("member");
             write(member);
+            if (inMemory) {
+                moveToMemory(member);
+            }
             FaultyDisk faulty = FaultyDisk.failingFrom(disk, operation);
             boolean whole = run(member, faulty) && !faulty.failed();
             assertThat(run(member, disk)).isTrue();
@@ -94,6 +100,46 @@ class WriteBackTest {
         assertThat(run(member, disk)).isTrue();
     }
 
+    /** At the same index, etcd's offline migration of v2 keys has changed the database. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2})
+    void anOldCheckpointDoesNotReplaceWhatEtcdHasStoredSince(long index) throws Exception {
+        Path member = root.resolve("member");
+        write(member);
+        moveToMemory(member);
+        Path database = member.resolve("snap/db");
+        writeImage(database, index, "etcd's");
+        byte[] before = Files.readAllBytes(database);
+        assertThatThrownBy(() -> run(member, disk)).hasMessageContaining("has not been imported yet");
+        assertThat(database).hasBinaryContent(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDatabaseThatTheMemberDoesNotNeedIsSetAside(boolean inMemory) throws Exception {
+        Path member = root.resolve("member");
+        write(member);
+        if (inMemory) {
+            moveToMemory(member);
+        }
+        writeImage(member.resolve("snap/db"), 0, "etcd's");
+        byte[] before = Files.readAllBytes(member.resolve("snap/db"));
+        assertThat(run(member, disk)).isTrue();
+        assertThat(member.resolve("snap/db.set-aside")).hasBinaryContent(before);
+    }
+
+    @Test
+    void aMemberThatIsImportingCountsAsRunning() throws Exception {
+        Path member = root.resolve("member");
+        write(member);
+        moveToMemory(member);
+        writeImage(member.resolve("snap/db"), 2, "etcd's");
+        Closeable importing = new SegmentedLogs(disk, clock).lock(member.resolve("wal"));
+        try (importing) {
+            assertThatThrownBy(() -> run(member, disk)).hasMessageContaining("is in use by a running member");
+        }
+    }
+
     @Test
     void aCheckpointThatWasSetAsideStays() throws Exception {
         Path member = root.resolve("member");
@@ -119,6 +165,28 @@ class WriteBackTest {
         try (WriteAheadLog log = new SegmentedLogs(disk, clock).create(member.resolve("wal"), new byte[0])) {
             log.save(new HardState(1, 1, 1), List.of(Entry.empty(1, 1)));
             log.sync();
+        }
+    }
+
+    private void moveToMemory(Path member) throws IOException {
+        Files.write(member.resolve("snap/backend/active"), new Marker("memory-1", "memory").encode());
+        writeImage(member.resolve("snap/0000000000000000.checkpoint"), 1, "the member's");
+    }
+
+    private void writeImage(Path file, long index, String value) throws IOException {
+        Path scratch = Files.createTempDirectory(root, "image");
+        try (StateStore store = new OfflineMember(disk, root, null).backend().open(scratch)) {
+            StoreTxn txn = store.begin();
+            txn.put(
+                    Bucket.META,
+                    INDEX,
+                    ByteBuffer.allocate(Long.BYTES).putLong(index).array());
+            txn.put(Bucket.KEY, new byte[17], value.getBytes(UTF_8));
+            txn.end();
+            try (BackendSnapshot pinned = store.pin();
+                    DiskFile target = disk.create(file)) {
+                new BboltImages(disk).prepare(pinned).writeTo(target.appender(), bytes -> {});
+            }
         }
     }
 
