@@ -132,7 +132,7 @@ class TranscriptTest {
     private static String normalized(String command, String output, String id) {
         String text = output.replaceAll(" +" + id + "|" + id, " ID")
                 .replaceAll(
-                        "(?<!\\d)\\d{18,19}(?!\\d)",
+                        "(?<!\\d)\\d{12,19}(?!\\d)",
                         command.startsWith("lease") || command.contains("* lease") ? "ID" : "$0")
                 .replaceAll("\\b599\\d", "6000")
                 .replaceAll("[0-9.]+(µs|ms|s)\\b(?!\\))", "TIME");
