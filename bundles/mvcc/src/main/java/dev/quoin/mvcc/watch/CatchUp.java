@@ -203,8 +203,7 @@ final class CatchUp {
                 .addKeyValue("revision", revision)
                 .addKeyValue("limit-bytes", revisionBytesMax)
                 .log("canceled a watcher as compacted: the events of one revision do not fit into memory");
-        hub.move(watcher, Watcher.State.ENDED);
-        watcher.stream.listener.compacted(watcher.id, revision + 1);
+        hub.endAsCompacted(watcher, revision + 1);
     }
 
     /** Hands each watcher its selection, and empties both lists. */
@@ -268,8 +267,7 @@ final class CatchUp {
         if (watcher.next >= compactRevision) {
             return false;
         }
-        hub.move(watcher, Watcher.State.ENDED);
-        watcher.stream.listener.compacted(watcher.id, compactRevision);
+        hub.endAsCompacted(watcher, compactRevision);
         return true;
     }
 }

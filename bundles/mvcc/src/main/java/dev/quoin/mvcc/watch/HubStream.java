@@ -27,6 +27,9 @@ final class HubStream implements WatchStream {
     private int unsynced;
     private boolean progressPending;
 
+    /** Closing ends watchers without a cancellation, so no progress may follow it. */
+    private boolean closed;
+
     /** The revision that a pending request for progress waits for. */
     private long awaited;
 
@@ -113,7 +116,7 @@ final class HubStream implements WatchStream {
     public void close() {
         hub.lock();
         try {
-            progressPending = false;
+            closed = true;
             for (Watcher watcher : List.copyOf(watchers.values())) {
                 hub.move(watcher, Watcher.State.ENDED);
             }
@@ -141,7 +144,7 @@ final class HubStream implements WatchStream {
     }
 
     private void offerPendingProgress() {
-        if (!progressPending || unsynced > 0) {
+        if (closed || !progressPending || unsynced > 0) {
             return;
         }
         awaited = 0;

@@ -26,7 +26,8 @@ import java.util.concurrent.locks.ReentrantLock;
  *   <li>SYNCED: it is in {@link #index}, and was offered all it wants of revisions {@code next..current};
  *   <li>otherwise it is not in the index, {@code next <= current}, and nothing from {@code next} on was taken;
  *   <li>a watcher becomes SYNCED only while {@code next > current} under the lock, so that no revision falls between
- *       catching up and publishing.
+ *       catching up and publishing;
+ *   <li>its stream's progress is offered only while it is SYNCED, or after its cancellation was delivered.
  * </ul>
  *
  * Listeners are called with the lock held and must not call their stream back from there.
@@ -276,6 +277,12 @@ public final class WatchHub implements AutoCloseable {
             recent.clear();
         }
         count();
+    }
+
+    /** The listener learns of the cancellation first: ending the watcher may release its stream's progress notification. */
+    void endAsCompacted(Watcher watcher, long compactRevision) {
+        watcher.stream.listener.compacted(watcher.id, compactRevision);
+        move(watcher, Watcher.State.ENDED);
     }
 
     /** The one place where a watcher changes its state. */

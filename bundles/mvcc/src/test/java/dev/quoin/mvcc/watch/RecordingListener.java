@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Keeps what it was offered, and refuses when told to. */
 final class RecordingListener implements WatchListener {
@@ -16,12 +17,19 @@ final class RecordingListener implements WatchListener {
     final List<Batch> batches = new ArrayList<>();
     final Map<Long, List<Event>> events = new HashMap<>();
     final Map<Long, Long> compacted = new HashMap<>();
+
+    /** For each progress notification of the stream, the watchers that had been canceled before it. */
+    final List<Set<Long>> compactedAtProgress = new ArrayList<>();
+
     boolean full;
 
     @Override
     public synchronized boolean offer(long watchId, WatchEvents batch) {
         if (full) {
             return false;
+        }
+        if (watchId == -1) {
+            compactedAtProgress.add(Set.copyOf(compacted.keySet()));
         }
         batches.add(new Batch(watchId, batch));
         events.computeIfAbsent(watchId, absent -> new ArrayList<>()).addAll(batch.events());

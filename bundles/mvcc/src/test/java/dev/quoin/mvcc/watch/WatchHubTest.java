@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -219,6 +220,25 @@ class WatchHubTest {
     }
 
     @Test
+    void reportsProgressOfTheStreamOnlyAfterTheCancellationOfACompactedWatcher() throws Exception {
+        IntStream.range(2, 8).forEach(i -> put("a", "v" + i));
+        history.compact(5);
+        long lost = stream.create(key("a", 2));
+        stream.requestProgress(-1);
+        rounds();
+        assertThat(listener.compactedAtProgress).containsExactly(Set.of(lost));
+    }
+
+    @Test
+    void reportsNoProgressOnceClosingHasEndedAWatcherThatWasBehind() throws Exception {
+        put("a", "1");
+        stream.create(key("a", 2));
+        hub.close();
+        stream.requestProgress(-1);
+        assertThat(listener.batches).isEmpty();
+    }
+
+    @Test
     void choosesTheLowestIdThatWasNotGivenOut() throws Exception {
         assertThat(stream.create(key("a", 0))).isZero();
         assertThat(stream.create(withId(2))).isEqualTo(2);
@@ -293,7 +313,9 @@ class WatchHubTest {
         long most = stream.create(withPrevious("k1", "k6"));
         long others = stream.create(withPrevious("k2", "l"));
         putMany("w");
+        stream.requestProgress(-1);
         rounds();
+        assertThat(listener.compactedAtProgress).containsExactly(Set.of(all));
         assertThat(listener.compacted).containsOnly(Map.entry(all, 4L));
         assertThat(listener.eventsOf(all)).isEmpty();
         assertThat(listener.eventsOf(most)).hasSize(55);

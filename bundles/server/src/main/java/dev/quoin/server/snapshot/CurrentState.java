@@ -32,7 +32,7 @@ public final class CurrentState {
     }
 
     public synchronized WatchStream watch(WatchListener listener) {
-        ResumingWatchStream stream = new ResumingWatchStream(listener, state.keyValues(), this::forget);
+        ResumingWatchStream stream = new ResumingWatchStream(listener, () -> state.keyValues(), this::forget);
         streams.add(stream);
         return stream;
     }
@@ -43,9 +43,8 @@ public final class CurrentState {
         if (checkpoint != null) {
             next.store().checkpointBy(checkpoint);
         }
-        streams.forEach(ResumingWatchStream::leave);
         state = next;
-        streams.forEach(stream -> stream.enter(next.keyValues()));
+        streams.forEach(ResumingWatchStream::follow);
         former.tree().endWatches();
         return former;
     }

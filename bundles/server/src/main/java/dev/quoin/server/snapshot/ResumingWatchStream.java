@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A watch stream that outlives the state it watches: it remembers up to where each watcher has seen everything, and in the
@@ -23,8 +24,10 @@ import java.util.function.Consumer;
 final class ResumingWatchStream implements WatchStream {
 
     private static final long CHOSEN = 0;
+    private static final long WHOLE_STREAM = -1;
 
     private final WatchListener listener;
+    private final Supplier<MvccStore> current;
     private final Consumer<ResumingWatchStream> closed;
     private final TreeMap<Long, WatchSpec> watchers = new TreeMap<>();
 
@@ -34,27 +37,39 @@ final class ResumingWatchStream implements WatchStream {
     private MvccStore store;
     private WatchStream stream;
     private long nextId;
+    private boolean ended;
     private volatile boolean leaving;
 
-    ResumingWatchStream(WatchListener listener, MvccStore store, Consumer<ResumingWatchStream> closed) {
+    /** Whether a request for the stream's progress is unanswered. */
+    private volatile boolean progressOwed;
+
+    ResumingWatchStream(WatchListener listener, Supplier<MvccStore> current, Consumer<ResumingWatchStream> closed) {
         this.listener = listener;
+        this.current = current;
         this.closed = closed;
-        this.store = store;
+        this.store = current.get();
         this.stream = store.watch(new Noting());
     }
 
-    /** Takes note of where each watcher is and lets the present state go. The apply thread. */
-    synchronized void leave() {
+    /** Moves the watchers to the current store if it has been replaced. One step, so that no request finds them in neither. */
+    synchronized void follow() {
+        MvccStore into = current.get();
+        if (!ended && !into.equals(store)) {
+            leave();
+            enter(into);
+        }
+    }
+
+    private void leave() {
         leaving = true;
         // Those that have seen everything say so: the state will not move any more.
         watchers.keySet().forEach(stream::requestProgress);
         stream.close();
         watchers.keySet().retainAll(next.keySet());
+        leaving = false;
     }
 
-    /** Lets the watchers go on in another state. */
-    synchronized void enter(MvccStore into) {
-        leaving = false;
+    private void enter(MvccStore into) {
         store = into;
         stream = into.watch(new Noting());
         watchers.forEach((id, spec) -> {
@@ -64,10 +79,14 @@ final class ResumingWatchStream implements WatchStream {
                 throw new IllegalStateException("a watcher that was there before", e);
             }
         });
+        if (progressOwed) {
+            stream.requestProgress(WHOLE_STREAM);
+        }
     }
 
     @Override
     public synchronized long create(WatchSpec spec) throws DuplicateWatchIdException, EmptyWatchRangeException {
+        follow();
         long id = spec.watchId();
         if (id == CHOSEN) {
             while (next.containsKey(nextId)) {
@@ -101,6 +120,9 @@ final class ResumingWatchStream implements WatchStream {
 
     @Override
     public synchronized void requestProgress(long watchId) {
+        if (watchId == WHOLE_STREAM) {
+            progressOwed = true;
+        }
         stream.requestProgress(watchId);
     }
 
@@ -113,6 +135,7 @@ final class ResumingWatchStream implements WatchStream {
     public void close() {
         closed.accept(this);
         synchronized (this) {
+            ended = true;
             watchers.clear();
             next.clear();
             stream.close();
@@ -131,7 +154,14 @@ final class ResumingWatchStream implements WatchStream {
             List<Event> list = events.events();
             if (list.isEmpty()) {
                 next.computeIfPresent(watchId, (id, at) -> Math.max(at, events.revision() + 1));
-                return leaving || listener.offer(watchId, events);
+                if (leaving) {
+                    return true;
+                }
+                boolean taken = listener.offer(watchId, events);
+                if (taken && watchId == WHOLE_STREAM) {
+                    progressOwed = false;
+                }
+                return taken;
             }
             if (!listener.offer(watchId, events)) {
                 return false;
