@@ -50,6 +50,7 @@ import dev.quoin.server.request.Guard;
 import dev.quoin.server.request.KeyValues;
 import dev.quoin.server.request.LeaderCalls;
 import dev.quoin.server.request.LeaseCalls;
+import dev.quoin.server.request.LeaseCheckpoints;
 import dev.quoin.server.request.Leases;
 import dev.quoin.server.request.LessorTerm;
 import dev.quoin.server.request.LogReads;
@@ -81,6 +82,7 @@ final class RequestPath {
     final Proposals proposals;
     final ReadIndexes reads;
     final LessorTerm primacy = new LessorTerm();
+    final LeaseCheckpoints leaseCheckpoints;
     final ApplyTimes applyTimes = new ApplyTimes();
     final NoSpaceAlarm noSpace;
     final Transfers transfers;
@@ -157,7 +159,8 @@ final class RequestPath {
                 new FilterSettings(store),
                 new KeyValues(store, proposals, reads, guard, headers, txns, room, workers, slow));
         CaughtUp caughtUp = new CaughtUp(loop, state.applied(), ticker);
-        Renewals renewals = new Renewals(() -> store.get().lessor(), primacy, reads);
+        leaseCheckpoints = new LeaseCheckpoints(() -> store.get().lessor(), proposals);
+        Renewals renewals = new Renewals(() -> store.get().lessor(), primacy, reads, leaseCheckpoints);
         LeaseCalls calls = new LeaseCalls(() -> store.get().lessor(), leader, renewals);
         leases = new AuthorizedLeases(
                 filter, new Leases(store, proposals, caughtUp, calls, guard, headers, room, ids, workers));

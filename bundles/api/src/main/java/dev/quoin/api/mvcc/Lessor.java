@@ -35,6 +35,14 @@ public interface Lessor {
      */
     long renew(long id) throws LeaseNotFoundException;
 
+    /**
+     * Whether a checkpoint of the lease is applied, or was returned by {@link #checkpointsDue} and is not applied yet. A renewal
+     * of such a lease outlasts this primary only once a later checkpoint of 0 seconds is applied.
+     */
+    default boolean checkpointed(long id) {
+        return false;
+    }
+
     /** A lease, or null. */
     @Nullable
     Lease lookup(long id);

@@ -5,7 +5,7 @@
  * thread; reading happens on any thread and never waits for a write to reach the disk.
  */
 @Export
-@Version("1.0.0")
+@Version("1.0.1")
 @NullMarked
 package dev.quoin.api.mvcc;
 

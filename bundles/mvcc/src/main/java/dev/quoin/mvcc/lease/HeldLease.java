@@ -27,8 +27,11 @@ final class HeldLease {
     final long id;
     final long ttlSeconds;
 
-    /** Time left at the last checkpoint; 0 where there was none since the grant or the last renewal. */
+    /** Time left at the last applied checkpoint, or 0. Replicated: a renewal clears it only through the log. */
     long checkpointSeconds;
+
+    /** Checkpoints that this primary has given out for the log, and has not seen applied. */
+    int checkpointsUnapplied;
 
     long expiryMicros = FOREVER;
 
@@ -64,6 +67,11 @@ final class HeldLease {
     /** Time that a new primary gives the lease. */
     long startSeconds() {
         return checkpointSeconds > 0 ? checkpointSeconds : ttlSeconds;
+    }
+
+    /** Gives the lease its full time to live from now on. */
+    void renew(long nowMicros) {
+        expiryMicros = nowMicros + ttlSeconds * MICROS_PER_SECOND;
     }
 
     /** Gives the lease its time, and some on top, from now on. */

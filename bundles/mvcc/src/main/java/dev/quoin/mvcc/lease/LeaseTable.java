@@ -20,11 +20,8 @@ import dev.quoin.api.mvcc.MvccTxn;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -64,9 +61,6 @@ public final class LeaseTable implements Lessor {
 
     private final LeaseSchedule expiries = new LeaseSchedule();
     private final LeaseSchedule checkpoints = new LeaseSchedule();
-
-    /** Renewed leases whose checkpoint has still to be taken back; never more than there are leases. */
-    private final Set<Long> checkpointsToClear = new LinkedHashSet<>();
 
     private boolean primary;
 
@@ -142,7 +136,6 @@ public final class LeaseTable implements Lessor {
             }
             expiries.remove(id);
             checkpoints.remove(id);
-            checkpointsToClear.remove(id);
         }
         txn.delete(Bucket.LEASE, HeldLease.storedKey(id));
         deletion.end();
@@ -156,7 +149,11 @@ public final class LeaseTable implements Lessor {
             return;
         }
         lease.checkpointSeconds = remainingSeconds;
-        if (storesCheckpoints) {
+        if (remainingSeconds > 0 && lease.checkpointsUnapplied > 0) {
+            lease.checkpointsUnapplied--;
+        }
+        // A run with other flags may have stored the checkpoint that is cleared.
+        if (storesCheckpoints || remainingSeconds == 0) {
             lease.store(txn);
         }
         if (primary) {
@@ -220,18 +217,20 @@ public final class LeaseTable implements Lessor {
         if (lease.expired(now)) {
             throw new LeaseNotFoundException();
         }
-        if (lease.checkpointSeconds > 0) {
-            lease.checkpointSeconds = 0;
-            checkpointsToClear.add(id);
-        }
         long before = lease.expiryMicros;
-        lease.restart(now, 0);
+        lease.renew(now);
         if (lease.expiryMicros < before) {
             // The extension that a new primary gave is gone.
             expiries.enter(id, lease.expiryMicros);
         }
         meters.renewed.increment();
         return lease.ttlSeconds;
+    }
+
+    @Override
+    public synchronized boolean checkpointed(long id) {
+        HeldLease lease = leases.get(id);
+        return lease != null && (lease.checkpointSeconds > 0 || lease.checkpointsUnapplied > 0);
     }
 
     @Override
@@ -283,10 +282,12 @@ public final class LeaseTable implements Lessor {
     @Override
     public synchronized void demote() {
         primary = false;
-        leases.values().forEach(lease -> lease.expiryMicros = HeldLease.FOREVER);
+        for (HeldLease lease : leases.values()) {
+            lease.expiryMicros = HeldLease.FOREVER;
+            lease.checkpointsUnapplied = 0;
+        }
         expiries.clear();
         checkpoints.clear();
-        checkpointsToClear.clear();
     }
 
     @Override
@@ -320,15 +321,6 @@ public final class LeaseTable implements Lessor {
     @Override
     public synchronized List<Lease> checkpointsDue(int limit) {
         List<Lease> due = new ArrayList<>();
-        Iterator<Long> cleared = checkpointsToClear.iterator();
-        while (due.size() < limit && cleared.hasNext()) {
-            long id = cleared.next();
-            cleared.remove();
-            HeldLease lease = leases.get(id);
-            if (lease != null) {
-                due.add(new Lease(id, lease.ttlSeconds, 0));
-            }
-        }
         long now = nowMicros();
         while (due.size() < limit) {
             Long id = checkpoints.takeDue(now);
@@ -342,6 +334,7 @@ public final class LeaseTable implements Lessor {
             scheduleCheckpoint(lease, now);
             long remaining = -Math.floorDiv(now - lease.expiryMicros, MICROS_PER_SECOND);
             if (remaining < lease.ttlSeconds) {
+                lease.checkpointsUnapplied++;
                 due.add(new Lease(id, lease.ttlSeconds, remaining));
             }
         }

@@ -136,7 +136,7 @@ class LeaseTableTest {
     }
 
     @Test
-    void checkpointsLongLeasesEveryFiveMinutesAndTakesThemBackOnRenewal() throws Exception {
+    void checkpointsLongLeasesEveryFiveMinutesAndKeepsTheCheckpointUntilTheLogClearsIt() throws Exception {
         leases.promote(0);
         leases.grant(world, 1, 1000);
         leases.grant(world, 2, 200);
@@ -145,11 +145,26 @@ class LeaseTableTest {
         world.advance(1);
         assertThat(leases.checkpointsDue(10)).containsExactly(new Lease(1, 1000, 700));
         assertThat(leases.checkpointsDue(10)).isEmpty();
+        assertThat(leases.checkpointed(1)).as("on its way through the log").isTrue();
         leases.checkpoint(world, 1, 700);
         leases.renew(1);
-        assertThat(leases.checkpointsDue(10)).containsExactly(new Lease(1, 1000, 0));
-        assertThat(leases.checkpointsDue(10)).isEmpty();
         assertThat(leases.lookup(1)).isEqualTo(new Lease(1, 1000, 1000));
+        assertThat(leases.checkpointed(1)).isTrue();
+        leases.checkpoint(world, 1, 0);
+        assertThat(leases.checkpointed(1)).isFalse();
+    }
+
+    @Test
+    void clearsAStoredCheckpointAlsoWhereCheckpointsAreNoLongerStored() throws Exception {
+        leases.grant(world, 1, 600);
+        leases.checkpoint(world, 1, 40);
+        leases = new LeaseTable(world, Meters.NONE, 2, false);
+        leases.load(world.leases());
+        leases.checkpoint(world, 1, 0);
+        leases = new LeaseTable(world, Meters.NONE, 2, false);
+        leases.load(world.leases());
+        leases.promote(0);
+        assertThat(leases.lookup(1)).isEqualTo(new Lease(1, 600, 600));
     }
 
     @Test

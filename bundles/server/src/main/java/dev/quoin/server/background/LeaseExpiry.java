@@ -2,17 +2,16 @@ package dev.quoin.server.background;
 
 import dev.quoin.api.metrics.Counter;
 import dev.quoin.api.metrics.Meters;
-import dev.quoin.api.mvcc.Lease;
 import dev.quoin.api.mvcc.Lessor;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
-import dev.quoin.rpc.etcdserverpb.LeaseCheckpoint;
-import dev.quoin.rpc.etcdserverpb.LeaseCheckpointRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseRevokeRequest;
+import dev.quoin.server.request.LeaseCheckpoints;
 import dev.quoin.server.request.LessorTerm;
 import dev.quoin.server.request.Proposals;
 import dev.quoin.server.request.ReadIndexes;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,18 +23,17 @@ public final class LeaseExpiry implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaseExpiry.class);
     private static final int REVOKED_AT_ONCE_MAX = 500;
-    private static final int CHECKPOINTED_AT_ONCE_MAX = 1_000;
 
     private final Supplier<Lessor> lessor;
     private final LessorTerm primacy;
     private final Proposals proposals;
     private final ReadIndexes reads;
-    private final boolean checkpoints;
+    private final @Nullable LeaseCheckpoints checkpoints;
     private final Counter expired;
     private final Supplier<InternalRaftRequest.Builder> rootEntry;
 
     /**
-     * @param checkpoints whether the remaining time of long leases is checkpointed
+     * @param checkpoints null where the remaining time of long leases is not checkpointed
      * @param rootEntry starts an entry that may delete any key while authentication is enabled
      */
     public LeaseExpiry(
@@ -43,7 +41,7 @@ public final class LeaseExpiry implements Runnable {
             LessorTerm primacy,
             Proposals proposals,
             ReadIndexes reads,
-            boolean checkpoints,
+            @Nullable LeaseCheckpoints checkpoints,
             Supplier<InternalRaftRequest.Builder> rootEntry,
             Meters meters) {
         this.rootEntry = rootEntry;
@@ -62,41 +60,30 @@ public final class LeaseExpiry implements Runnable {
         if (term == LessorTerm.NONE) {
             return;
         }
+        if (checkpoints != null) {
+            checkpoints.proposeDue(term);
+        }
         List<Long> over = lessor.get().expired(REVOKED_AT_ONCE_MAX);
-        List<Lease> due = checkpoints ? lessor.get().checkpointsDue(CHECKPOINTED_AT_ONCE_MAX) : List.of();
-        if (over.isEmpty() && due.isEmpty()) {
+        if (over.isEmpty()) {
             return;
         }
         // A leader that was cut off, or whose disk stalled, may not know yet that there is another (etcd#15247).
         // What it then still proposes must not reach that one either, which may have renewed the lease since.
         reads.whenLinearizable(failure -> {
             if (failure == null && primacy.still(term)) {
-                over.forEach(this::revoke);
-                checkpoint(due);
+                over.forEach(id -> revoke(term, id));
             } else {
                 LOG.warn("leases are not revoked because this member may not lead any more");
             }
         });
     }
 
-    private void revoke(long id) {
+    private void revoke(long term, long id) {
         LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(id).build();
-        proposals.proposeAsLeader(rootEntry.get().setLeaseRevoke(revoke), outcome -> {
+        proposals.proposeAsLeader(term, rootEntry.get().setLeaseRevoke(revoke), outcome -> {
             if (outcome.failure() == null) {
                 expired.increment();
             }
         });
-    }
-
-    private void checkpoint(List<Lease> due) {
-        if (due.isEmpty()) {
-            return;
-        }
-        LeaseCheckpointRequest.Builder request = LeaseCheckpointRequest.newBuilder();
-        for (Lease lease : due) {
-            request.addCheckpoints(
-                    LeaseCheckpoint.newBuilder().setID(lease.id()).setRemainingTTL(lease.remainingSeconds()));
-        }
-        proposals.proposeAsLeader(InternalRaftRequest.newBuilder().setLeaseCheckpoint(request), outcome -> {});
     }
 }

@@ -137,10 +137,10 @@ public final class RaftLoop {
         });
     }
 
-    /** Proposes an entry if this member leads, and runs {@code refused} otherwise: the entry is not handed to another leader. */
-    public void proposeAsLeader(byte[] data, Runnable refused) {
+    /** Proposes an entry if this member leads in that term, and runs {@code refused} otherwise: it is not forwarded. */
+    public void proposeAsLeader(long term, byte[] data, Runnable refused) {
         executor.submit(() -> {
-            if (raft.softState().role() != RaftRole.LEADER) {
+            if (raft.softState().role() != RaftRole.LEADER || raft.term() != term) {
                 refused.run();
                 return;
             }

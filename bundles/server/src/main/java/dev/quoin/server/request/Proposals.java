@@ -181,10 +181,10 @@ public final class Proposals implements Proposed {
     }
 
     /**
-     * Proposes what this member found as the leader. It is neither handed to another leader nor proposed again: there it may
+     * Proposes what this member found as the leader of a term. It is neither handed to another leader nor proposed again: there it may
      * not be true any more.
      */
-    public void proposeAsLeader(InternalRaftRequest.Builder builder, Completion completion) {
+    public void proposeAsLeader(long term, InternalRaftRequest.Builder builder, Completion completion) {
         long id = ids.next();
         InternalRaftRequest request =
                 builder.setHeader(builder.getHeader().toBuilder().setID(id)).build();
@@ -193,7 +193,7 @@ public final class Proposals implements Proposed {
             return;
         }
         Pending unused = register(id, request, request.getSerializedSize(), 0, completion);
-        loop.proposeAsLeader(request.toByteArray(), () -> answer(id, failure(EtcdError.NOT_LEADER)));
+        loop.proposeAsLeader(term, request.toByteArray(), () -> answer(id, failure(EtcdError.NOT_LEADER)));
     }
 
     /** Proposes a v2 request; it completes when its entry is applied. */

@@ -12,15 +12,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Renews leases where this member is the primary. The answer is a promise, so it is given only once the cluster has confirmed
  * that this member still led when it renewed: a leader that was cut off or stopped for a while does not know yet that there is
- * another one, and the lease may have ended there.
+ * another one, and the lease may have ended there. It also waits until the log has cleared the lease's checkpoint, from
+ * which the next primary would start.
  */
 public final class Renewals {
 
     private final Supplier<Lessor> lessor;
     private final LessorTerm primacy;
     private final ReadIndexes reads;
+    private final LeaseCheckpoints checkpoints;
 
-    public Renewals(Supplier<Lessor> lessor, LessorTerm primacy, ReadIndexes reads) {
+    public Renewals(Supplier<Lessor> lessor, LessorTerm primacy, ReadIndexes reads, LeaseCheckpoints checkpoints) {
+        this.checkpoints = checkpoints;
         this.lessor = lessor;
         this.primacy = primacy;
         this.reads = reads;
@@ -36,18 +39,26 @@ public final class Renewals {
     public @Nullable Runnable renew(long id, LongConsumer renewed, Consumer<MemberException> unconfirmed) {
         long term = primacy.term();
         long ttl = term == LessorTerm.NONE ? -1 : ttlSeconds(id);
-        return ttl < 0
-                ? null
-                : () -> reads.whenLinearizable(failure -> {
-                    if (failure != null) {
-                        unconfirmed.accept(failure);
-                    } else if (!primacy.still(term)) {
-                        unconfirmed.accept(new MemberException(EtcdError.LEADER_CHANGED));
-                    } else {
-                        // A revocation that an earlier leader proposed may have been applied only now.
-                        renewed.accept(lessor.get().lookup(id) == null ? 0 : ttl);
-                    }
-                });
+        if (ttl < 0) {
+            return null;
+        }
+        Consumer<@Nullable MemberException> answer = failure -> {
+            if (failure != null) {
+                unconfirmed.accept(failure);
+            } else if (!primacy.still(term)) {
+                unconfirmed.accept(new MemberException(EtcdError.LEADER_CHANGED));
+            } else {
+                // A revocation that an earlier leader proposed may have been applied only now.
+                renewed.accept(lessor.get().lookup(id) == null ? 0 : ttl);
+            }
+        };
+        return () -> reads.whenLinearizable(failure -> {
+            if (failure == null && ttl > 0) {
+                checkpoints.clear(term, id, answer);
+            } else {
+                answer.accept(failure);
+            }
+        });
     }
 
     private long ttlSeconds(long id) {

@@ -16,6 +16,7 @@ import dev.quoin.server.fixture.KeyValueState;
 import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.ScriptedLoop;
+import dev.quoin.server.request.LeaseCheckpoints;
 import dev.quoin.server.request.LessorTerm;
 import dev.quoin.server.request.Proposals;
 import dev.quoin.server.request.ReadIndexes;
@@ -51,7 +52,7 @@ class LeaseExpiryTest {
         lessor.promote(0);
         primacy.gained(TERM);
         expiry = new LeaseExpiry(
-                () -> lessor, primacy, proposals, reads, false, InternalRaftRequest::newBuilder, meters);
+                () -> lessor, primacy, proposals, reads, null, InternalRaftRequest::newBuilder, meters);
         scripted.raft.state = new SoftState(ScriptedLoop.ID, RaftRole.LEADER);
         scripted.leads(ScriptedLoop.ID);
     }
@@ -146,6 +147,16 @@ class LeaseExpiryTest {
     }
 
     @Test
+    void aRevocationThatReachesRaftInALaterTermIsDropped() throws Exception {
+        primacy.gained(TERM - 1);
+        grant(7, 10);
+        clock.pass(Duration.ofSeconds(11));
+        expiry.run();
+        confirm();
+        assertThat(scripted.proposed()).isEmpty();
+    }
+
+    @Test
     void revokesNothingWhereNoQuorumAnswers() throws Exception {
         grant(7, 10);
         clock.pass(Duration.ofSeconds(11));
@@ -185,15 +196,13 @@ class LeaseExpiryTest {
     void checkpointsLongLeasesInOneRequestWhereThatIsAskedFor() throws Exception {
         members.version("3.4.0");
         LeaseExpiry checkpointing =
-                new LeaseExpiry(() -> lessor, primacy, proposals, reads, true, InternalRaftRequest::newBuilder, meters);
+                new LeaseExpiry(() -> lessor, primacy, proposals, reads, new LeaseCheckpoints(() -> lessor, proposals), InternalRaftRequest::newBuilder, meters);
         grant(7, DAY_SECONDS);
         grant(8, DAY_SECONDS);
         clock.pass(Duration.ofMinutes(6));
         expiry.run();
-        scripted.settle();
-        assertThat(scripted.raft.readContexts).as("not asked for").isEmpty();
+        assertThat(scripted.proposed()).as("not asked for").isEmpty();
         checkpointing.run();
-        confirm();
         assertThat(scripted.proposed()).hasSize(1);
         assertThat(scripted.proposed().get(0).getLeaseCheckpoint().getCheckpointsList())
                 .containsExactlyInAnyOrder(checkpoint(7), checkpoint(8));

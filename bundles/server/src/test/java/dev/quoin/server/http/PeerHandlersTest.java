@@ -19,6 +19,7 @@ import dev.quoin.server.membership.Connections;
 import dev.quoin.server.membership.Reconfiguration;
 import dev.quoin.server.request.CaughtUp;
 import dev.quoin.server.request.LeaderCalls;
+import dev.quoin.server.request.LeaseCheckpoints;
 import dev.quoin.server.request.LessorTerm;
 import dev.quoin.server.request.Promotions;
 import dev.quoin.server.request.ReadIndexes;
@@ -227,7 +228,7 @@ class PeerHandlersTest {
                         scripted.loop, members.membership, rules, proposing.proposals, leader, new CountedMeters()),
                 () -> state.keyValues,
                 new CaughtUp(scripted.loop, applied, ticker),
-                new Renewals(() -> state.keyValues.lessor(), primacy, reads),
+                new Renewals(() -> state.keyValues.lessor(), primacy, reads, new LeaseCheckpoints(() -> state.keyValues.lessor(), proposing.proposals)),
                 reads,
                 new Workers(executors),
                 level,

@@ -2,12 +2,17 @@ package dev.quoin.server.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.api.raft.RaftRole;
 import dev.quoin.api.raft.ReadState;
+import dev.quoin.api.raft.SoftState;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.server.apply.AppliedIndex;
+import dev.quoin.server.apply.Outcome;
 import dev.quoin.server.fixture.CountedMeters;
+import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.KeyValueState;
 import dev.quoin.server.fixture.ManualClock;
+import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.ScriptedLoop;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,6 +33,10 @@ class RenewalsTest {
             scripted.loop, new AppliedIndex(1), new RequestIds(ScriptedLoop.ID, 0), clock, 7_000, new CountedMeters());
     private final LessorTerm primacy = new LessorTerm();
     private final List<String> answers = new ArrayList<>();
+    private final Proposals proposals = new Proposing(
+                    scripted, new FakeMembers().voters(1, 2).version("3.4.0").membership, clock, new CountedMeters())
+            .proposals;
+    private LeaseCheckpoints checkpoints;
     private KeyValueState state;
     private Renewals renewals;
 
@@ -37,7 +46,9 @@ class RenewalsTest {
         state.keyValues.lessor().promote(0);
         primacy.gained(2);
         state.keyValues.lessor().grant(state.store.begin(), LEASE, 10);
-        renewals = new Renewals(() -> state.keyValues.lessor(), primacy, reads);
+        checkpoints = new LeaseCheckpoints(() -> state.keyValues.lessor(), proposals);
+        renewals = new Renewals(() -> state.keyValues.lessor(), primacy, reads, checkpoints);
+        scripted.raft.state = new SoftState(ScriptedLoop.ID, RaftRole.LEADER);
         scripted.leads(ScriptedLoop.ID);
     }
 
@@ -112,6 +123,46 @@ class RenewalsTest {
         scripted.leads(ScriptedLoop.ID);
         renew(LEASE);
         assertThat(answers).containsExactly("10 s");
+    }
+
+    @Test
+    void answersEachRenewalOnlyOnceTheLogHasClearedTheCheckpoint() throws Exception {
+        state.keyValues.lessor().checkpoint(state.store.begin(), LEASE, 3);
+        renew(LEASE);
+        confirm();
+        renew(LEASE);
+        confirm();
+        assertThat(answers).isEmpty();
+        assertThat(proposedSeconds()).containsExactly(0L, 0L);
+        proposals.answer(scripted.proposed().get(0).getHeader().getID(), Outcome.NOTHING);
+        assertThat(answers).containsExactly("10 s");
+    }
+
+    @Test
+    void clearsACheckpointThatIsProposedButNotAppliedYet() throws Exception {
+        state.keyValues.lessor().grant(state.store.begin(), 8, 900);
+        clock.pass(Duration.ofSeconds(300));
+        checkpoints.proposeDue(2);
+        renew(8);
+        confirm();
+        assertThat(proposedSeconds()).containsExactly(600L, 0L);
+        assertThat(answers).isEmpty();
+    }
+
+    @Test
+    void promisesNothingWhereRaftDropsTheClearingEntry() throws Exception {
+        state.keyValues.lessor().checkpoint(state.store.begin(), LEASE, 3);
+        scripted.raft.dropping = true;
+        renew(LEASE);
+        confirm();
+        scripted.settle();
+        assertThat(answers).containsExactly(EtcdError.LEADER_CHANGED.text());
+    }
+
+    private List<Long> proposedSeconds() throws Exception {
+        return scripted.proposed().stream()
+                .map(request -> request.getLeaseCheckpoint().getCheckpoints(0).getRemainingTTL())
+                .toList();
     }
 
     @Test
