@@ -17,7 +17,6 @@ import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.server.CompatibilityLevel;
-import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.raft.RaftCores;
 import dev.quoin.rpc.etcdserverpb.AlarmMember;
@@ -210,7 +209,7 @@ class AppliedEntriesTest {
             assertThat(answers).isEmpty();
             waiting.put(OWN, txn.build());
             proposer.applier.apply(entries);
-            assertThat(answers).containsExactly(EtcdError.FUTURE_REVISION.text());
+            assertThat(answers).singleElement().asString().startsWith("etcdserver: the write was applied");
             assertThat(proposer.state.keyValues.revision()).isEqualTo(2);
             assertThat(proposer.describe()).isEqualTo(other.describe());
         }

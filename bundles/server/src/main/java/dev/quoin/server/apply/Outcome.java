@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param response the response, header whole, or null
  * @param failure why there is none, or null
  * @param physical completes when a compaction is physically done, null for everything else
- * @param overQuota whether it failed because the quota is exhausted although no alarm says so yet
+ * @param overQuota whether it was applied although it exceeds the quota, so that the alarm is to be raised
  * @param unread instead of the response: what is left to read for it; whoever takes the outcome delivers or closes it
  */
 public record Outcome(
@@ -50,8 +50,8 @@ public record Outcome(
         return new Outcome(null, failure, null);
     }
 
-    /** The quota is exhausted, which is to become an alarm. */
-    static Outcome beyondQuota() {
-        return new Outcome(null, new MemberException(EtcdError.NO_SPACE), null, true, null);
+    /** This outcome, of an entry that was applied beyond the quota. etcd answers NOSPACE, although its members apply it too. */
+    Outcome beyondQuota() {
+        return new Outcome(response, failure, physical, true, unread);
     }
 }

@@ -140,11 +140,11 @@ public final class RequestApplier {
         MvccTxn txn = store.get().begin(storeTxn);
         Outcome outcome;
         try {
-            outcome = Outcome.of(new Operations(txn, awaited && admitted).put(request, headers::at));
+            outcome = Outcome.of(new Operations(txn, awaited).put(request, headers::at));
         } finally {
             txn.end();
         }
-        return admitted ? outcome : Outcome.beyondQuota();
+        return admitted ? outcome : outcome.beyondQuota();
     }
 
     private Outcome txn(StoreTxn storeTxn, TxnRequest request) throws MemberException, BackendException {
@@ -153,8 +153,8 @@ public final class RequestApplier {
             refuseWhenFull();
         }
         boolean admitted = quota.admits(request);
-        Outcome outcome = Outcome.of(txns.apply(storeTxn, request, awaited && admitted));
-        return admitted ? outcome : Outcome.beyondQuota();
+        Outcome outcome = Outcome.of(txns.apply(storeTxn, request, awaited));
+        return admitted ? outcome : outcome.beyondQuota();
     }
 
     private Outcome deleteRange(StoreTxn storeTxn, DeleteRangeRequest request)
@@ -190,14 +190,12 @@ public final class RequestApplier {
         } catch (LeaseTtlTooLargeException e) {
             return Outcome.failed(EtcdError.LEASE_TTL_TOO_LARGE);
         }
-        if (!admitted) {
-            return Outcome.beyondQuota();
-        }
-        return Outcome.of(LeaseGrantResponse.newBuilder()
+        Outcome outcome = Outcome.of(LeaseGrantResponse.newBuilder()
                 .setHeader(headers.at(store.get().revision()))
                 .setID(lease.id())
                 .setTTL(lease.ttlSeconds())
                 .build());
+        return admitted ? outcome : outcome.beyondQuota();
     }
 
     private Outcome revoke(StoreTxn txn, LeaseRevokeRequest request) throws MemberException {

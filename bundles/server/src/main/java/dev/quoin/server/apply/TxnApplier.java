@@ -13,6 +13,7 @@ import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.ResponseOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
+import dev.quoin.server.read.AppliedReply;
 import dev.quoin.server.read.LazyResponse;
 import dev.quoin.server.read.LazyTxnResponse;
 import dev.quoin.server.read.Listing;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Up to 3.6 the members that did not propose the entry drop its top-level ranges before they check it, so that in etcd the
  * proposer alone refuses to write, and diverges. Here such a request is refused before it is proposed ({@link #preflight});
- * where it slips through because the state moved on, all members write and the proposer's client is told about the range.
+ * where it slips through because the state moved on, all members write and the error for the proposer's client says so.
  * Ranges of nested transactions are checked by every member.
  */
 public final class TxnApplier {
@@ -118,7 +119,7 @@ public final class TxnApplier {
                 op -> TxnPath.rangeRefusal(op, revision, store.get().compactRevision()));
         if (unreadable != null) {
             answer.close();
-            throw new MemberException(unreadable);
+            throw AppliedReply.withoutResponse(unreadable.text());
         }
         answer.header(headers.at(revision));
         return answer;

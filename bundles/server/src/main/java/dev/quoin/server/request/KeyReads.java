@@ -23,6 +23,7 @@ import dev.quoin.server.apply.KeyRanges;
 import dev.quoin.server.apply.Outcome;
 import dev.quoin.server.apply.SlowRequests;
 import dev.quoin.server.apply.TxnApplier;
+import dev.quoin.server.read.AppliedReply;
 import dev.quoin.server.read.Delivery;
 import dev.quoin.server.read.LazyResponse;
 import dev.quoin.server.read.Listing;
@@ -129,7 +130,7 @@ final class KeyReads {
         if (unread == null) {
             Proposals.deliver(outcome, type, reply);
         } else {
-            new Delivery<>(unread, type, reply, readers, Delivery.Observer.NONE).schedule();
+            new Delivery<>(unread, type, new AppliedReply<>(reply), readers, Delivery.Observer.NONE).schedule();
         }
     }
 

@@ -54,6 +54,11 @@ public final class LeaderCalls {
         @Nullable
         Runnable take(PeerResponse response);
 
+        /** Whether the leader may have proposed an entry for a request whose answer was lost. */
+        default boolean proposes() {
+            return false;
+        }
+
         /** No answer that counts came in time. */
         void failed(EtcdError error);
     }
@@ -100,6 +105,7 @@ public final class LeaderCalls {
         private final Question question;
         private final Caller caller;
         private final long deadlineNanos;
+        private volatile boolean sent;
 
         Call(Question question, Caller caller, long deadlineNanos) {
             this.question = question;
@@ -129,7 +135,8 @@ public final class LeaderCalls {
             }
             ClusterMember leader = membership.member(loop.leader());
             if (leader == null || leader.peerUrls().isEmpty()) {
-                pause(electionMillis, EtcdError.NO_LEADER);
+                // Clients take "no leader" to mean that nothing was applied.
+                pause(electionMillis, sent && caller.proposes() ? EtcdError.TIMEOUT : EtcdError.NO_LEADER);
             } else {
                 next(leader.peerUrls(), 0);
             }
@@ -143,6 +150,7 @@ public final class LeaderCalls {
             } else if (at == urls.size()) {
                 pause(PAUSE_MILLIS, EtcdError.TIMEOUT);
             } else {
+                sent = true;
                 Duration timeout = Duration.ofNanos(left);
                 peers.send(new PeerRequest(
                                 urls.get(at), "POST", question.path(), question.headers(), question.body(), timeout))

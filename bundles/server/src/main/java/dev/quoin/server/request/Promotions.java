@@ -85,6 +85,11 @@ public final class Promotions {
             }
 
             @Override
+            public boolean proposes() {
+                return true;
+            }
+
+            @Override
             public void failed(EtcdError error) {
                 completion.complete(List.of(), new MemberException(error));
             }

@@ -87,7 +87,8 @@ class TxnApplierTest {
     void writesWhateverARangeBesideTheWriteAsksForAndTellsTheClientAfterwards() throws Exception {
         assertThatThrownBy(() -> apply(txn(put("x", "v"), range("a", 999))))
                 .isInstanceOf(MemberException.class)
-                .hasMessage(EtcdError.FUTURE_REVISION.text());
+                .hasMessageStartingWith("etcdserver: the write was applied")
+                .hasMessageEndingWith(EtcdError.FUTURE_REVISION.text());
         assertThat(state.get("x")).isEqualTo("v");
         assertThat(state.keyValues.revision()).isEqualTo(5);
     }

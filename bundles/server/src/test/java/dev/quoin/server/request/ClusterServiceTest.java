@@ -226,6 +226,15 @@ class ClusterServiceTest {
     }
 
     @Test
+    void leavesTheOutcomeOpenWhereTheLeaderIsLostAfterItWasAsked() throws Exception {
+        scripted.leads(2);
+        RecordedReply<MemberPromoteResponse> answer = promote(4);
+        scripted.leads(0);
+        executors.pass(Duration.ofSeconds(8));
+        assertThat(answer.failure()).isEqualTo(EtcdError.TIMEOUT.text());
+    }
+
+    @Test
     void failsWhatWaitsWhenTheMemberStops() {
         RecordedReply<MemberPromoteResponse> waiting = promote(4);
         leader.stopped();

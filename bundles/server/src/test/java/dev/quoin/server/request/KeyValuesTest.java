@@ -34,6 +34,7 @@ import dev.quoin.server.fixture.Proposing;
 import dev.quoin.server.fixture.RecordedReply;
 import dev.quoin.server.fixture.ScriptedLoop;
 import dev.quoin.server.loop.ThreadExecutors;
+import dev.quoin.server.read.Listing;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -155,6 +156,17 @@ class KeyValuesTest {
         keyValues.txn(Caller.ANONYMOUS, request, answer);
         assertThat(answer.failure()).isEqualTo(EtcdError.FUTURE_REVISION.text());
         assertThat(scripted.proposed()).isEmpty();
+    }
+
+    @Test
+    void anAppliedWriteWhoseResponseCannotBeReadIsNotAnsweredAsRefused() throws Exception {
+        RecordedReply<PutResponse> answer = put();
+        Listing previous =
+                Listing.of(state.keyValues.openRange(PUT.getKey(), null, 0), PutResponse.getDefaultInstance());
+        workers.close();
+        proposals.answer(scripted.proposed().get(0).getHeader().getID(), new Outcome(null, null, null, false, previous));
+        assertThat(answer.code()).isEqualTo(EtcdError.Code.UNKNOWN);
+        assertThat(answer.failure()).startsWith("etcdserver: the write was applied");
     }
 
     @Test

@@ -1,0 +1,65 @@
+package dev.quoin.server.read;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.api.server.Pieces;
+import dev.quoin.api.server.Reply;
+
+/**
+ * The reply to a write that has been applied. A failure to read its response keeps neither its code nor etcd's exact text:
+ * clients take "too many requests" or "compacted" to mean that nothing was written.
+ */
+public record AppliedReply<T>(Reply<T> reply) implements Reply<T> {
+
+    /** The error for an applied write whose response cannot be given. */
+    public static MemberException withoutResponse(String reason) {
+        return new MemberException("etcdserver: the write was applied, but its response could not be read: " + reason);
+    }
+
+    @Override
+    public void done(T response) {
+        reply.done(response);
+    }
+
+    @Override
+    public void failed(MemberException failure) {
+        reply.failed(withoutResponse(failure.text()));
+    }
+
+    @Override
+    public long nanosLeft() {
+        return reply.nanosLeft();
+    }
+
+    @Override
+    public boolean reserve(long bytes) {
+        return reply.reserve(bytes);
+    }
+
+    @Override
+    public boolean prefersPieces(long bytes) {
+        return reply.prefersPieces(bytes);
+    }
+
+    @Override
+    public void doneInPieces(int bytes, Pieces<ByteString> pieces) {
+        reply.doneInPieces(bytes, new AppliedPieces(pieces));
+    }
+
+    private record AppliedPieces(Pieces<ByteString> pieces) implements Pieces<ByteString> {
+        @Override
+        public void next(Reply<ByteString> piece) {
+            pieces.next(new AppliedReply<>(piece));
+        }
+
+        @Override
+        public boolean finished() {
+            return pieces.finished();
+        }
+
+        @Override
+        public void close() {
+            pieces.close();
+        }
+    }
+}
