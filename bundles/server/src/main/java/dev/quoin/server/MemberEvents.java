@@ -39,6 +39,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
     private final RequestPath requests;
     private final long electionMillis;
     private final Counter leaderChanges;
+    private final ElectionLog elections;
     private final AtomicBoolean removed = new AtomicBoolean();
     private final AtomicBoolean dead = new AtomicBoolean();
     private volatile boolean ready;
@@ -85,6 +86,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
         this.publication =
                 new MemberPublisher(options, headers, state.membership(), requests.proposals, requests.entries);
         this.headers = headers;
+        this.elections = new ElectionLog(headers.memberId(), LOG::info);
         this.state = state;
         this.consensus = consensus;
         this.requests = requests;
@@ -98,12 +100,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
     @Override
     public void leadership(SoftState soft, long term) {
         boolean here = soft.leader() == headers.memberId();
-        LOG.atInfo()
-                .addKeyValue("local-member-id", MemberIds.hex(headers.memberId()))
-                .addKeyValue("leader", MemberIds.hex(soft.leader()))
-                .addKeyValue("role", soft.role())
-                .addKeyValue("term", term)
-                .log(here ? "became leader" : "raft state changed");
+        elections.changed(soft, term);
         boolean another = soft.leader() != 0 && soft.leader() != leader;
         leader = soft.leader();
         requests.traffic.leader(leader);

@@ -8,6 +8,7 @@ import dev.quoin.api.wal.WalException;
 import dev.quoin.api.wal.WriteAheadLog;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -151,7 +152,10 @@ final class SegmentedLog implements WriteAheadLog {
         long took = context.clock().nanos() - start;
         context.meter().synced(took);
         if (took > SLOW_SYNC_NANOS) {
-            LOG.warn("slow fdatasync: took {} ms, expected at most 1000 ms", TimeUnit.NANOSECONDS.toMillis(took));
+            LOG.atWarn()
+                    .addKeyValue("took", Duration.ofNanos(took))
+                    .addKeyValue("expected-duration", Duration.ofNanos(SLOW_SYNC_NANOS))
+                    .log("slow fdatasync");
         }
     }
 

@@ -35,7 +35,7 @@ public final class Listing extends LazyResponse {
         this.query = query;
         this.frame = frame;
         this.field = field;
-        this.ranking = query.sorted() && !query.request().getCountOnly() ? new Ranking(range, query) : null;
+        this.ranking = query.sorted() ? new Ranking(range, query) : null;
     }
 
     /** The answer to a range request. */

@@ -24,9 +24,10 @@ public record Query(RangeRequest request, boolean keysWithoutLease) {
         return request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE;
     }
 
-    /** Whether the response is not in ascending order of keys. */
-    boolean sorted() {
-        return request.getSortTarget() != SortTarget.KEY || request.getSortOrder() == SortOrder.DESCEND;
+    /** Whether the response has key-values that are not in ascending order of keys. */
+    public boolean sorted() {
+        return !request.getCountOnly()
+                && (request.getSortTarget() != SortTarget.KEY || request.getSortOrder() == SortOrder.DESCEND);
     }
 
     /** Keys that take part in sorting. etcd reads all only for an order or a filter; a target alone sorts the first few. */

@@ -25,7 +25,7 @@ public final class RangeChunks implements Pieces<RangeStreamResponse> {
     private static final int FIRST_KEYS = 10;
 
     /** A chunk ends with the key-value that takes it beyond this. */
-    private static final int CHUNK_BYTES = 1 << 20;
+    static final int CHUNK_BYTES = 1 << 20;
 
     private final Supplier<MvccStore> store;
     private final Query query;

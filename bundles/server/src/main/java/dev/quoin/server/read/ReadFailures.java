@@ -8,12 +8,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What a client is told where a read fails. */
-final class ReadFailures {
+public final class ReadFailures {
     private static final Logger LOG = LoggerFactory.getLogger(ReadFailures.class);
 
     private ReadFailures() {}
 
-    static MemberException of(Exception e) {
+    public static MemberException of(Exception e) {
         if (e instanceof MemberException refusal) {
             return refusal;
         }

@@ -25,11 +25,14 @@ public final class Guard {
         /** What the member says about itself. */
         STATUS,
         WRITE,
+        /** A copy of this member's store, which a learner serves from level 3.5 on. */
+        SNAPSHOT,
         ADMINISTER
     }
 
     private final BooleanSupplier learner;
     private final EtcdError learnerRefusal;
+    private final boolean learnerServesSnapshots;
     private final Function<Caller, Identity> identities;
     private final Function<Caller, Identity> revokers;
     private volatile boolean stopped;
@@ -50,6 +53,7 @@ public final class Guard {
         this.identities = identities;
         this.revokers = revokers;
         this.learner = learner;
+        this.learnerServesSnapshots = level.atLeast(CompatibilityLevel.V3_5);
         this.learnerRefusal =
                 level.atLeast(CompatibilityLevel.V3_6) ? EtcdError.NOT_FOR_LEARNER_FROM_3_6 : EtcdError.NOT_FOR_LEARNER;
     }
@@ -59,10 +63,12 @@ public final class Guard {
         if (stopped) {
             return EtcdError.STOPPED;
         }
-        if (fenced && action != Action.STATUS && action != Action.ADMINISTER) {
+        if (fenced && action != Action.STATUS && action != Action.ADMINISTER && action != Action.SNAPSHOT) {
             return EtcdError.CORRUPT;
         }
-        boolean own = action == Action.SERIALIZABLE_READ || action == Action.STATUS;
+        boolean own = action == Action.SERIALIZABLE_READ
+                || action == Action.STATUS
+                || (action == Action.SNAPSHOT && learnerServesSnapshots);
         return !own && learner.getAsBoolean() ? learnerRefusal : null;
     }
 

@@ -29,7 +29,9 @@ import dev.quoin.server.read.LazyResponse;
 import dev.quoin.server.read.Listing;
 import dev.quoin.server.read.Query;
 import dev.quoin.server.read.RangeChunks;
+import dev.quoin.server.read.ReadFailures;
 import dev.quoin.server.read.Readers;
+import dev.quoin.server.read.SortedChunks;
 import java.util.function.Supplier;
 
 /** Reads the responses of KV requests that have been admitted: cheap ones on the caller's thread, the rest on the readers. */
@@ -104,7 +106,19 @@ final class KeyReads {
 
     void rangeStream(RangeRequest request, Reply<Pieces<RangeStreamResponse>> reply) {
         ByteString end = KeyRanges.end(request.getRangeEnd());
-        reply.done(new RangeChunks(store, txns.query(request), end, headers::at, readers));
+        Query query = txns.query(request);
+        if (!query.sorted()) {
+            reply.done(new RangeChunks(store, query, end, headers::at, readers));
+            return;
+        }
+        KeyRange range;
+        try {
+            range = store.get().openRange(request.getKey(), end, request.getRevision());
+        } catch (CompactedException | FutureRevisionException | BackendException e) {
+            reply.failed(ReadFailures.of(e));
+            return;
+        }
+        reply.done(new SortedChunks(range, query, headers.at(range.revision()), readers));
     }
 
     /** Answers a transaction that does not write. */

@@ -194,7 +194,7 @@ public final class MaintenanceService implements MaintenanceRequests {
 
     @Override
     public void snapshot(Caller caller, Reply<PinnedImage> reply) {
-        if (!refused(caller, reply)) {
+        if (!refused(caller, Action.SNAPSHOT, reply)) {
             workers.maintain(reply, () -> stream(reply));
         }
     }

@@ -8,6 +8,7 @@ import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.server.apply.AppliedIndex;
 import dev.quoin.server.loop.RaftLoop;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,12 +81,18 @@ public final class ReadIndexes {
 
     /** Takes Raft's answer. */
     public void confirmed(ReadState state) {
+        long received = ByteBuffer.wrap(state.context()).getLong();
         List<Consumer<@Nullable MemberException>> answered;
         synchronized (this) {
             if (asked.isEmpty()) {
                 return;
             }
-            if (ByteBuffer.wrap(state.context()).getLong() != context) {
+            if (received != context) {
+                LOG.atWarn()
+                        .addKeyValue("sent-request-id", unsigned(context))
+                        .addKeyValue("received-request-id", unsigned(received))
+                        .log("ignored out-of-date read index response; local node read indexes queueing up and waiting"
+                                + " to be in sync with leader");
                 slow.increment();
                 return;
             }
@@ -113,6 +120,10 @@ public final class ReadIndexes {
                 return;
             }
             if (deadlineNanos - now > 0) {
+                LOG.atWarn()
+                        .addKeyValue("sent-request-id", unsigned(context))
+                        .addKeyValue("retry-timeout", Duration.ofNanos(RETRY_NANOS))
+                        .log("waiting for ReadIndex response took too long, retrying");
                 send(now);
                 return;
             }
@@ -160,6 +171,10 @@ public final class ReadIndexes {
         long now = clock.nanos();
         deadlineNanos = now + timeoutNanos;
         send(now);
+    }
+
+    private static BigInteger unsigned(long id) {
+        return new BigInteger(Long.toUnsignedString(id));
     }
 
     private void send(long now) {

@@ -51,8 +51,8 @@ class LeaseExpiryTest {
         lessor = state.keyValues.lessor();
         lessor.promote(0);
         primacy.gained(TERM);
-        expiry = new LeaseExpiry(
-                () -> lessor, primacy, proposals, reads, null, InternalRaftRequest::newBuilder, meters);
+        expiry =
+                new LeaseExpiry(() -> lessor, primacy, proposals, reads, null, InternalRaftRequest::newBuilder, meters);
         scripted.raft.state = new SoftState(ScriptedLoop.ID, RaftRole.LEADER);
         scripted.leads(ScriptedLoop.ID);
     }
@@ -195,8 +195,14 @@ class LeaseExpiryTest {
     @Test
     void checkpointsLongLeasesInOneRequestWhereThatIsAskedFor() throws Exception {
         members.version("3.4.0");
-        LeaseExpiry checkpointing =
-                new LeaseExpiry(() -> lessor, primacy, proposals, reads, new LeaseCheckpoints(() -> lessor, proposals), InternalRaftRequest::newBuilder, meters);
+        LeaseExpiry checkpointing = new LeaseExpiry(
+                () -> lessor,
+                primacy,
+                proposals,
+                reads,
+                new LeaseCheckpoints(() -> lessor, proposals),
+                InternalRaftRequest::newBuilder,
+                meters);
         grant(7, DAY_SECONDS);
         grant(8, DAY_SECONDS);
         clock.pass(Duration.ofMinutes(6));

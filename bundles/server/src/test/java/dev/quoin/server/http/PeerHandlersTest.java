@@ -228,7 +228,11 @@ class PeerHandlersTest {
                         scripted.loop, members.membership, rules, proposing.proposals, leader, new CountedMeters()),
                 () -> state.keyValues,
                 new CaughtUp(scripted.loop, applied, ticker),
-                new Renewals(() -> state.keyValues.lessor(), primacy, reads, new LeaseCheckpoints(() -> state.keyValues.lessor(), proposing.proposals)),
+                new Renewals(
+                        () -> state.keyValues.lessor(),
+                        primacy,
+                        reads,
+                        new LeaseCheckpoints(() -> state.keyValues.lessor(), proposing.proposals)),
                 reads,
                 new Workers(executors),
                 level,

@@ -75,6 +75,37 @@ class ListingTest {
     }
 
     @Test
+    void streamsChunksInTheOrderOfASortTarget() throws Exception {
+        try (KeyValueState state = filled(new Random(SEED))) {
+            for (int i = 0; i < 50; i++) {
+                state.put("large" + i, i * 7 % 50 + "v".repeat(100_000));
+            }
+            for (int target = 1; target <= 4; target++) {
+                for (long limit : new long[] {0, 1, 30, 5000}) {
+                    RangeRequest request = RangeRequest.newBuilder()
+                            .setSortTargetValue(target)
+                            .setLimit(limit)
+                            .build();
+                    RangeResponse.Builder merged = RangeResponse.newBuilder();
+                    try (SortedChunks chunks = new SortedChunks(
+                            state.keyValues.openRange(FROM, ByteString.EMPTY, 0),
+                            new Query(request, false),
+                            HEADER,
+                            (reply, work) -> work.run())) {
+                        while (!chunks.finished()) {
+                            FutureReply<RangeStreamResponse> chunk = new FutureReply<>();
+                            chunks.next(chunk);
+                            assertThat(chunk.join().getSerializedSize()).isLessThan(2 * RangeChunks.CHUNK_BYTES);
+                            merged.mergeFrom(chunk.join().getRangeResponse());
+                        }
+                    }
+                    assertThat(merged.build()).as("%s", request).isEqualTo(oracle(state.keyValues, request));
+                }
+            }
+        }
+    }
+
+    @Test
     void keepsOnlyTheFirstSliceOfAResponseThatWillGoInPieces() throws Exception {
         try (KeyValueState state = new KeyValueState(new ManualClock())) {
             for (int i = 0; i < 200; i++) {

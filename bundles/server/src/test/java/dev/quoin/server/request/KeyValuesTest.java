@@ -7,6 +7,7 @@ import dev.quoin.api.raft.ReadState;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.Pieces;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
@@ -16,6 +17,7 @@ import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
+import dev.quoin.rpc.etcdserverpb.RangeStreamResponse;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.etcdserverpb.TxnResponse;
@@ -28,6 +30,7 @@ import dev.quoin.server.apply.SlowRequests;
 import dev.quoin.server.apply.TxnApplier;
 import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
+import dev.quoin.server.fixture.FutureReply;
 import dev.quoin.server.fixture.KeyValueState;
 import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.Proposing;
@@ -164,9 +167,31 @@ class KeyValuesTest {
         Listing previous =
                 Listing.of(state.keyValues.openRange(PUT.getKey(), null, 0), PutResponse.getDefaultInstance());
         workers.close();
-        proposals.answer(scripted.proposed().get(0).getHeader().getID(), new Outcome(null, null, null, false, previous));
+        proposals.answer(
+                scripted.proposed().get(0).getHeader().getID(), new Outcome(null, null, null, false, previous));
         assertThat(answer.code()).isEqualTo(EtcdError.Code.UNKNOWN);
         assertThat(answer.failure()).startsWith("etcdserver: the write was applied");
+    }
+
+    @Test
+    void streamsARangeInTheOrderOfItsSortTarget() throws Exception {
+        state.put("a", "2");
+        state.put("b", "1");
+        RangeRequest request = RangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("a"))
+                .setRangeEnd(ByteString.copyFromUtf8("c"))
+                .setSortTarget(RangeRequest.SortTarget.VALUE)
+                .setSerializable(true)
+                .build();
+        FutureReply<Pieces<RangeStreamResponse>> answer = new FutureReply<>();
+        keyValues.rangeStream(Caller.ANONYMOUS, request, answer);
+        FutureReply<RangeStreamResponse> chunk = new FutureReply<>();
+        try (Pieces<RangeStreamResponse> chunks = answer.join()) {
+            chunks.next(chunk);
+            assertThat(chunk.join().getRangeResponse().getKvsList())
+                    .map(pair -> pair.getKey().toStringUtf8())
+                    .containsExactly("b", "a");
+        }
     }
 
     @Test

@@ -62,7 +62,11 @@ class LeasesTest {
                 new LeaseCalls(
                         () -> state.keyValues.lessor(),
                         leader,
-                        new Renewals(() -> state.keyValues.lessor(), new LessorTerm(), reads, new LeaseCheckpoints(() -> state.keyValues.lessor(), proposing.proposals))),
+                        new Renewals(
+                                () -> state.keyValues.lessor(),
+                                new LessorTerm(),
+                                reads,
+                                new LeaseCheckpoints(() -> state.keyValues.lessor(), proposing.proposals))),
                 new Guard(() -> false, CompatibilityLevel.V3_4, caller -> Identity.NONE, caller -> REVOKER),
                 new Headers(3, ScriptedLoop.ID, () -> 2),
                 new QuotaCheck(
