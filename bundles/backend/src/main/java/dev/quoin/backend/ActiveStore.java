@@ -18,6 +18,7 @@ import dev.quoin.backend.migration.LoggedProgress;
 import dev.quoin.backend.migration.Migration;
 import dev.quoin.backend.migration.RateLimiter;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ final class ActiveStore implements ActiveBackend {
     private String configured;
     private volatile @Nullable BufferedStore store;
     private @Nullable BufferedStore next;
+    private boolean activating;
     private final RetainedStore left = new RetainedStore();
     private @Nullable StoreDirectory home;
     private @Nullable String needed;
@@ -84,7 +86,7 @@ final class ActiveStore implements ActiveBackend {
     }
 
     private synchronized StateStore open(Path snapDirectory, @Nullable BufferedStore before) throws BackendException {
-        if (store != null) {
+        if (store != null || next != null) {
             throw new BackendException("the store is already open");
         }
         StoreDirectory directory = new StoreDirectory(disk, snapDirectory);
@@ -133,9 +135,9 @@ final class ActiveStore implements ActiveBackend {
         }
         if (ended == next) {
             next = null;
-            BufferedStore before = store;
-            if (before != null) {
-                before.replacing(false);
+            replacing(false);
+            if (activating) {
+                return; // the marker may name it; the next start removes the store that the marker does not name
             }
         } else if (!ended.superseded()) {
             return; // one that was left open
@@ -145,58 +147,44 @@ final class ActiveStore implements ActiveBackend {
 
     @Override
     public StateStore openNext(Path snapDirectory) throws BackendException {
-        return openNext(new StoreDirectory(disk, snapDirectory), marker -> offer.named(marker.engine()), name -> {});
+        left.close();
+        return startNext(snapDirectory, null);
     }
 
     @Override
     public StateStore openNext(Path snapDirectory, CopiedFiles files) throws BackendException {
-        StoreDirectory directory = new StoreDirectory(disk, snapDirectory);
-        return openNext(
-                directory, marker -> offer.ofFormat(files.format()), name -> directory.link(files.directory(), name));
+        left.close();
+        return startNext(snapDirectory, files);
     }
 
-    /** Which engine it is, given the marker of the open store. */
-    @FunctionalInterface
-    private interface Choice {
-        BackendFactory of(Marker marker) throws BackendException;
-    }
-
-    /** Puts files into a directory before an engine is opened in it. */
-    @FunctionalInterface
-    private interface Beginning {
-        void at(String directory) throws BackendException;
-    }
-
-    private synchronized StateStore openNext(StoreDirectory directory, Choice choice, Beginning beginning)
+    private synchronized StateStore startNext(Path snapDirectory, @Nullable CopiedFiles files)
             throws BackendException {
-        BufferedStore before = store;
-        if (before == null || next != null) {
-            throw new BackendException(
-                    "cannot open a replacement store: none is open, or it is already being" + " replaced");
+        if (next != null) {
+            throw new BackendException("the store is already being replaced");
         }
+        StoreDirectory directory = new StoreDirectory(disk, snapDirectory);
         // Before the marker is read: a move that cannot be canceled any more changes it.
-        before.replacing(true);
+        replacing(true);
         try {
-            BufferedStore opened = startNext(directory, choice, beginning);
+            BufferedStore opened = start(opener(snapDirectory).openNext(files), directory);
+            if (store == null) {
+                needed = opened.engine();
+                home = directory;
+            }
             next = opened;
+            activating = false;
             return opened;
         } catch (BackendException e) {
-            before.replacing(false);
+            replacing(false);
             throw e;
         }
     }
 
-    private BufferedStore startNext(StoreDirectory directory, Choice choice, Beginning beginning)
-            throws BackendException {
-        Marker marker = directory.marker();
-        if (marker == null) {
-            throw new BackendException("the backend marker is missing");
+    private void replacing(boolean replaced) {
+        BufferedStore open = store;
+        if (open != null) {
+            open.replacing(replaced);
         }
-        BackendFactory factory = choice.of(marker);
-        String name = marker.afterNext(factory.name());
-        directory.remove(name);
-        beginning.at(name);
-        return start(directory.open(factory, name), directory);
     }
 
     @Override
@@ -206,16 +194,22 @@ final class ActiveStore implements ActiveBackend {
         synchronized (this) {
             coming = next;
             going = store;
+            if (coming == null || coming != activated) {
+                throw new BackendException("not the next store");
+            }
+            activating = true;
         }
-        if (coming == null || going == null || coming != activated) {
-            throw new BackendException("not the next store");
+        if (going != null) {
+            going.supersede();
         }
-        going.supersede();
         coming.activate();
         coming.whenServing(this::followConfiguration);
         synchronized (this) {
             store = coming;
             next = null;
+            if (going == null && home != null) {
+                home.removeLeftovers(Objects.requireNonNull(home.marker()));
+            }
         }
     }
 
@@ -234,13 +228,7 @@ final class ActiveStore implements ActiveBackend {
         if (store != null) {
             throw new BackendException("the store is open");
         }
-        StoreDirectory directory = new StoreDirectory(disk, snapDirectory);
-        Marker marker = readable(directory);
-        if (marker == null || !offer.has(marker.engine())) {
-            directory.discard(null, false);
-        } else {
-            directory.discard(marker, offer.named(marker.engine()).durable());
-        }
+        opener(snapDirectory).discard();
     }
 
     private static @Nullable Marker readable(StoreDirectory directory) {
@@ -389,7 +377,7 @@ final class ActiveStore implements ActiveBackend {
         left.close();
         BufferedStore open;
         synchronized (this) {
-            open = store;
+            open = store == null ? next : store;
         }
         if (open != null) {
             open.close();

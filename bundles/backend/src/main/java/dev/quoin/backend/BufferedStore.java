@@ -158,7 +158,7 @@ final class BufferedStore implements StateStore {
     void activate() throws BackendException {
         queue.flush(true);
         writer.callAtBoundary(() -> {
-            Marker old = directory.marker();
+            Marker old = directory.intactMarker();
             OpenEngine engine = writer.engine();
             directory.prepare(engine, new Marker(engine.directory, old == null ? "" : old.configured()));
             directory.activate();

@@ -2,6 +2,8 @@ package dev.quoin.backend;
 
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendFactory;
+import dev.quoin.api.backend.CopiedFiles;
+import dev.quoin.api.backend.DamagedStoreException;
 import dev.quoin.backend.directory.Marker;
 import dev.quoin.backend.directory.OpenEngine;
 import dev.quoin.backend.directory.StoreDirectory;
@@ -44,7 +46,9 @@ final class StoreOpener {
     /** Whether there is a store with something to keep. */
     boolean exists() throws BackendException {
         Marker marker = directory.marker();
-        return marker != null && offer.named(marker.engine()).durable() && directory.begun(marker);
+        return marker == null
+                ? directory.markerLost()
+                : offer.named(marker.engine()).durable() && directory.begun(marker);
     }
 
     OpenEngine open() throws BackendException {
@@ -52,31 +56,39 @@ final class StoreOpener {
         Marker marker = directory.marker();
         BackendFactory target = target(marker);
         if (marker == null) {
-            directory.removeLeftovers(null);
+            if (directory.markerLost()) {
+                throw new DamagedStoreException("the backend marker is missing");
+            }
             return fresh(target);
         }
         BackendFactory active = offer.named(marker.engine());
         if (active.durable() && !directory.holds(marker)) {
-            throw new BackendException("the backend marker names " + marker.directory() + ", which is missing;"
-                    + " discard the backend and rebuild it");
+            throw new DamagedStoreException("the backend marker names " + marker.directory() + ", which is missing");
         }
         directory.removeLeftovers(marker);
         if (!active.durable() && target.durable()) {
             // What keeps nothing has nothing that could be copied.
-            return activated(directory.open(target, marker.next(target.name())));
+            return activated(directory.open(target, marker.next(target.name())), false);
         }
         OpenEngine engine = directory.open(active, marker.directory());
-        return wantsOther(marker) && target.name().equals(active.name()) ? activated(engine) : engine;
+        return wantsOther(marker) && target.name().equals(active.name()) ? activated(engine, false) : engine;
     }
 
+    /** The marker is prepared first, so that a crash does not leave what looks like a store whose marker was lost. */
     private OpenEngine fresh(BackendFactory factory) throws BackendException {
-        return activated(directory.open(factory, factory.name() + "-" + Marker.FIRST_GENERATION));
+        String name = factory.name() + "-" + Marker.FIRST_GENERATION;
+        directory.removeLeftovers(null);
+        directory.write(new Marker(name, configured));
+        return activated(directory.open(factory, name), true);
     }
 
-    private OpenEngine activated(OpenEngine engine) throws BackendException {
+    private OpenEngine activated(OpenEngine engine, boolean markerWritten) throws BackendException {
         boolean active = false;
         try {
-            directory.prepare(engine, new Marker(engine.directory, configured));
+            directory.sync(engine);
+            if (!markerWritten) {
+                directory.write(new Marker(engine.directory, configured));
+            }
             directory.activate();
             active = true;
             return engine;
@@ -84,6 +96,38 @@ final class StoreOpener {
             if (!active) {
                 engine.backend.close();
             }
+        }
+    }
+
+    /**
+     * Opens an engine in a new directory beside the active one.
+     *
+     * @param files what it holds; null for an empty store on the active engine
+     */
+    OpenEngine openNext(@Nullable CopiedFiles files) throws BackendException {
+        directory.create();
+        Marker marker = directory.intactMarker();
+        BackendFactory factory;
+        if (files != null) {
+            factory = offer.ofFormat(files.format());
+        } else {
+            factory = marker == null ? offer.choose(configured) : offer.named(marker.engine());
+        }
+        String name = marker == null ? directory.unusedName(factory.name()) : marker.afterNext(factory.name());
+        directory.remove(name);
+        if (files != null) {
+            directory.link(files.directory(), name);
+        }
+        return directory.open(factory, name);
+    }
+
+    /** Removes the store, and keeps the choice of its engine. */
+    void discard() throws BackendException {
+        Marker marker = directory.intactMarker();
+        if (marker == null || !offer.has(marker.engine())) {
+            directory.discard(null, false);
+        } else {
+            directory.discard(marker, offer.named(marker.engine()).durable());
         }
     }
 }

@@ -1,11 +1,11 @@
 package dev.quoin.server;
 
 import dev.quoin.api.backend.ActiveBackend;
-import dev.quoin.api.backend.BackendException;
-import dev.quoin.api.backend.EngineMissingException;
+import dev.quoin.api.backend.CorruptRecordException;
+import dev.quoin.api.backend.DamagedStoreException;
 import dev.quoin.api.backend.StateStore;
-import dev.quoin.api.backend.StoreInUseException;
 import dev.quoin.api.env.Clock;
+import dev.quoin.api.env.Disk;
 import dev.quoin.api.peer.PeerTransport;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.Member;
@@ -24,7 +24,6 @@ import dev.quoin.server.background.LogRefill;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.bootstrap.Bootstrap;
-import dev.quoin.server.bootstrap.FetchedDatabase;
 import dev.quoin.server.bootstrap.KeptIndex;
 import dev.quoin.server.bootstrap.LostEntriesMarker;
 import dev.quoin.server.config.LevelSettings;
@@ -68,7 +67,7 @@ final class EtcdServer implements AutoCloseable {
     private final MemberEvents events;
     private final EntryApplier applier;
     private final BackgroundTasks background;
-    private final FetchedDatabase fetched;
+    private final Disk disk;
     private final MemberEvents.Observer observer;
     private final Quota quota;
     private final ClusterMeters clusterMeters;
@@ -92,9 +91,7 @@ final class EtcdServer implements AutoCloseable {
         Bootstrap bootstrap = new Bootstrap(options, dependencies, checkpoints, closing);
         try {
             return build(options, dependencies, bootstrap.boot(), checkpoints, observer);
-        } catch (EngineMissingException | StoreInUseException e) {
-            throw e;
-        } catch (BackendException e) {
+        } catch (DamagedStoreException | CorruptRecordException e) {
             if (closing.getAsBoolean()) {
                 throw e;
             }
@@ -164,7 +161,7 @@ final class EtcdServer implements AutoCloseable {
         events = new MemberEvents(
                 observer, options, headers, state, consensus, requests, access.requests(), dependencies.meters());
         applier = applier(dependencies, booted, txns, slow, access.transport());
-        fetched = new FetchedDatabase(options.directory(), dependencies);
+        disk = dependencies.disk();
         integrity.resumeFence();
         LostEntriesMarker lost = new LostEntriesMarker(options.directory(), dependencies.disk());
         refill = new LogRefill(lost, booted.acknowledged(), loop(), requests.workers, dependencies.meters());
@@ -297,7 +294,7 @@ final class EtcdServer implements AutoCloseable {
 
     /** One that another member's database was put beside takes it over at its next opening. */
     private void lookForDatabase() {
-        if (fetched.waits()) {
+        if (disk.exists(options.directory().fetchedDatabase())) {
             observer.restartRequired();
         }
     }

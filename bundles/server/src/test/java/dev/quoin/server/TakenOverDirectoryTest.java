@@ -273,9 +273,11 @@ final class TakenOverDirectoryTest {
         return (ActiveBackend) Proxy.newProxyInstance(
                 ActiveBackend.class.getClassLoader(),
                 new Class<?>[] {ActiveBackend.class},
-                (proxy, method, arguments) -> method.getName().equals("open")
-                        ? store
-                        : method.getName().equals("discard") ? null : method.invoke(backend, arguments));
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "openNext" -> store;
+                    case "activate" -> null;
+                    default -> method.invoke(backend, arguments);
+                });
     }
 
     /** The same, which tells beforehand what it is asked. */

@@ -30,6 +30,7 @@ final class MachineStore implements ActiveBackend {
     private @Nullable KeptStore kept;
     private @Nullable KeptStore lost;
     private @Nullable OpenStore left;
+    private @Nullable OpenStore active;
     private boolean replaced;
 
     /**
@@ -103,7 +104,8 @@ final class MachineStore implements ActiveBackend {
         }
         KeptStore opened = kept == null ? new KeptStore(new Pairs()) : kept;
         kept = opened;
-        return new OpenStore(opened, filed);
+        active = new OpenStore(opened, filed);
+        return active;
     }
 
     /** Nothing is synced by that. */
@@ -122,6 +124,7 @@ final class MachineStore implements ActiveBackend {
         if (!filed) {
             throw new AssertionError("such files cannot be had");
         }
+        replaced = true;
         try {
             return new OpenStore(
                     new KeptStore(FiledPairs.read(Objects.requireNonNull(disk, "no process"), files.directory())),
@@ -134,9 +137,11 @@ final class MachineStore implements ActiveBackend {
     @Override
     public void activate(StateStore next) {
         KeptStore whole = ((OpenStore) next).kept;
+        // A start that rebuilds the store has closed the one before.
+        replaced |= active != null && !active.closed;
+        active = (OpenStore) next;
         whole.sync();
         kept = whole;
-        replaced = true;
     }
 
     @Override
@@ -161,6 +166,7 @@ final class MachineStore implements ActiveBackend {
         private final boolean filed;
         private final Pairs live;
         private @Nullable Txn open;
+        private boolean closed;
 
         OpenStore(KeptStore kept, boolean filed) {
             this.kept = kept;
@@ -262,6 +268,7 @@ final class MachineStore implements ActiveBackend {
 
         @Override
         public void close() {
+            closed = true;
             kept.sync();
         }
     }

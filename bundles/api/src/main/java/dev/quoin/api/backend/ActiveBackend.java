@@ -15,7 +15,8 @@ public interface ActiveBackend {
      * member's own thread. At most one store is open at a time, but for the next one.
      *
      * @throws EngineMissingException where the store's engine is not there; the store is as it was
-     * @throws BackendException where the store is damaged (then {@link #discard(Path)} and a rebuild help) or in use
+     * @throws DamagedStoreException where the store is damaged; {@link #openNext(Path)} begins its replacement
+     * @throws BackendException where the store is in use, or the operating system refuses; the store is as it was
      */
     StateStore open(Path snapDirectory) throws BackendException;
 
@@ -30,8 +31,8 @@ public interface ActiveBackend {
     }
 
     /**
-     * Begins an empty store in a new directory beside the open one, for a state that is to replace it. Until
-     * {@link #activate} it counts for nothing: a crash leaves the open one, and closing it removes it.
+     * Begins an empty store in a new directory beside the active one, which need not be open and may be damaged. Until
+     * {@link #activate} a crash leaves the active one, and closing the new one removes it.
      */
     StateStore openNext(Path snapDirectory) throws BackendException;
 
@@ -47,7 +48,8 @@ public interface ActiveBackend {
 
     /**
      * Makes a store of {@link #openNext} the one that counts, with all that was written to it so far, durably: a crash leaves
-     * the one or the other. The store before it goes on answering reads until its owner closes it, and is removed then.
+     * the one or the other. The store before it goes on answering reads until its owner closes it, and is removed then;
+     * one that is not open is removed at once.
      */
     void activate(StateStore next) throws BackendException;
 

@@ -26,7 +26,8 @@ public interface BackendFactory {
      * Opens the store in a directory, making it where it is missing. Never called from an interruptible thread.
      *
      * @throws StoreInUseException where it is locked
-     * @throws BackendException where the directory is damaged or of another kind
+     * @throws BackendException where the directory is damaged or of another kind, or the operating system refuses. In the
+     *     second case its {@link java.io.IOException} must be among the causes; see {@link DamagedStoreException#classify}
      */
     Backend open(Path directory) throws BackendException;
 }

@@ -8,7 +8,7 @@
  * write overlay, batching, checksums, defragmentation and switching.
  */
 @Export
-@Version("1.0.1")
+@Version("1.0.2")
 @NullMarked
 package dev.quoin.api.backend;
 

@@ -1,5 +1,6 @@
 package dev.quoin.backend.mvstore;
 
+import java.io.EOFException;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -26,6 +27,7 @@ final class ChunkFile extends SingleFileStore {
     private final RandomAccessFile writer;
     private final ReadHandles readers;
     private volatile @Nullable IOException failure;
+    private volatile boolean opening = true;
 
     private ChunkFile(File file, DiskCalls calls, RandomAccessFile writer, Map<String, Object> settings) {
         super(settings);
@@ -43,6 +45,11 @@ final class ChunkFile extends SingleFileStore {
         return opened;
     }
 
+    /** From now on a failed read fails only its reader. */
+    void opened() {
+        opening = false;
+    }
+
     /** Why nothing is written any more, or null. */
     @Nullable
     IOException failure() {
@@ -57,6 +64,10 @@ final class ChunkFile extends SingleFileStore {
             readBytes.addAndGet(length);
             return ByteBuffer.wrap(bytes);
         } catch (IOException e) {
+            // While it opens a file, MVStore skips a chunk that it cannot read, and would write over it.
+            if (opening && failure == null && !(e instanceof EOFException)) {
+                failure = e;
+            }
             throw DataUtils.newMVStoreException(
                     DataUtils.ERROR_READING_FAILED, "cannot read {0} bytes at {1} of {2}", length, position, file, e);
         }

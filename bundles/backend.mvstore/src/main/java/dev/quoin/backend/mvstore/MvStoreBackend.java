@@ -81,11 +81,13 @@ final class MvStoreBackend implements Backend {
             store.commit();
             store.sync();
             check(directory, file);
+            file.opened();
             MvStoreBackend backend = new MvStoreBackend(directory, lock, file, store, maps);
             opened = true;
             return backend;
         } catch (RuntimeException | IOException e) {
-            throw failure("cannot open " + directory, e);
+            IOException ofDisk = file == null ? null : file.failure();
+            throw failure("cannot open " + directory, ofDisk == null ? e : ofDisk);
         } finally {
             if (!opened) {
                 abandon(lock, file);

@@ -3,6 +3,7 @@ package dev.quoin.backend.mvstore;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
+import dev.quoin.api.backend.DamagedStoreException;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -69,7 +70,7 @@ final class MvStoreSnapshot implements BackendSnapshot {
     }
 
     private static BackendException failure(Bucket bucket, RuntimeException e) {
-        return new BackendException("cannot read bucket " + bucket.etcdName() + ": " + e.getMessage(), e);
+        return DamagedStoreException.classify("cannot read bucket " + bucket.etcdName() + ": " + e.getMessage(), e);
     }
 
     private final class Walk implements BackendSnapshot.Cursor {

@@ -146,7 +146,7 @@ class LogFileWriter extends AbstractDataWriter {
                 : removed.renameTo(
                         new File(reader.getDir(), removed.getName().replaceFirst("\\.[^.]*$", "") + REMOVED_EXTENSION));
         if (!done) {
-            throw new ExodusException("cannot remove " + removed);
+            throw refused("cannot remove " + removed);
         }
     }
 
@@ -172,8 +172,13 @@ class LogFileWriter extends AbstractDataWriter {
 
     private static void makeWritable(File file) {
         if (file.exists() && !file.canWrite() && !file.setWritable(true)) {
-            throw new ExodusException("cannot make " + file + " writable");
+            throw refused("cannot make " + file + " writable");
         }
+    }
+
+    /** {@link File} gives no reason. The cause shows that the operating system refused, and the store is not damaged. */
+    private static ExodusException refused(String what) {
+        return new ExodusException(what, new IOException(what));
     }
 
     @Override

@@ -37,13 +37,13 @@ record StoreProperties(int logFileSizeKiB, boolean clean) {
             if (lines.size() != 2
                     || !lines.get(0).startsWith(SIZE)
                     || !lines.get(1).startsWith(CLEAN)) {
-                throw new BackendException(file + " is damaged; discard the store and rebuild it");
+                throw new BackendException(file + " is damaged");
             }
             return new StoreProperties(
                     Integer.parseInt(lines.get(0).substring(SIZE.length())),
                     Boolean.parseBoolean(lines.get(1).substring(CLEAN.length())));
         } catch (NumberFormatException e) {
-            throw new BackendException(file + " is damaged; discard the store and rebuild it", e);
+            throw new BackendException(file + " is damaged", e);
         } catch (BackendException e) {
             throw e;
         } catch (IOException e) {

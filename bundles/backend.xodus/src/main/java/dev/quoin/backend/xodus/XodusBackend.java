@@ -8,13 +8,21 @@ import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.NoSpaceException;
 import dev.quoin.api.backend.StoreInUseException;
 import dev.quoin.api.backend.WriteBatch;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import jetbrains.exodus.ArrayByteIterable;
 import jetbrains.exodus.ExodusException;
 import jetbrains.exodus.OutOfDiskSpaceException;
@@ -63,6 +71,7 @@ final class XodusBackend implements Backend {
 
     static XodusBackend open(Path directory, Function<FileDataReader, LogFileWriter> writing) throws BackendException {
         StoreProperties properties = StoreProperties.read(directory);
+        readNewestFile(directory);
         FileDataReader reader = new FileDataReader(directory.toFile());
         LogFileWriter writer = writing.apply(reader);
         EnvironmentImpl environment = null;
@@ -82,6 +91,21 @@ final class XodusBackend implements Backend {
             if (!opened) {
                 abandon(environment, writer, reader);
             }
+        }
+    }
+
+    /** Xodus takes an I/O error in its newest file for a torn write, and truncates the file there. */
+    private static void readNewestFile(Path directory) throws BackendException {
+        try (Stream<Path> files = Files.list(directory)) {
+            Optional<Path> newest =
+                    files.filter(file -> file.toString().endsWith(".xd")).max(Comparator.naturalOrder());
+            if (newest.isPresent()) {
+                try (InputStream content = new FileInputStream(newest.get().toFile())) {
+                    content.transferTo(OutputStream.nullOutputStream());
+                }
+            }
+        } catch (IOException e) {
+            throw new BackendException("cannot read " + directory + ": " + e.getMessage(), e);
         }
     }
 

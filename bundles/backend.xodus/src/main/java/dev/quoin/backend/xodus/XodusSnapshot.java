@@ -3,6 +3,7 @@ package dev.quoin.backend.xodus;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
+import dev.quoin.api.backend.DamagedStoreException;
 import dev.quoin.api.backend.StoreFiles;
 import java.util.Arrays;
 import java.util.Map;
@@ -116,7 +117,7 @@ final class XodusSnapshot implements BackendSnapshot {
     }
 
     private static BackendException failure(Bucket bucket, RuntimeException e) {
-        return XodusBackend.failure("cannot read bucket " + bucket.etcdName(), e);
+        return DamagedStoreException.classify("cannot read bucket " + bucket.etcdName() + ": " + e, e);
     }
 
     private final class Walk implements Cursor {

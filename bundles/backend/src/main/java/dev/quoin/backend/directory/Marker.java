@@ -1,6 +1,7 @@
 package dev.quoin.backend.directory;
 
 import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.backend.DamagedStoreException;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
@@ -69,7 +70,7 @@ public record Marker(String directory, String configured) {
                         lines[1].substring("directory ".length()), lines[2].substring("configured ".length()));
             }
         }
-        throw new BackendException("the backend marker is damaged; discard the backend and rebuild it");
+        throw new DamagedStoreException("the backend marker is damaged");
     }
 
     private static String sumLine(String body) {

@@ -2,11 +2,15 @@ package dev.quoin.backend.directory;
 
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendFactory;
+import dev.quoin.api.backend.DamagedStoreException;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** {@code member/snap/backend}: the marker and the directories of the stores. */
@@ -15,6 +19,7 @@ public final class StoreDirectory {
     public static final String FOLDER = "backend";
     static final String MARKER = "active";
     private static final String NEW_MARKER = "active.tmp";
+    private static final String STORE_NAME = ".+-[0-9]+";
 
     /** A marker is four short lines; anything longer is none. */
     private static final int MARKER_BYTES_MAX = 4096;
@@ -76,7 +81,7 @@ public final class StoreDirectory {
         }
         try (DiskFile open = disk.openReadOnly(file)) {
             if (open.size() > MARKER_BYTES_MAX) {
-                throw new BackendException("the backend marker is damaged; discard the backend and rebuild it");
+                throw new DamagedStoreException("the backend marker is damaged");
             }
             ByteBuffer bytes = ByteBuffer.allocate((int) open.size());
             while (bytes.hasRemaining() && open.read(bytes, bytes.position()) > 0) {
@@ -90,13 +95,70 @@ public final class StoreDirectory {
         }
     }
 
+    /** The marker, or null where there is none or it is damaged. */
+    @Nullable
+    public Marker intactMarker() throws BackendException {
+        try {
+            return marker();
+        } catch (DamagedStoreException e) {
+            return null;
+        }
+    }
+
+    /** Whether there are stores without a marker, other than a first one whose creation was interrupted. */
+    public boolean markerLost() throws BackendException {
+        List<String> names = names();
+        return !names.contains(NEW_MARKER) && names.stream().anyMatch(name -> name.matches(STORE_NAME));
+    }
+
+    /** A name for a store of an engine that no directory has. */
+    public String unusedName(String engine) throws BackendException {
+        List<String> names = names();
+        long generation = Marker.FIRST_GENERATION;
+        while (names.contains(engine + "-" + generation)) {
+            generation++;
+        }
+        return engine + "-" + generation;
+    }
+
+    private List<String> names() throws BackendException {
+        try {
+            return disk.list(root);
+        } catch (IOException e) {
+            throw failed("list", root, e);
+        }
+    }
+
     /** Opens an engine in a directory that is not in use yet, made where it is missing. */
     public OpenEngine open(BackendFactory factory, String directory) throws BackendException {
         Path path = path(directory);
         if (factory.durable() && !disk.exists(path)) {
             make(path);
         }
-        return new OpenEngine(factory, SplittingBackend.wrap(factory.open(path)), directory);
+        checkReadable(path);
+        try {
+            return new OpenEngine(factory, SplittingBackend.wrap(factory.open(path)), directory);
+        } catch (BackendException e) {
+            // A subclass states its reason. Engines throw the plain class for damage and for I/O errors alike.
+            throw e.getClass() == BackendException.class
+                    ? DamagedStoreException.classify(String.valueOf(e.getMessage()), e)
+                    : e;
+        }
+    }
+
+    /** An engine may take a file that it cannot read for a missing or torn one, and cut its store back. */
+    private void checkReadable(Path store) throws BackendException {
+        try {
+            for (String name : disk.list(store)) {
+                Path file = store.resolve(name);
+                // Not opened: closing a lock file would release this process's lock on it.
+                if (Files.exists(file) && !Files.isReadable(file)) {
+                    throw new AccessDeniedException(file.toString(), null, "permission denied");
+                }
+            }
+        } catch (IOException e) {
+            throw failed("read", store, e);
+        }
     }
 
     /** Makes a directory for a store whose files are somewhere else already, and stay there too. */
@@ -127,6 +189,12 @@ public final class StoreDirectory {
      * bytes become durable, under another name.
      */
     public void prepare(OpenEngine engine, Marker marker) throws BackendException {
+        sync(engine);
+        write(marker);
+    }
+
+    /** Makes everything in an engine's directory durable. */
+    public void sync(OpenEngine engine) throws BackendException {
         engine.backend.sync();
         try {
             if (disk.exists(path(engine.directory))) {
@@ -135,7 +203,6 @@ public final class StoreDirectory {
         } catch (IOException e) {
             throw failed("sync", path(engine.directory), e);
         }
-        write(marker);
     }
 
     /** Makes a marker durable that does not count yet. */
@@ -168,9 +235,13 @@ public final class StoreDirectory {
         try {
             for (String name : disk.list(root)) {
                 boolean inUse = marker != null && (name.equals(MARKER) || name.equals(marker.directory()));
-                if (!inUse && !name.equals("lost+found")) {
+                if (!inUse && !name.equals("lost+found") && !name.equals(NEW_MARKER)) {
                     disk.delete(root.resolve(name));
                 }
+            }
+            // Last, for markerLost().
+            if (disk.exists(root.resolve(NEW_MARKER))) {
+                disk.delete(root.resolve(NEW_MARKER));
             }
         } catch (IOException e) {
             throw failed("tidy", root, e);

@@ -58,7 +58,7 @@ public final class KeptIndex implements MvccStores {
     /** Leaves the index for the next one, which does without where that fails. The apply thread, as its last task. */
     public void keep(StateStore store, MvccStore keyValues) {
         try {
-            forget(disk, file);
+            disk.delete(file);
             try (BackendSnapshot pinned = store.pin();
                     DiskFile target = disk.create(file);
                     WritableByteChannel end = target.appender()) {
@@ -67,13 +67,6 @@ public final class KeptIndex implements MvccStores {
             }
         } catch (IOException | RuntimeException e) {
             LOG.atWarn().setCause(e).log("the key index could not be kept for the next start of the member");
-        }
-    }
-
-    /** What was kept is not of the backend that is there from now on. */
-    static void forget(Disk disk, Path file) throws IOException {
-        if (disk.exists(file)) {
-            disk.delete(file);
         }
     }
 
@@ -93,12 +86,16 @@ public final class KeptIndex implements MvccStores {
             while (found.hasRemaining() && rest.read(found) >= 0) {
                 // Until there is no more.
             }
-            return found.flip().equals(line(ConsistentIndex.read(store)))
-                    ? stores.open(store, options, rest)
-                    : stores.open(store, options);
+            if (found.flip().equals(line(ConsistentIndex.read(store)))) {
+                return stores.open(store, options, rest);
+            }
+        } catch (IOException e) {
+            // Only the records show whether the store is damaged.
+            LOG.atWarn().setCause(e).log("the kept key index cannot be used; reading all records");
         } finally {
-            forget(disk, file);
+            disk.delete(file);
         }
+        return stores.open(store, options);
     }
 
     @Override

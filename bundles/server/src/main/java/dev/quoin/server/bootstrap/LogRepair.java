@@ -61,8 +61,8 @@ final class LogRepair {
         this.lostEntries = new LostEntriesMarker(directory, dependencies.disk());
     }
 
-    /** Repairs the log, or throws what tells why not. The store must not be open. */
-    void repair(DamagedLogException damage) throws IOException, BootException {
+    /** Repairs the log, or throws what tells why not. */
+    void repair(DamagedLogException damage, StateStore store) throws IOException, BootException {
         LOG.atError().setCause(damage).log("the log is damaged; the member tries to repair it");
         List<SnapshotMark> marks = dependencies.logs().marks(directory.wal());
         Optional<StoredSnapshot> start = dependencies.snapshots().newestStored(directory.snap(), marks);
@@ -74,38 +74,36 @@ final class LogRepair {
         } catch (WalException e) {
             throw new BootException(damage.getMessage() + "; " + e.getMessage() + HELP, e);
         }
-        try (StateStore store = openStore(damage)) {
-            long index = ConsistentIndex.read(store);
-            if (index > found.end().index() || index < point.index()) {
-                throw new BootException(damage.getMessage() + "; the backend, at " + index
-                        + ", does not fit the log from " + point.index() + " to "
-                        + found.end().index() + HELP);
-            }
-            RepairedMembership members =
-                    RepairedMembership.of(store, point, found.entries(), index, dependencies.rafts());
-            boolean losesEntries = index < found.wholeFrom() - 1;
-            if (losesEntries && !hasOthers(found, members.confState())) {
-                throw new BootException(damage.getMessage() + "; entries up to " + (found.wholeFrom() - 1) + " of "
-                        + found.end().index() + " are lost or in doubt, the backend holds only those up to " + index
-                        + ", and there is no other member to have them" + HELP);
-            }
-            SnapshotMark mark = new SnapshotMark(index, term(store, point, found, index), null);
-            V2Store tree = start.isPresent()
-                    ? dependencies.v2stores().recover(start.get().data())
-                    : dependencies.v2stores().create();
-            members.overlay(tree, point.index(), V2Position.read(store));
-            keep(store, new SnapshotMetadata(members.confState(), index, mark.term()), tree.snapshot());
-            if (losesEntries) {
-                restartWithLostEntries(from, mark, found);
-            } else {
-                dependencies.logs().beginAnew(directory.wal(), from, mark);
-                LOG.atWarn()
-                        .addKeyValue("index", index)
-                        .addKeyValue("lost-below", found.wholeFrom())
-                        .addKeyValue("kept-entries", found.end().index() - index)
-                        .log(
-                                "repaired the log: a snapshot takes the place of its damaged part, which is kept as .broken");
-            }
+        long index = ConsistentIndex.read(store);
+        if (index > found.end().index() || index < point.index()) {
+            throw new BootException(damage.getMessage() + "; the backend, at " + index
+                    + ", does not fit the log from " + point.index() + " to "
+                    + found.end().index() + HELP);
+        }
+        RepairedMembership members =
+                RepairedMembership.of(store, point, found.entries(), index, dependencies.rafts());
+        boolean losesEntries = index < found.wholeFrom() - 1;
+        if (losesEntries && !hasOthers(found, members.confState())) {
+            throw new BootException(damage.getMessage() + "; entries up to " + (found.wholeFrom() - 1) + " of "
+                    + found.end().index() + " are lost or in doubt, the backend holds only those up to " + index
+                    + ", and there is no other member to have them" + HELP);
+        }
+        SnapshotMark mark = new SnapshotMark(index, term(store, point, found, index), null);
+        V2Store tree = start.isPresent()
+                ? dependencies.v2stores().recover(start.get().data())
+                : dependencies.v2stores().create();
+        members.overlay(tree, point.index(), V2Position.read(store));
+        keep(store, new SnapshotMetadata(members.confState(), index, mark.term()), tree.snapshot());
+        if (losesEntries) {
+            restartWithLostEntries(from, mark, found);
+        } else {
+            dependencies.logs().beginAnew(directory.wal(), from, mark);
+            LOG.atWarn()
+                    .addKeyValue("index", index)
+                    .addKeyValue("lost-below", found.wholeFrom())
+                    .addKeyValue("kept-entries", found.end().index() - index)
+                    .log(
+                            "repaired the log: a snapshot takes the place of its damaged part, which is kept as .broken");
         }
     }
 
@@ -127,15 +125,6 @@ final class LogRepair {
     private static boolean hasOthers(SalvagedLog found, ConfState members) throws IOException {
         long self = Metadata.parseFrom(found.metadata()).getNodeID();
         return members.voters().stream().anyMatch(voter -> voter != self);
-    }
-
-    private StateStore openStore(DamagedLogException damage) throws BootException {
-        try {
-            return dependencies.backend().open(directory.snap());
-        } catch (BackendException e) {
-            e.addSuppressed(damage);
-            throw new BootException("both the log and the backend are damaged: " + damage.getMessage() + HELP, e);
-        }
     }
 
     /** All that the log is dropped for is durable before: the state, the way to rebuild it, and the snapshot's file. */

@@ -1,5 +1,8 @@
 package dev.quoin.server.config;
 
+import dev.quoin.api.env.Disk;
+import dev.quoin.api.env.DiskFile;
+import java.io.IOException;
 import java.nio.file.Path;
 
 /**
@@ -30,7 +33,27 @@ public record DataDirectory(Path root, Path wal, Path snap) {
         return snap.resolve("db");
     }
 
-    /** The key index that a {@link KeptIndex} left. */
+    /** Whether {@link #etcdDatabase} has content. etcd's {@code etcdctl backup --with-v3} leaves an empty one when it fails. */
+    public boolean hasEtcdDatabase(Disk disk) throws IOException {
+        if (!disk.exists(etcdDatabase())) {
+            return false;
+        }
+        try (DiskFile file = disk.openReadOnly(etcdDatabase())) {
+            return file.size() > 0;
+        }
+    }
+
+    /** Another member's database, which {@code etcdutl rebuild} has fetched. */
+    public Path fetchedDatabase() {
+        return snap.resolve("rebuild.db");
+    }
+
+    /** The directory of the backend, on any engine. */
+    public Path backend() {
+        return snap.resolve("backend");
+    }
+
+    /** The key index that a {@code KeptIndex} left. */
     public Path keptIndex() {
         return snap.resolve("index");
     }

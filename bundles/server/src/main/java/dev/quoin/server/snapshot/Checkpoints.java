@@ -70,11 +70,6 @@ public final class Checkpoints {
         return indexes.isEmpty() ? 0 : indexes.get(0);
     }
 
-    /** Verifies a checkpoint and opens it for reading. */
-    public BackendSnapshot open(long index) throws IOException {
-        return images.readVerified(directory.checkpoint(index));
-    }
-
     /**
      * Migrates the checkpoints of earlier releases, which kept etcd's {@code db} as it was. That file may be a saved snapshot
      * which etcd has changed since, without updating the SHA-256 at its end.
@@ -163,13 +158,6 @@ public final class Checkpoints {
 
     Written written() {
         return written;
-    }
-
-    /** Renames a damaged checkpoint, so that nothing takes it for one; what is left of it may still be of use to a person. */
-    public void setAside(long index) throws IOException {
-        Path file = directory.checkpoint(index);
-        disk.rename(file, file.resolveSibling(file.getFileName() + ".broken"));
-        disk.syncDirectory(directory.snap());
     }
 
     /** Deletes the checkpoints before one that the log has a mark for. */

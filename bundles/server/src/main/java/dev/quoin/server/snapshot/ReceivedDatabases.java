@@ -63,11 +63,16 @@ public final class ReceivedDatabases {
     public void accept(Path database, long index) throws IOException {
         try {
             if (isStore(database)) {
-                // An earlier attempt that Raft did not take.
-                disk.delete(store(index));
-                disk.rename(database, store(index));
+                if (disk.exists(store(index))) {
+                    // Raft may have accepted the earlier transfer, and the log may depend on it.
+                    disk.delete(database);
+                } else {
+                    disk.rename(database, store(index));
+                }
             } else {
-                check(database, index);
+                try (BackendSnapshot image = images.read(database)) {
+                    check(image, index);
+                }
                 disk.rename(database, path(index));
             }
             disk.syncDirectory(directory.snap());
@@ -85,6 +90,11 @@ public final class ReceivedDatabases {
         return disk.exists(path(index)) || disk.exists(store(index));
     }
 
+    /** The file or directory of one that {@link #has} found. */
+    public Path location(long index) {
+        return disk.exists(store(index)) ? store(index) : path(index);
+    }
+
     /** The files of a store; null where none came with that index. */
     @Nullable
     public CopiedFiles files(long index) throws IOException {
@@ -96,7 +106,7 @@ public final class ReceivedDatabases {
         return disk.openReadOnly(store(index).resolve(ArchiveSink.INDEX));
     }
 
-    public BackendSnapshot open(long index) throws IOException {
+    BackendSnapshot open(long index) throws IOException {
         return images.readVerified(path(index));
     }
 
@@ -143,20 +153,19 @@ public final class ReceivedDatabases {
                 : OptionalLong.empty();
     }
 
-    private void check(Path database, long index) throws IOException {
-        try (BackendSnapshot image = images.read(database)) {
-            for (Bucket bucket : Bucket.values()) {
-                if (bucket.inImages()) {
-                    try (BackendSnapshot.Cursor cursor = image.scan(bucket, FIRST, null)) {
-                        boolean more = cursor.next();
-                        while (more) {
-                            more = cursor.next();
-                        }
+    /** Reads all records, which finds damage, and checks that they reach an index. */
+    public static void check(BackendSnapshot image, long index) throws IOException {
+        for (Bucket bucket : Bucket.values()) {
+            if (bucket.inImages()) {
+                try (BackendSnapshot.Cursor cursor = image.scan(bucket, FIRST, null)) {
+                    boolean more = cursor.next();
+                    while (more) {
+                        more = cursor.next();
                     }
                 }
             }
-            checkReached(ConsistentIndex.read(image), index);
         }
+        checkReached(ConsistentIndex.read(image), index);
     }
 
     /** Refuses a database that ends before its snapshot. */
