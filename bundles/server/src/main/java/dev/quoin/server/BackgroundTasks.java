@@ -1,15 +1,19 @@
 package dev.quoin.server;
 
 import dev.quoin.api.server.Caller;
+import dev.quoin.server.apply.HeapLimit;
 import dev.quoin.server.background.AutoCompaction;
 import dev.quoin.server.background.Compactor;
-import dev.quoin.server.background.DiskSpaceWatch;
 import dev.quoin.server.background.LeaseExpiry;
+import dev.quoin.server.background.SpaceWatch;
 import dev.quoin.server.background.V2Expiry;
+import dev.quoin.server.config.FreeSpace;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.integrity.Integrity;
 import dev.quoin.server.loop.Ticker;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** What a member does from time to time, and how often. */
 final class BackgroundTasks implements AutoCloseable {
@@ -49,12 +53,8 @@ final class BackgroundTasks implements AutoCloseable {
                         dependencies.clock()));
     }
 
-    /**
-     * Begins.
-     *
-     * @param monitorVersion looks after the cluster's version
-     */
-    void start(Runnable monitorVersion, Integrity integrity) {
+    /** Schedules all tasks. */
+    void start(MemberEvents events, Integrity integrity, @Nullable HeapLimit heap) {
         ticker.every(options.raft().heartbeatMillis(), consensus.loop()::tick);
         ticker.every(SWEEP_MILLIS, requests.proposals::expire);
         ticker.every(SWEEP_MILLIS, requests.reads::poll);
@@ -77,11 +77,19 @@ final class BackgroundTasks implements AutoCloseable {
         } else {
             ticker.every(SWEEP_MILLIS, requests.auth::pollPeers);
         }
-        ticker.every(VERSION_MILLIS, monitorVersion);
+        ticker.every(VERSION_MILLIS, events::monitorVersion);
         integrity.start(ticker);
-        ticker.every(
-                DiskSpaceWatch.INTERVAL_MILLIS,
-                new DiskSpaceWatch(dependencies.disk(), options.directory().wal(), requests.noSpace));
+        LongSupplier freeBytes = options.safeguards().diskSpaceAlarm()
+                ? new FreeSpace(dependencies.disk(), options.directory())
+                : () -> Long.MAX_VALUE;
+        SpaceWatch space =
+                new SpaceWatch(freeBytes, heap, requests.conditions, requests.noSpace, dependencies.meters());
+        ticker.every(SpaceWatch.INTERVAL_MILLIS, () -> {
+            // In a replay the v2 tree is older than the keys, so their sum is a size that the state never had.
+            if (events.ready()) {
+                space.run();
+            }
+        });
         compact(options.compaction());
     }
 

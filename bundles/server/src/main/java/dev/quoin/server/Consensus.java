@@ -5,6 +5,7 @@ import dev.quoin.api.raft.Raft;
 import dev.quoin.api.raft.RaftConfig;
 import dev.quoin.api.raft.RaftStart;
 import dev.quoin.api.raft.Rafts;
+import dev.quoin.api.raft.SnapshotSource;
 import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.config.LevelSettings;
 import dev.quoin.server.config.MemberDependencies;
@@ -19,12 +20,13 @@ import dev.quoin.server.snapshot.Checkpoints;
 import dev.quoin.server.snapshot.SnapshotTaker;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** From a proposal to a committed entry: Raft's loop, the log that it writes, and what cuts the log. */
-record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall) {
+record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall, AtomicBoolean fenced) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Consensus.class);
 
@@ -62,22 +64,24 @@ record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall) {
                 booted.hardState().commit(),
                 peers.sender::keepsLog,
                 failed);
+        AtomicBoolean fenced = new AtomicBoolean();
+        SnapshotSource offered = () -> fenced.get() ? null : snapshots.latest();
         Raft raft =
-                raft(settings.raft(booted.memberId(), dependencies.random()), dependencies.rafts(), booted, snapshots);
+                raft(settings.raft(booted.memberId(), dependencies.random()), dependencies.rafts(), booted, offered);
         Transport transport = new HeartbeatMonitor(
                 peers.peers, dependencies.clock(), settings.options().raft().heartbeatMillis(), dependencies.meters());
         RaftLoop loop = new RaftLoop(
                 raft,
-                booted.memberId(),
+                settings.loop(booted.memberId()),
                 log,
                 new ApplyLoop(dependencies.executors()),
                 transport,
                 dependencies.executors());
         state.current().checkpointBy(watcher -> snapshots.checkpoint(loop, watcher));
-        return new Consensus(loop, snapshots, stall);
+        return new Consensus(loop, snapshots, stall, fenced);
     }
 
-    private static Raft raft(RaftConfig config, Rafts rafts, Booted booted, SnapshotTaker snapshots) {
+    private static Raft raft(RaftConfig config, Rafts rafts, Booted booted, SnapshotSource snapshots) {
         if (booted.isNewCluster()) {
             return rafts.bootstrap(config, booted.initialPeers(), snapshots);
         }
@@ -88,6 +92,12 @@ record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall) {
                 booted.snapshot().index(),
                 booted.acknowledged());
         return rafts.start(config, start, snapshots);
+    }
+
+    /** This member's data is wrong: it avoids leading, and where it has to lead it sends no snapshot of that data. */
+    void fence() {
+        fenced.set(true);
+        loop.standBack();
     }
 
     /** Elects this member at once where nobody else could be elected. */

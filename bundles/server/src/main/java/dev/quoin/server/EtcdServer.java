@@ -155,9 +155,9 @@ final class EtcdServer implements AutoCloseable {
         requests = new RequestPath(options, level, dependencies, state, loop(), headers, txns, quota, slow, access);
         Integrity.State checked =
                 new Integrity.State(state::store, state::keyValues, state.membership(), state.hashes());
-        Integrity.Paths paths =
-                new Integrity.Paths(loop(), requests.proposals, requests.reads, requests.workers, access.requests());
-        integrity = new Integrity(options, level, dependencies, checked, headers, paths, requests::fence);
+        Integrity.Paths paths = new Integrity.Paths(
+                loop(), requests.proposals, requests.reads, requests.workers, access.requests(), requests.conditions);
+        integrity = new Integrity(options, level, dependencies, checked, headers, paths, this::fence);
         events = new MemberEvents(
                 observer, options, headers, state, consensus, requests, access.requests(), dependencies.meters());
         applier = applier(dependencies, booted, txns, slow, access.transport());
@@ -193,7 +193,7 @@ final class EtcdServer implements AutoCloseable {
             int ticks = options.raft().electionTicks();
             requests.ticker.now(new TickAdvance(peers.peers::active, loop(), requests.ticker, ticks));
         }
-        background.start(events::monitorVersion, integrity);
+        background.start(events, integrity, quota.heapLimit());
         if (options.cluster().downgradeCheckMillis() > 0) {
             requests.ticker.every(options.cluster().downgradeCheckMillis(), events::monitorDowngrade);
         }
@@ -297,6 +297,11 @@ final class EtcdServer implements AutoCloseable {
         if (disk.exists(options.directory().fetchedDatabase())) {
             observer.restartRequired();
         }
+    }
+
+    private void fence() {
+        consensus.fence();
+        requests.fence();
     }
 
     private void removedFromCluster(long toldBy) {

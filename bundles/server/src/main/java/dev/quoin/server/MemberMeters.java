@@ -45,7 +45,7 @@ final class MemberMeters {
                 () -> quota.maxBytes());
         meters.gauge(
                 "quoin_server_log_disk_stalled",
-                "1 while the log's disk does not come back from a write. 0 otherwise.",
+                "1 while a write to the log takes most of an election time-out, and for a few seconds after it. 0 otherwise.",
                 () -> member.consensus.stall().stalled() ? 1 : 0);
         meters.counter(
                 "quoin_server_log_disk_stalls_total",

@@ -36,6 +36,7 @@ import dev.quoin.server.http.QuoinHandlers;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.loop.Ticker;
 import dev.quoin.server.membership.AllowedEntries;
+import dev.quoin.server.membership.Conditions;
 import dev.quoin.server.membership.Connections;
 import dev.quoin.server.membership.EarlierReleasePeers;
 import dev.quoin.server.membership.MemberInquiry;
@@ -75,7 +76,10 @@ import java.util.function.Supplier;
 /** From a request to the log or to a read, and from its outcome to the answer. */
 final class RequestPath {
 
+    private static final Duration CONDITIONS_TIMEOUT = Duration.ofSeconds(1);
+
     final Ticker ticker;
+    final Conditions conditions;
     final Connections connections;
     final AllowedEntries entries;
     final Timeouts timeouts;
@@ -148,7 +152,11 @@ final class RequestPath {
         earlierPeers = new EarlierReleasePeers(
                 headers.memberId(), membership, inquiry, peers.transport()::activeSince, clock::nanos);
         auth = authCalls(dependencies, level, state, headers);
-        noSpace = new NoSpaceAlarm(headers.memberId(), state.alarms(), proposals);
+        conditions = new Conditions(
+                headers.memberId(),
+                membership,
+                new MemberInquiry(peers.requests(), headers.clusterId(), CONDITIONS_TIMEOUT));
+        noSpace = new NoSpaceAlarm(headers.memberId(), state.alarms(), proposals, conditions);
         leader = new LeaderCalls(loop, membership, peers.requests(), ticker, clock, timeoutMillis, electionMillis);
         transfers = new Transfers(
                 loop, membership, connections, ticker, clock, options.raft().heartbeatMillis(), timeoutMillis);
@@ -173,7 +181,7 @@ final class RequestPath {
         cluster = new AuthorizedCluster(filter, members);
         pages = new PeerHandlers(
                 membership, promotions, store, caughtUp, renewals, reads, workers, level, headers.clusterId());
-        quoinHandlers = new QuoinHandlers(state.hashes(), state::store, headers.clusterId());
+        quoinHandlers = new QuoinHandlers(state.hashes(), state::store, conditions, headers.clusterId());
         traffic = peers.traffic();
         v2 = new V2Service(state::tree, membership, proposals, reads, workers, loop, headers.clusterId(), traffic);
         maintenance = new AuthorizedMaintenance(filter, maintenance(dependencies, level, state, headers, quota), level);
@@ -242,12 +250,11 @@ final class RequestPath {
         }
     }
 
-    /** Keeps this member from answering and from leading. */
+    /** Refuses requests for data from now on, and transfers leadership if this member has it. */
     void fence() {
         guard.fence();
         v2.refuse(EtcdError.CORRUPT);
         streams.stopped();
-        loop.standBack();
         transfers.away(() -> {});
     }
 

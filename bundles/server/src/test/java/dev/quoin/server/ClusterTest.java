@@ -310,7 +310,7 @@ final class ClusterTest {
     }
 
     @Test
-    void aLeaderWhoseDiskStallsStepsDownAndStandsBackUntilItSyncsAgain() throws Exception {
+    void aLeaderWhoseDiskStallsTransfersLeadership() throws Exception {
         startThree();
         WiredMember first = WiredMember.leaderOf(members);
         first.stalling.stall(true);

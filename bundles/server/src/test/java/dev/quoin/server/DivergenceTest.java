@@ -7,8 +7,6 @@ import com.google.protobuf.ByteString;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.StoreTxn;
-import dev.quoin.api.endpoint.HttpRequest;
-import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.mvcc.MvccTxn;
 import dev.quoin.api.peer.PeerRequest;
@@ -25,13 +23,11 @@ import dev.quoin.snapshot.BboltImages;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -252,38 +248,9 @@ final class DivergenceTest {
 
     /** The peer port of the member that a URL names; the third may be one that does not know Quoin's page. */
     private PeerResponse answer(PeerRequest request) {
-        WiredMember asked = members.stream()
-                .filter(member -> request.peerUrl().equals("http://" + member.name + ":1"))
-                .findFirst()
-                .orElseThrow();
-        String[] parts = request.path().split("\\?", 2);
-        if (likeEtcd && asked == members.get(2) && parts[0].startsWith(QuoinHandlers.PATH)) {
-            return new PeerResponse(404, Map.of(), new byte[0]);
-        }
-        Map<String, List<String>> query =
-                parts.length == 1 ? Map.of() : Map.of("index", List.of(parts[1].substring("index=".length())));
-        Map<String, List<String>> headers = request.headers().entrySet().stream()
-                .collect(Collectors.toMap(
-                        header -> header.getKey().toLowerCase(Locale.ROOT), header -> List.of(header.getValue())));
-        CompletableFuture<PeerResponse> answered = new CompletableFuture<>();
-        asked.member.requests.answerPeer(
-                new HttpRequest(request.method(), parts[0], query, headers, request.body(), "peer", "127.0.0.1:1", ""),
-                responder(answered));
-        return answered.orTimeout(10, TimeUnit.SECONDS).join();
-    }
-
-    private static HttpResponder responder(CompletableFuture<PeerResponse> answered) {
-        return new HttpResponder() {
-            @Override
-            public void respond(int status, Map<String, String> headers, byte[] body) {
-                answered.complete(new PeerResponse(status, headers, body));
-            }
-
-            @Override
-            public HttpBody stream(int status, Map<String, String> headers) {
-                throw new AssertionError("nothing is streamed here");
-            }
-        };
+        WiredMember asked = WiredMember.at(members, request);
+        boolean unknown = likeEtcd && asked == members.get(2) && request.path().startsWith(QuoinHandlers.PATH);
+        return unknown ? new PeerResponse(404, Map.of(), new byte[0]) : asked.answer(request);
     }
 
     private WiredMember follower() {

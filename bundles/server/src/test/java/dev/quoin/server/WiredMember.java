@@ -3,10 +3,14 @@ package dev.quoin.server;
 import com.google.protobuf.ByteString;
 import dev.quoin.api.auth.AuthStores;
 import dev.quoin.api.backend.ActiveBackend;
+import dev.quoin.api.endpoint.HttpRequest;
+import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.mvcc.RangeContent;
+import dev.quoin.api.peer.PeerRequest;
+import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.api.server.Caller;
 import dev.quoin.auth.BucketAuthStores;
 import dev.quoin.backend.MemoryBackends;
@@ -32,12 +36,14 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A whole member in this JVM, on a disk in memory, wired to others. */
@@ -215,6 +221,43 @@ final class WiredMember implements AutoCloseable {
         return found.keyValues().isEmpty()
                 ? null
                 : found.keyValues().get(0).getValue().toStringUtf8();
+    }
+
+    /** The member whose peer URL a request names. */
+    static WiredMember at(List<WiredMember> members, PeerRequest request) {
+        return members.stream()
+                .filter(member -> request.peerUrl().equals("http://" + member.name + ":1"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** What this member's peer port answers. */
+    PeerResponse answer(PeerRequest request) {
+        String[] parts = request.path().split("\\?", 2);
+        Map<String, List<String>> query =
+                parts.length == 1 ? Map.of() : Map.of("index", List.of(parts[1].substring("index=".length())));
+        Map<String, List<String>> headers = request.headers().entrySet().stream()
+                .collect(Collectors.toMap(
+                        header -> header.getKey().toLowerCase(Locale.ROOT), header -> List.of(header.getValue())));
+        CompletableFuture<PeerResponse> answered = new CompletableFuture<>();
+        member.requests.answerPeer(
+                new HttpRequest(request.method(), parts[0], query, headers, request.body(), "peer", "127.0.0.1:1", ""),
+                responder(answered));
+        return answered.orTimeout(10, TimeUnit.SECONDS).join();
+    }
+
+    private static HttpResponder responder(CompletableFuture<PeerResponse> answered) {
+        return new HttpResponder() {
+            @Override
+            public void respond(int status, Map<String, String> headers, byte[] body) {
+                answered.complete(new PeerResponse(status, headers, body));
+            }
+
+            @Override
+            public HttpBody stream(int status, Map<String, String> headers) {
+                throw new AssertionError("nothing is streamed here");
+            }
+        };
     }
 
     /** etcd's hash of the history. */

@@ -26,6 +26,9 @@ final class NextSegment implements AutoCloseable {
     /** Between two syncs: each holds up the log's own. */
     private static final int ZEROS_BYTES = 256 << 10;
 
+    /** Zeros only make syncs faster, so they are not written to a disk that has room for fewer segments than this. */
+    private static final int ZEROED_IF_FREE_SEGMENTS = 3;
+
     /** A file that waits for its name; {@code zerosTo} is the end of the zeros that were written into it. */
     record Prepared(Path path, DiskFile file, long zerosTo) {}
 
@@ -50,7 +53,8 @@ final class NextSegment implements AutoCloseable {
     void prepare() {
         if (preparing == null) {
             awaited = false;
-            FutureTask<Prepared> task = new FutureTask<>(() -> make(true));
+            FutureTask<Prepared> task =
+                    new FutureTask<>(() -> make(disk.usableBytes(directory) >= ZEROED_IF_FREE_SEGMENTS * segmentBytes));
             preparing = task;
             executor.execute(task);
         }
@@ -90,6 +94,8 @@ final class NextSegment implements AutoCloseable {
             return new Prepared(path, file, withZeros ? segmentBytes : 0);
         } catch (IOException | RuntimeException e) {
             file.close();
+            // The disk may be full, and the store needs the space that the zeros took.
+            disk.delete(path);
             throw e;
         }
     }

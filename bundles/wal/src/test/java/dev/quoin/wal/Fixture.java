@@ -42,15 +42,12 @@ final class Fixture {
     }
 
     LogDirectory directory(Disk other) {
-        return new LogDirectory(
-                new WalContext(
-                        other,
-                        new ManualClock(),
-                        new SyncMeter(Meters.NONE),
-                        Runnable::run,
-                        segmentBytes,
-                        new RetainedLog()),
-                DIR);
+        return new LogDirectory(context(other), DIR);
+    }
+
+    WalContext context(Disk other) {
+        return new WalContext(
+                other, new ManualClock(), new SyncMeter(Meters.NONE), Runnable::run, segmentBytes, new RetainedLog());
     }
 
     SegmentedLog create() throws IOException {

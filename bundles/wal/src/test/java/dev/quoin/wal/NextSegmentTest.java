@@ -62,6 +62,28 @@ class NextSegmentTest {
         assertThat(fixture.reopened().entries()).hasSizeGreaterThan(5).containsAll(saved);
     }
 
+    @Test
+    void noZerosAreWrittenAheadToADiskThatIsNearlyFull() throws IOException {
+        Disk small = new ForwardingDisk(fixture.disk) {
+            @Override
+            public long usableBytes(Path path) {
+                return 2 * 4096;
+            }
+        };
+        fixture.disk.createDirectories(Fixture.DIR);
+        assertThat(zerosAhead(fixture.disk)).isEqualTo(4096);
+        assertThat(zerosAhead(small)).isZero();
+    }
+
+    private long zerosAhead(Disk disk) throws IOException {
+        try (NextSegment next = new NextSegment(fixture.context(disk), Fixture.DIR)) {
+            next.prepare();
+            NextSegment.Prepared prepared = next.take();
+            prepared.file().close();
+            return prepared.zerosTo();
+        }
+    }
+
     private void save(SegmentedLog log, int entries) throws IOException {
         for (int i = 0; i < entries; i++) {
             Entry entry = entry(1, saved.size() + 1, 500, random);

@@ -211,7 +211,7 @@ class MemberOnBadDiskTest {
         }
     }
 
-    /** The alarm is raised by a look at the disk once a second. */
+    /** The alarm is raised by a periodic look at the disk. */
     private static void putUntilRefused(SimulatedMember member) throws Exception {
         long begun = System.nanoTime();
         while (System.nanoTime() - begun < TimeUnit.SECONDS.toNanos(30)) {

@@ -179,7 +179,6 @@ public final class EntryApplier implements Applier {
 
     private void applyGroup(List<Entry> entries, int from, int to) throws IOException, UnknownEntryException {
         Entry last = entries.get(to - 1);
-        boolean replayed = last.index() <= consistentIndex.get();
         StoreTxn txn = store.get().begin();
         slow.entryBegins();
         try {
@@ -207,10 +206,6 @@ public final class EntryApplier implements Applier {
             begun = NO_TERM;
         }
         appliedIndex.reached(last.index());
-        // In a replay the v2 tree is older than the keys, so their sum is a size that the state never had.
-        if (requests.outgrown() && !replayed) {
-            events.quotaExceeded(() -> {});
-        }
         for (int i = 0; i < answers.size(); i++) {
             answers.get(i).run();
         }

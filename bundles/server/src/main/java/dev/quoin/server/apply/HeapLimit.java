@@ -43,9 +43,6 @@ public final class HeapLimit {
     private final AtomicLong proposedBytes = new AtomicLong();
     private volatile boolean reached;
 
-    /** What {@link #outgrown} saw last; the apply thread's. */
-    private long lastOtherBytes;
-
     /**
      * The replicated state as it is now.
      *
@@ -74,7 +71,6 @@ public final class HeapLimit {
         this.dependencies = dependencies;
         this.heapBytes = heapBytes;
         this.limitBytes = Math.max(heapBytes - BASE_BYTES, heapBytes / 4) / 100 * PERCENT;
-        this.lastOtherBytes = otherBytes();
     }
 
     /** Publishes the limit and how much of it is used. */
@@ -85,7 +81,7 @@ public final class HeapLimit {
                 this::usedBytes);
         meters.gauge(
                 "quoin_key_index_limit_bytes",
-                "The value of quoin_key_index_bytes at which writes raise the NOSPACE alarm.",
+                "The value of quoin_key_index_bytes at which this member refuses writes with NOSPACE.",
                 () -> limitBytes);
     }
 
@@ -142,20 +138,17 @@ public final class HeapLimit {
         long used = usedBytes();
         if (used >= limitBytes) {
             warnOnce(used);
-        } else if (reached && used < limitBytes - limitBytes / 8) {
-            reached = false;
         }
         return used < limitBytes;
     }
 
-    /**
-     * Whether the v2 tree, the accounts or the alarms have grown since the last call and the state is at its limit, as happens
-     * where other members take the writes. The apply thread.
-     */
-    boolean outgrown() {
-        long before = lastOtherBytes;
-        lastOtherBytes = otherBytes();
-        return lastOtherBytes > before && !hasRoom();
+    /** Whether the state is within an eighth of its limit, or beyond it. A write that is {@link Verdict#FULL} implies this. */
+    public boolean nearlyReached() {
+        boolean near = usedBytes() >= limitBytes - limitBytes / 8;
+        if (!near) {
+            reached = false;
+        }
+        return near;
     }
 
     private void warnOnce(long used) {
@@ -168,9 +161,8 @@ public final class HeapLimit {
                             "auth-bytes", COPIES * dependencies.accounts().get().heapBytes())
                     .addKeyValue("limit-bytes", limitBytes)
                     .addKeyValue("heap-bytes", heapBytes)
-                    .log(
-                            "the replicated state has reached its memory limit; delete keys and compact, delete v2 keys,"
-                                    + " users or roles, or restart with more memory (QUOIN_HEAP), then disarm the NOSPACE alarm");
+                    .log("the replicated state has reached its memory limit; delete keys and compact, delete v2 keys,"
+                            + " users or roles, or restart with more memory (QUOIN_HEAP)");
         }
     }
 

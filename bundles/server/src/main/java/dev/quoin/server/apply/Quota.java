@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Whether there is room for a write: in the database, by etcd's estimates, and on the heap. Any thread. */
+/** Whether there is room for a write: in the database, by etcd's estimates. Any thread. */
 public final class Quota {
 
     /** What etcd takes when the quota is given as 0: 2 GiB. */
@@ -83,9 +83,7 @@ public final class Quota {
 
     private boolean admits(long costBytes) {
         long most = maxBytes;
-        return costBytes == 0
-                || ((most < 0 || sizeBytes.getAsLong() + costBytes < most)
-                        && (heapLimit == null || heapLimit.hasRoom()));
+        return costBytes == 0 || most < 0 || sizeBytes.getAsLong() + costBytes < most;
     }
 
     private static long cost(PutRequest request) {

@@ -98,12 +98,6 @@ public final class RequestApplier {
         return auth == null ? null : auth.withheld(request);
     }
 
-    /** See {@link HeapLimit#outgrown}. */
-    boolean outgrown() {
-        HeapLimit limit = quota.heapLimit();
-        return limit != null && limit.outgrown();
-    }
-
     /** Applies a request; one of a kind that has no row stops the member. */
     Outcome apply(StoreTxn txn, InternalRaftRequest request, boolean awaited)
             throws BackendException, UnknownEntryException {

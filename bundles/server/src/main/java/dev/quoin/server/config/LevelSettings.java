@@ -3,6 +3,7 @@ package dev.quoin.server.config;
 import dev.quoin.api.mvcc.MvccOptions;
 import dev.quoin.api.raft.RaftConfig;
 import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.server.loop.LoopSettings;
 import java.util.random.RandomGenerator;
 
 /** The settings of the other bundles: the operator's options where they are set, and otherwise the level's defaults. */
@@ -23,6 +24,12 @@ public record LevelSettings(MemberOptions options, CompatibilityLevel level) {
                 .maxInflightBytes(INFLIGHT_BYTES_MAX)
                 .preVote(options.raft().preVote().orElse(level.atLeast(CompatibilityLevel.V3_5)))
                 .build();
+    }
+
+    public LoopSettings loop(long memberId) {
+        MemberOptions.Safeguards safeguards = options.safeguards();
+        return new LoopSettings(
+                memberId, options.raft().electionTicks(), safeguards.slowDiskTransfer(), safeguards.earlyElection());
     }
 
     /**

@@ -87,6 +87,14 @@ public @interface MemberConfig {
 
     long scrub$_$interval() default 86_400_000;
 
+    boolean disk$_$space$_$alarm() default true;
+
+    boolean slow$_$disk$_$transfer() default true;
+
+    boolean early$_$election() default true;
+
+    boolean fence$_$corrupt$_$member() default true;
+
     long raft$_$read$_$timeout() default 5_000;
 
     long raft$_$write$_$timeout() default 5_000;

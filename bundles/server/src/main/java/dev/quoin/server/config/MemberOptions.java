@@ -29,7 +29,8 @@ public record MemberOptions(
         Cluster cluster,
         Integrity integrity,
         AuthOptions auth,
-        Streams streams) {
+        Streams streams,
+        Safeguards safeguards) {
 
     /**
      * Raft's settings.
@@ -91,6 +92,10 @@ public record MemberOptions(
     public record Integrity(
             boolean compactHashCheck, long compactHashMillis, boolean leaseCheckpointPersist, ScrubSettings scrub) {}
 
+    /** Which of the safeguards that etcd lacks are on. */
+    public record Safeguards(
+            boolean diskSpaceAlarm, boolean slowDiskTransfer, boolean earlyElection, boolean fencing) {}
+
     /** How long streams between members may be silent, and may take nothing. */
     public record Streams(long readMillis, long writeMillis) {}
 
@@ -120,7 +125,8 @@ public record MemberOptions(
                 cluster,
                 integrity,
                 auth,
-                streams);
+                streams,
+                safeguards);
     }
 
     /** How long a request may take: etcd's 5 s for the log and two elections. */
@@ -181,7 +187,12 @@ public record MemberOptions(
                         config.auth$_$audit$_$log()),
                 new Streams(
                         Math.max(LocalPeer.STREAM_MILLIS, config.raft$_$read$_$timeout()),
-                        Math.max(LocalPeer.STREAM_MILLIS, config.raft$_$write$_$timeout())));
+                        Math.max(LocalPeer.STREAM_MILLIS, config.raft$_$write$_$timeout())),
+                new Safeguards(
+                        config.disk$_$space$_$alarm(),
+                        config.slow$_$disk$_$transfer(),
+                        config.early$_$election(),
+                        config.fence$_$corrupt$_$member()));
     }
 
     /** A list may arrive as an array or as one comma-separated string. */

@@ -4,6 +4,7 @@ import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.server.apply.AppliedHashes;
+import dev.quoin.server.membership.Conditions;
 import dev.quoin.server.membership.MemberIds;
 import java.util.function.Supplier;
 
@@ -13,11 +14,14 @@ public final class QuoinHandlers {
     /** All of them are below. */
     public static final String PATH = "/quoin/";
 
+    private final ClusterCheck cluster;
+    private final Conditions conditions;
     private final AppliedHashHandler appliedHash;
     private final StoreFormatHandler storeFormat;
 
-    public QuoinHandlers(AppliedHashes hashes, Supplier<StateStore> store, long clusterId) {
-        ClusterCheck cluster = new ClusterCheck(MemberIds.hex(clusterId));
+    public QuoinHandlers(AppliedHashes hashes, Supplier<StateStore> store, Conditions conditions, long clusterId) {
+        this.conditions = conditions;
+        this.cluster = new ClusterCheck(MemberIds.hex(clusterId));
         this.appliedHash = new AppliedHashHandler(hashes, cluster);
         this.storeFormat = new StoreFormatHandler(store, cluster);
     }
@@ -27,6 +31,11 @@ public final class QuoinHandlers {
         switch (request.path()) {
             case AppliedHashHandler.PATH -> appliedHash.handle(request, responder);
             case StoreFormatHandler.PATH -> storeFormat.handle(request, responder);
+            case Conditions.PATH -> {
+                if (!Responses.refusedMethod(request, responder) && !cluster.refuses(request, responder)) {
+                    responder.respond(200, Responses.TEXT, conditions.page());
+                }
+            }
             default -> Responses.notFound(responder);
         }
     }

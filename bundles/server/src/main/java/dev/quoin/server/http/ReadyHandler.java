@@ -84,16 +84,22 @@ public final class ReadyHandler {
     /** Lines about what fails no check. */
     private String warnings(Optional<Health> present, List<String> checks, boolean withSettings) {
         StringBuilder lines = new StringBuilder();
-        // Who of several is wrong is not known: failing the check would leave no member to serve.
-        String difference =
-                checks.contains(REPLICAS) ? present.map(Health::difference).orElse("") : "";
-        if (!difference.isEmpty()) {
-            lines.append("[!]" + REPLICAS + " warning: ").append(difference).append('\n');
-        }
+        // All members may have these at once, and etcd is ready with each: failing a check would leave none to serve.
+        present.ifPresent(member -> {
+            warn(lines, checks, LOG_DISK, member.diskStalled() ? "the disk of the log has stalled" : "");
+            warn(lines, checks, REPLICAS, member.difference());
+            warn(lines, checks, STORED, member.fence().isEmpty() ? member.damage() : "");
+        });
         if (withSettings) {
             settings.get().forEach(problem -> lines.append("[!]settings warning: " + problem + "\n"));
         }
         return lines.toString();
+    }
+
+    private static void warn(StringBuilder lines, List<String> checks, String check, String warning) {
+        if (checks.contains(check) && !warning.isEmpty()) {
+            lines.append("[!]" + check + " warning: " + warning + "\n");
+        }
     }
 
     private void count(String type, String check, boolean passed) {
@@ -150,28 +156,19 @@ public final class ReadyHandler {
         if ("CORRUPT".equals(member.alarm(List.of("NOSPACE")))) {
             errors.put(CORRUPTION, "alarm CORRUPT activated");
         }
-        if (member.diskStalled()) {
-            errors.put(LOG_DISK, "the disk of the log has stalled");
-        }
         if (!member.missingEntries().isEmpty()) {
-            errors.putIfAbsent(LOG_DISK, member.missingEntries());
+            errors.put(LOG_DISK, member.missingEntries());
         }
         if (!member.fence().isEmpty()) {
             errors.put(REPLICAS, "fenced: " + member.fence());
         }
-        if (!member.damage().isEmpty()) {
+        if (!member.damage().isEmpty() && !member.fence().isEmpty()) {
             errors.put(STORED, member.damage());
         }
         if (member.learner()) {
             errors.put(NON_LEARNER, "not supported for learner");
         }
         if (!checks.contains(LINEARIZABLE) || errors.containsKey(LINEARIZABLE)) {
-            listener.accept(errors);
-            return;
-        }
-        if (checks.contains(LOG_DISK) && member.diskStalled()) {
-            // What is committed cannot be applied either before the disk comes back; whoever asks has less patience.
-            errors.put(LINEARIZABLE, "not tried while the disk of the log has stalled");
             listener.accept(errors);
             return;
         }

@@ -1,6 +1,8 @@
 package dev.quoin.server.integrity;
 
 import dev.quoin.api.metrics.Meters;
+import dev.quoin.server.membership.Conditions;
+import dev.quoin.server.membership.Conditions.Condition;
 import dev.quoin.server.request.Workers;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -19,16 +21,30 @@ public final class Fencing {
 
     private final FenceMarker note;
     private final Workers workers;
+    private final Conditions conditions;
+    private final boolean enabled;
     private final Runnable keepAway;
     private final AtomicBoolean noting = new AtomicBoolean();
     private volatile @Nullable String reason;
     private volatile boolean noted;
 
+    /** Damage for which this member is not fenced yet. */
+    private volatile @Nullable String damage;
+
     /**
      * @param note outlives this process
+     * @param enabled false lets the member serve whatever is found, or was found by an earlier process
      * @param keepAway keeps this member from answering and leading; run again from time to time
      */
-    public Fencing(FenceMarker note, Workers workers, Meters meters, Runnable keepAway) {
+    public Fencing(
+            FenceMarker note,
+            Workers workers,
+            Meters meters,
+            Conditions conditions,
+            boolean enabled,
+            Runnable keepAway) {
+        this.conditions = conditions;
+        this.enabled = enabled;
         this.note = note;
         this.workers = workers;
         this.keepAway = keepAway;
@@ -41,6 +57,13 @@ public final class Fencing {
     /** Goes on as fenced where an earlier process was. Before anything is served. */
     public void resume() throws IOException {
         note.reason().ifPresent(before -> {
+            conditions.set(Condition.CORRUPT, true);
+            if (!enabled) {
+                LOG.atError()
+                        .addKeyValue("reason", before)
+                        .log("this member serves corrupt data: fencing is off" + HELP);
+                return;
+            }
             noted = true;
             reason = before;
             LOG.atError().addKeyValue("reason", before).log("this member is fenced from an earlier run" + HELP);
@@ -59,21 +82,40 @@ public final class Fencing {
         return why == null ? "" : why + HELP;
     }
 
-    /** This member's data is wrong. Does not block. */
-    void fence(String why) {
-        if (!fenced()) {
+    /**
+     * A stored record is damaged. A read of that record fails by itself, so the member is fenced only once the other voters are a
+     * quorum without damage: where most members are damaged, each serves what it still can. Does not block.
+     */
+    void damaged(String why) {
+        conditions.set(Condition.CORRUPT, true);
+        damage = why;
+        enforce();
+    }
+
+    /** This member's data is wrong, and a quorum has the right data. Does not block. */
+    synchronized void fence(String why) {
+        conditions.set(Condition.CORRUPT, true);
+        if (enabled && !fenced()) {
             reason = why;
             LOG.atError()
                     .addKeyValue("reason", why)
-                    .log("this member is fenced: it refuses requests and does not campaign" + HELP);
+                    .log("this member is fenced: it refuses requests and leaves leadership to the others" + HELP);
             enforce();
         }
     }
 
-    /** Sees to it that a fenced member stays so, here and on disk. Does not block. */
+    /** Keeps a fenced member fenced, here and on disk, and asks again about a damaged one. Periodic; does not block. */
     void enforce() {
         String why = reason;
         if (why == null) {
+            String found = damage;
+            if (found != null && enabled) {
+                var unused = conditions.quorumWithout(Condition.CORRUPT).thenAccept(sound -> {
+                    if (sound) {
+                        fence(found);
+                    }
+                });
+            }
             return;
         }
         keepAway.run();

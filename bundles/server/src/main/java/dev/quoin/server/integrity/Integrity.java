@@ -14,6 +14,7 @@ import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.loop.Ticker;
+import dev.quoin.server.membership.Conditions;
 import dev.quoin.server.membership.MemberInquiry;
 import dev.quoin.server.membership.Membership;
 import dev.quoin.server.request.Proposals;
@@ -47,7 +48,13 @@ public final class Integrity {
             Supplier<StateStore> store, Supplier<MvccStore> keyValues, Membership membership, AppliedHashes hashes) {}
 
     /** How requests get to the log and to the disk. */
-    public record Paths(RaftLoop loop, Proposals proposals, ReadIndexes reads, Workers workers, PeerRequests peers) {}
+    public record Paths(
+            RaftLoop loop,
+            Proposals proposals,
+            ReadIndexes reads,
+            Workers workers,
+            PeerRequests peers,
+            Conditions conditions) {}
 
     /**
      * @param fence keeps this member from answering and from leading; run again from time to time
@@ -80,7 +87,12 @@ public final class Integrity {
                 differs -> raiseCorrupt(namesMembers ? differs : 0));
         compactions = new CompactionHashCheck(state.keyValues(), hashes, loop, namesMembers, this::raiseCorrupt);
         fencing = new Fencing(
-                new FenceMarker(options.directory(), dependencies.disk()), workers, dependencies.meters(), fence);
+                new FenceMarker(options.directory(), dependencies.disk()),
+                workers,
+                dependencies.meters(),
+                paths.conditions(),
+                options.safeguards().fencing(),
+                fence);
         PeerHashes slow =
                 new PeerHashes(self, membership, new MemberInquiry(paths.peers(), headers.clusterId(), READING));
         DivergenceCheck divergence =
@@ -101,7 +113,6 @@ public final class Integrity {
                 dependencies.clock(),
                 dependencies.meters(),
                 fencing,
-                () -> membership.voters().stream().anyMatch(voter -> voter.id() != self),
                 options.integrity().scrub());
     }
 

@@ -13,7 +13,6 @@ import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.request.Workers;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,8 +23,7 @@ import org.slf4j.LoggerFactory;
  * together against the sum that is kept up in memory. What is rarely read is found to be damaged while there are still
  * members that have it whole.
  *
- * <p>What is found is looked at twice. Then it is a matter of this member alone, so no other is asked: it is fenced, unless
- * there is nobody else to serve.
+ * <p>A finding is read a second time, and then reported to {@link Fencing#damaged}.
  */
 public final class Scrub implements Runnable {
 
@@ -40,7 +38,6 @@ public final class Scrub implements Runnable {
     private final Workers workers;
     private final Clock clock;
     private final Fencing fencing;
-    private final BooleanSupplier othersVote;
     private final long pieceBytes;
     private final long roundNanos;
     private final Counter bytesRead;
@@ -59,9 +56,6 @@ public final class Scrub implements Runnable {
     /** What is read back. */
     public record Stored(Supplier<StateStore> store, Supplier<MvccStore> keyValues) {}
 
-    /**
-     * @param othersVote whether there is another voting member, which can go on without this one
-     */
     public Scrub(
             Stored stored,
             RaftLoop loop,
@@ -69,14 +63,12 @@ public final class Scrub implements Runnable {
             Clock clock,
             Meters meters,
             Fencing fencing,
-            BooleanSupplier othersVote,
             ScrubSettings pace) {
         this.stored = stored;
         this.loop = loop;
         this.workers = workers;
         this.clock = clock;
         this.fencing = fencing;
-        this.othersVote = othersVote;
         this.pieceBytes = Math.max(1, pace.bytesPerSecond() * INTERVAL_MILLIS / 1_000);
         this.roundNanos = TimeUnit.MILLISECONDS.toNanos(pace.roundMillis());
         this.nextRoundNanos =
@@ -179,8 +171,6 @@ public final class Scrub implements Runnable {
         damage = what;
         walk = null;
         LOG.atError().addKeyValue("finding", what).log("the scrub found corrupt data");
-        if (othersVote.getAsBoolean()) {
-            fencing.fence("this member's stored data is corrupt: " + what);
-        }
+        fencing.damaged("this member's stored data is corrupt: " + what);
     }
 }

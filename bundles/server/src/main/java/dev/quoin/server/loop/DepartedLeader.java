@@ -24,6 +24,7 @@ final class DepartedLeader {
     private long ticks;
     private long turn = NEVER;
     private int round;
+    private long term;
 
     DepartedLeader(long self) {
         this.self = self;
@@ -38,6 +39,7 @@ final class DepartedLeader {
                 .addKeyValue("leader-member-id", Long.toHexString(member))
                 .log("the leader's peer URLs refuse connections; starting an election early");
         raft.forgetLeader();
+        term = raft.term();
         List<Long> candidates = raft.confState().voters().stream()
                 .filter(voter -> voter != member)
                 .sorted(Long::compareUnsigned)
@@ -53,7 +55,9 @@ final class DepartedLeader {
         if (ticks < turn) {
             return;
         }
+        // In a later term an election is under way, which slow disks may draw out: another pre-vote would end it.
         boolean waiting = raft.leader() == Raft.NONE
+                && raft.term() == term
                 && (raft.softState().role() == RaftRole.FOLLOWER
                         || raft.softState().role() == RaftRole.PRE_CANDIDATE);
         if (!waiting) {

@@ -7,27 +7,24 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Notices a log disk that does not come back from a write or a sync.
- *
- * <pre>
- *  WELL ── a write takes too long ──► STALLED ── it comes back ──► PROBING ── a sync of nothing is quick ──► WELL
- *                                        ▲                            │
- *                                        └──── the sync takes long ───┘
- * </pre>
- *
- * <p>A member that is not WELL does not ask for leadership: what it would be elected for it cannot write.
- */
+/** Detects writes to the WAL that take most of an election time-out. */
 public final class DiskStall {
+
+    /** For how many times the limit {@link #stalled} stays true, so that a series of slow writes reads as one stall. */
+    private static final int REPORTED_LIMITS = 5;
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskStall.class);
     private static final long NOT_WRITING = 0;
 
     private final Clock clock;
     private final long tooLongNanos;
+    private final AtomicLong stalls = new AtomicLong();
     private volatile long writingSince = NOT_WRITING;
     private volatile boolean stalled;
-    private final AtomicLong stalls = new AtomicLong();
+
+    // Only the thread that calls begins().
+    private long reportedWrite = NOT_WRITING;
+    private long lastSeenNanos;
 
     /**
      * @param tooLongMillis when a write has stalled; less than an election time-out, after which Raft is silent
@@ -46,7 +43,7 @@ public final class DiskStall {
         void run() throws IOException;
     }
 
-    /** Runs a write under watch. The thread that writes the log. */
+    /** Runs a write and records since when it runs. The thread that writes the log. */
     void watched(Write write) throws IOException {
         long since = clock.nanos();
         writingSince = since == NOT_WRITING ? 1 : since;
@@ -57,48 +54,37 @@ public final class DiskStall {
         }
     }
 
-    /** Whether a sync that was meant to find out took so little that the disk is well again; the log's thread. */
-    boolean probe(Write sync) throws IOException {
-        long begun = clock.nanos();
-        watched(sync);
-        boolean quick = clock.nanos() - begun < tooLongNanos / 2;
-        if (quick) {
-            stalled = false;
-            LOG.info("the log's disk syncs again");
-        }
-        return quick;
-    }
-
-    /** Whether a stall has begun since the last call. Any one thread, a few times in an election time-out. */
+    /** True once for each write that takes too long. Any one thread, a few times in an election time-out. */
     boolean begins() {
-        if (stalled || !writesTooLong()) {
+        long since = writingSince;
+        long now = clock.nanos();
+        if (since == NOT_WRITING || now - since <= tooLongNanos) {
+            if (stalled && now - lastSeenNanos > REPORTED_LIMITS * tooLongNanos) {
+                stalled = false;
+                LOG.info("the log's disk syncs again");
+            }
             return false;
         }
-        stalled = true;
-        stalls.incrementAndGet();
-        LOG.atError()
-                .addKeyValue("stalled-millis", TimeUnit.NANOSECONDS.toMillis(clock.nanos() - writingSince))
-                .log("the log's disk has stalled: a write or sync does not come back");
-        return true;
+        lastSeenNanos = now;
+        if (!stalled) {
+            stalled = true;
+            stalls.incrementAndGet();
+            LOG.atError()
+                    .addKeyValue("stalled-millis", TimeUnit.NANOSECONDS.toMillis(now - since))
+                    .log("the log's disk has stalled: a write or sync does not come back");
+        }
+        boolean first = since != reportedWrite;
+        reportedWrite = since;
+        return first;
     }
 
-    /** Whether the stall is over as far as the write is concerned, so that a probe can be made. */
-    boolean wantsProbe() {
-        return stalled && writingSince == NOT_WRITING;
-    }
-
-    /** Whether the disk has stalled and has not been found well since. */
+    /** Whether a write is taking too long, or one did a few seconds ago. */
     public boolean stalled() {
         return stalled;
     }
 
-    /** How often it has stalled. */
+    /** How often {@link #stalled} has become true. */
     public long stalls() {
         return stalls.get();
-    }
-
-    private boolean writesTooLong() {
-        long since = writingSince;
-        return since != NOT_WRITING && clock.nanos() - since > tooLongNanos;
     }
 }

@@ -26,7 +26,6 @@ public final class LogWriter {
     private final DiskStall stall;
     private final boolean marksWithConfState;
     private final SerialExecutor executor;
-    private volatile boolean probing;
     private volatile boolean flushing;
     private final AtomicReference<HardState> pending = new AtomicReference<>(HardState.EMPTY);
     private volatile HardState written = HardState.EMPTY;
@@ -66,7 +65,6 @@ public final class LogWriter {
 
     /** Starts the periodic work. The timer's thread. */
     void tick() {
-        probeIfStalled();
         if (!flushing && !pending.get().isEmpty()) {
             flushing = true;
             executor.submit(() -> {
@@ -78,24 +76,6 @@ public final class LogWriter {
                 }
             });
         }
-    }
-
-    /** Finds out whether a disk that has stalled syncs again, on the executor, one try at a time. */
-    private void probeIfStalled() {
-        if (!stall.wantsProbe() || probing) {
-            return;
-        }
-        probing = true;
-        executor.submit(() -> {
-            try {
-                synchronized (this) {
-                    stall.probe(log::sync);
-                }
-            } catch (IOException e) {
-                throw new LogFailure(e);
-            }
-            probing = false;
-        });
     }
 
     /** Remembers a hard state that only moves the commit index. Never waits for the disk. */

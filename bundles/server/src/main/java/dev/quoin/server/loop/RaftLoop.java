@@ -31,6 +31,7 @@ public final class RaftLoop {
 
     private final Raft raft;
     private final long id;
+    private final LoopSettings settings;
     private final LogWriter logWriter;
     private final ApplyLoop applyLoop;
     private final Transport transport;
@@ -41,7 +42,6 @@ public final class RaftLoop {
     private final StepDown stepDown;
     private final DepartedLeader departedLeader;
     private final RaftStatus status;
-    private final FirstContact contact;
     private final RaftClock clock;
     private final CommitNotice commitNotice;
     private volatile boolean timeWaits;
@@ -56,13 +56,14 @@ public final class RaftLoop {
 
     public RaftLoop(
             Raft raft,
-            long id,
+            LoopSettings settings,
             LogWriter logWriter,
             ApplyLoop applyLoop,
             Transport transport,
             MemberExecutors executors) {
         this.raft = raft;
-        this.id = id;
+        this.id = settings.memberId();
+        this.settings = settings;
         this.logWriter = logWriter;
         this.applyLoop = applyLoop;
         this.transport = transport;
@@ -73,8 +74,7 @@ public final class RaftLoop {
         this.stepDown = new StepDown(stall.clock());
         this.departedLeader = new DepartedLeader(id);
         this.status = new RaftStatus(id);
-        this.contact = new FirstContact(transport);
-        this.clock = new RaftClock(raft, status, stall, contact, departedLeader);
+        this.clock = new RaftClock(raft, status, settings.electionTicks(), new FirstContact(transport), departedLeader);
         this.commitNotice = new CommitNotice(executor);
         status.observe(raft, softState);
     }
@@ -92,7 +92,7 @@ public final class RaftLoop {
 
     /** Lets one unit of time pass. The timer's thread, which sees a stalled disk when Raft's own waits for it. */
     public void tick() {
-        if (stall.begins()) {
+        if (stall.begins() && settings.slowDiskTransfer()) {
             executor.submit(() -> stepDown.transferLeadership(raft, id));
         }
         logWriter.tick();
@@ -105,7 +105,7 @@ public final class RaftLoop {
 
     private void passTime() {
         timeWaits = false;
-        clock.tick();
+        clock.tick(outstanding);
         forwarded.tick();
     }
 
@@ -121,7 +121,7 @@ public final class RaftLoop {
         });
     }
 
-    /** From now on this member does not campaign, unless it is the only voter. */
+    /** From now on this member campaigns only where the others elect no leader. */
     public void standBack() {
         clock.standBack();
     }
@@ -178,8 +178,8 @@ public final class RaftLoop {
     }
 
     private void step(Message message) {
-        contact.heard();
         forwarded.step(message);
+        clock.heard(message.from());
     }
 
     /** A message to a member was lost. */
@@ -189,7 +189,7 @@ public final class RaftLoop {
 
     /** A member's process is gone. Called repeatedly. */
     public void departed(long member) {
-        if (member == status.leader()) {
+        if (member == status.leader() && settings.earlyElection()) {
             executor.submit(() -> departedLeader.departed(raft, member));
         }
     }
@@ -387,6 +387,7 @@ public final class RaftLoop {
             transport.send(ready.messagesAfterPersist());
         }
         raft.advance();
+        clock.written();
     }
 
     private static boolean needsOwnWrite(Ready ready) {

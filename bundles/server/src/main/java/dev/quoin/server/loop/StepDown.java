@@ -44,12 +44,12 @@ final class StepDown {
         }
         long successor = successor(status, self);
         if (successor == Raft.NONE) {
-            LOG.warn("no other voter has the stalled entries; this member stays leader with a stalled disk");
+            LOG.debug("no other voter has the stalled entries; this member stays leader with a stalled disk");
             return false;
         }
         long now = clock.nanos();
         if (before && now - lastNanos < backOffNanos) {
-            LOG.warn("leadership was recently transferred for a stalled disk; this member stays leader");
+            LOG.debug("leadership was recently transferred for a stalled disk; this member stays leader");
             return false;
         }
         boolean forgotten = before && now - lastNanos > FORGOTTEN_NANOS;

@@ -58,7 +58,7 @@ final class HeapAdmission implements Proposals.Admission {
             return bytes;
         }
         if (verdict == HeapLimit.Verdict.FULL) {
-            alarm.raiseThen(() -> refuse(completion));
+            alarm.raiseUnlessQuorumHasRoom(() -> refuse(completion));
         } else if (verdict == HeapLimit.Verdict.BUSY) {
             completion.complete(new Outcome(null, new MemberException(EtcdError.TOO_MANY_REQUESTS), null));
         } else {

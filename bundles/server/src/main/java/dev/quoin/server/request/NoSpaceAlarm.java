@@ -5,10 +5,17 @@ import dev.quoin.rpc.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.server.apply.Alarms;
+import dev.quoin.server.membership.Conditions;
+import dev.quoin.server.membership.Conditions.Condition;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Raises the NOSPACE alarm of this member through the log. Any thread. */
+/**
+ * Raises this member's NOSPACE alarm through the log. The quota raises it as in etcd, until it is disarmed. A full disk or heap,
+ * for which etcd has no alarm, raises it only while the other voters are no quorum with room. Any thread.
+ */
 public final class NoSpaceAlarm {
 
     private static final Logger LOG = LoggerFactory.getLogger(NoSpaceAlarm.class);
@@ -16,30 +23,94 @@ public final class NoSpaceAlarm {
     private final long memberId;
     private final Alarms alarms;
     private final Proposals proposals;
+    private final Conditions conditions;
 
-    public NoSpaceAlarm(long memberId, Alarms alarms, Proposals proposals) {
+    /** Whether the alarm was raised for the disk or the heap, so that {@link #withdraw} may disarm it. */
+    private final AtomicBoolean withdrawable = new AtomicBoolean();
+
+    /** The decision that is under way, which a burst of refused writes shares. Guarded by this. */
+    private CompletableFuture<Boolean> decision = CompletableFuture.completedFuture(false);
+
+    public NoSpaceAlarm(long memberId, Alarms alarms, Proposals proposals, Conditions conditions) {
         this.memberId = memberId;
         this.alarms = alarms;
         this.proposals = proposals;
+        this.conditions = conditions;
     }
 
     /** Whether any member has raised it. */
-    boolean raised() {
+    public boolean raised() {
         return alarms.raised(AlarmType.NOSPACE);
     }
 
-    /** Raises the alarm where it is not raised yet, and then runs the task. */
+    /** For the quota: raises the alarm where it is not raised yet, and then runs the task. */
     public void raiseThen(Runnable task) {
         if (raised()) {
             task.run();
             return;
         }
         LOG.warn("message exceeded backend quota; raising alarm");
+        withdrawable.set(false);
+        propose(AlarmAction.ACTIVATE, outcome -> task.run());
+    }
+
+    /** For the disk or the heap: raises the alarm unless the cluster can do without this member, and then runs the task. */
+    public void raiseUnlessQuorumHasRoom(Runnable task) {
+        if (raised()) {
+            task.run();
+            return;
+        }
+        CompletableFuture<Boolean> decided = new CompletableFuture<>();
+        CompletableFuture<Boolean> shared;
+        synchronized (this) {
+            if (decision.isDone()) {
+                decision = decided;
+            }
+            shared = decision;
+        }
+        var unused = shared.thenRun(task);
+        if (shared == decided) {
+            unused = conditions.quorumWithout(Condition.LOW_SPACE).thenAccept(room -> raiseUnless(room, decided));
+        }
+    }
+
+    private void raiseUnless(boolean room, CompletableFuture<Boolean> decided) {
+        if (room || raised()) {
+            decided.complete(false);
+            return;
+        }
+        LOG.warn("too few voters have free disk space or heap; raising alarm NOSPACE until they do");
+        propose(AlarmAction.ACTIVATE, outcome -> {
+            withdrawable.set(true);
+            decided.complete(true);
+        });
+    }
+
+    /** Disarms the alarm that {@link #raiseUnlessQuorumHasRoom} raised, if the cluster can do without this member by now. */
+    public void withdrawIfQuorumHasRoom() {
+        if (withdrawable.get()) {
+            var unused = conditions.quorumWithout(Condition.LOW_SPACE).thenAccept(room -> {
+                if (room) {
+                    withdraw();
+                }
+            });
+        }
+    }
+
+    /** Disarms the alarm that {@link #raiseUnlessQuorumHasRoom} raised, and no other. */
+    public void withdraw() {
+        if (withdrawable.getAndSet(false) && raised()) {
+            LOG.info("there is enough free disk space and heap again; disarming alarm NOSPACE");
+            propose(AlarmAction.DEACTIVATE, outcome -> withdrawable.compareAndSet(false, outcome.failure() != null));
+        }
+    }
+
+    private void propose(AlarmAction action, Proposals.Completion completion) {
         AlarmRequest request = AlarmRequest.newBuilder()
-                .setAction(AlarmAction.ACTIVATE)
+                .setAction(action)
                 .setMemberID(memberId)
                 .setAlarm(AlarmType.NOSPACE)
                 .build();
-        proposals.propose(InternalRaftRequest.newBuilder().setAlarm(request), outcome -> task.run());
+        proposals.propose(InternalRaftRequest.newBuilder().setAlarm(request), completion);
     }
 }

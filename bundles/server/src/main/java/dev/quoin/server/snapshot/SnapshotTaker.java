@@ -15,6 +15,7 @@ import dev.quoin.api.raft.SnapshotSource;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.server.apply.ConsistentIndex;
+import dev.quoin.server.config.FreeSpace;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.SnapshotSettings;
 import dev.quoin.server.loop.LogBacklog;
@@ -41,7 +42,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The order that a crash may interrupt anywhere: the store and the {@code .snap} file become durable; only then the log's
  * mark is written; only then the checkpoint, where one is due; only then segments are released, and never those after the
- * newest checkpoint.
+ * newest checkpoint while the disk has room for them.
  */
 public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
 
@@ -52,7 +53,11 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     private static final long CHECKPOINT_AGAIN_NANOS = 20_000_000;
     private static final long CHECKPOINT_AFTER_MILLIS = 10_000;
 
+    /** Disk space that checkpoints, and the log that is kept for them, leave free: two segments of the log. */
+    private static final long SPARE_BYTES = 128L << 20;
+
     private final SnapshotSettings settings;
+    private final FreeSpace freeSpace;
     private final MemberDependencies dependencies;
     private final Supplier<StateStore> store;
     private final Supplier<V2Store> tree;
@@ -103,6 +108,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
             Consumer<Throwable> failed)
             throws IOException {
         this.settings = settings;
+        this.freeSpace = new FreeSpace(dependencies.disk(), settings.directory());
         this.dependencies = dependencies;
         this.store = store;
         this.tree = tree;
@@ -160,7 +166,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         }
         worker.execute(() -> {
             try (pinned) {
-                save(snapshot, json, pinned, loop);
+                save(snapshot, json, pinned, !store.get().durable(), loop);
                 if (cut && !keepsLog.getAsBoolean()) {
                     loop.compact(index);
                 }
@@ -243,7 +249,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
                     checkpointSoon(loop);
                 }
             });
-            loop.betweenApplies(() -> beginCheckpoint(loop, outcome));
+            loop.betweenApplies(() -> beginCheckpoint(loop, !store.get().durable(), outcome));
         });
     }
 
@@ -276,7 +282,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         boolean saved = false;
         while (!saved && wanted(watcher)) {
             CompletableFuture<Boolean> outcome = new CompletableFuture<>();
-            loop.betweenApplies(() -> beginCheckpoint(loop, outcome));
+            loop.betweenApplies(() -> beginCheckpoint(loop, true, outcome));
             saved = await(outcome, watcher);
             if (!saved) {
                 LockSupport.parkNanos(CHECKPOINT_AGAIN_NANOS);
@@ -307,7 +313,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
     }
 
     /** The apply thread. Ends with false where it is to be tried again: while a log is replayed, or a snapshot is taken. */
-    private void beginCheckpoint(RaftLoop loop, CompletableFuture<Boolean> outcome) {
+    private void beginCheckpoint(RaftLoop loop, boolean required, CompletableFuture<Boolean> outcome) {
         SnapshotMetadata point = applied;
         PinnedState state = null;
         try {
@@ -333,9 +339,9 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         worker.execute(() -> {
             try (pinned) {
                 if (named) {
-                    saveCheckpoint(point.index(), pinned);
+                    trySaveCheckpoint(point.index(), pinned, required);
                 } else {
-                    save(point, json, pinned, loop);
+                    save(point, json, pinned, required, loop);
                 }
                 outcome.complete(true);
             } catch (IOException | RuntimeException | LinkageError e) {
@@ -352,11 +358,34 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
         return newest > 0 && newest >= logCompleteFrom && checkpointRule.coversVolatile();
     }
 
-    private void saveCheckpoint(long index, BackendSnapshot pinned) throws IOException {
+    /**
+     * Saves a checkpoint. For a durable store it is a spare copy, which etcd does not have, so it must not stop the member.
+     *
+     * @param required whether a failure is thrown, as for a store that keeps nothing
+     * @return false if the disk has no room for it
+     */
+    private boolean trySaveCheckpoint(long index, BackendSnapshot pinned, boolean required) throws IOException {
         long logBytes = log.bytesWritten();
-        checkpoints.write(index, pinned);
+        if (!required && !hasRoom(store.get().sizeInUse())) {
+            LOG.warn("no disk space for a checkpoint; until there is, a lost backend needs a peer or a backup");
+            return false;
+        }
+        try {
+            checkpoints.write(index, pinned);
+            checkpoints.deleteBefore(index);
+        } catch (IOException e) {
+            if (required) {
+                throw e;
+            }
+            LOG.atWarn().setCause(e).log("failed to save a checkpoint; keeping the previous one and the log after it");
+        }
         checkpointRule.saved(logBytes);
-        checkpoints.deleteBefore(index);
+        return true;
+    }
+
+    /** Whether the disks can spare this many bytes for rebuilding the store. A store that keeps nothing has no choice. */
+    private boolean hasRoom(long bytes) {
+        return !store.get().durable() || freeSpace.getAsLong() - bytes >= SPARE_BYTES;
     }
 
     /** @param json emptied once it is written: it holds what the tree has dropped since, and a checkpoint takes long */
@@ -364,6 +393,7 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
             SnapshotMetadata snapshot,
             AtomicReference<ByteSource> json,
             @Nullable BackendSnapshot pinned,
+            boolean required,
             RaftLoop loop)
             throws IOException {
         store.get().commit(Durability.SYNCED);
@@ -384,10 +414,13 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
             loop.compact(Math.min(last, snapshot.index() - settings.catchUpEntries()));
             loop.inspect(raft -> raft.compactToSize(Math.min(last, raft.applied()), LogBacklog.INTERVAL_BYTES));
         }
-        if (pinned != null) {
-            saveCheckpoint(snapshot.index(), pinned);
+        boolean roomy = pinned == null ? hasRoom(0) : trySaveCheckpoint(snapshot.index(), pinned, required);
+        if (roomy) {
+            log.release(Math.min(snapshot.index(), checkpoints.newest()), settings.maxWals());
+        } else if (log.release(snapshot.index(), settings.maxWals()) > 0) {
+            // Without the log after them they rebuild nothing.
+            checkpoints.deleteBefore(snapshot.index());
         }
-        log.release(Math.min(snapshot.index(), checkpoints.newest()), settings.maxWals());
         purge();
     }
 }

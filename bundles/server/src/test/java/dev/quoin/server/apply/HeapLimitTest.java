@@ -29,21 +29,24 @@ class HeapLimitTest {
     private long engineBytes;
 
     @Test
-    void refusesWritesAtTheLimitAlsoWithoutAQuotaAndCountsAnEngineOnTheHeap() throws Exception {
+    void hasNoRoomAtTheLimitAndCountsAnEngineOnTheHeap() throws Exception {
         try (KeyValueState state = new KeyValueState(new ManualClock())) {
             Quota quota = quota(state);
+            HeapLimit limit = limit(state);
             int keys = 0;
-            while (quota.admits(PUT)) {
+            while (limit.hasRoom()) {
                 state.put("k" + keys++, "v");
             }
             assertThat(keys).isBetween(300, 400);
-            assertThat(quota.admitsLease()).isFalse();
+            assertThat(quota.admits(PUT))
+                    .as("a write that is being applied is not failed for the heap")
+                    .isTrue();
             assertThat(quota.deletionLimit()).isNull();
             state.delete("k0");
             state.delete("k1");
-            assertThat(quota.admits(PUT)).isTrue();
+            assertThat(limit.hasRoom()).isTrue();
             engineBytes = 1_000;
-            assertThat(quota.admits(PUT)).isFalse();
+            assertThat(limit.hasRoom()).isFalse();
         }
     }
 
@@ -64,17 +67,14 @@ class HeapLimitTest {
     }
 
     @Test
-    void countsTheV2TreeAndSaysWhenAppliedWritesHaveTakenItBeyondTheLimit() throws Exception {
+    void countsTheV2Tree() throws Exception {
         try (KeyValueState state = new KeyValueState(new ManualClock())) {
             HeapLimit limit = limit(state);
             tree.set("/1/a", false, "x".repeat(20_000), 0, false);
-            assertThat(limit.outgrown()).isFalse();
+            assertThat(limit.nearlyReached()).isFalse();
             tree.set("/1/b", false, "x".repeat(40_000), 0, false);
-            assertThat(limit.outgrown()).isTrue();
-            assertThat(limit.outgrown())
-                    .as("an alarm that is disarmed stays so until the state grows")
-                    .isFalse();
-            assertThat(quota(state).admits(PUT)).isFalse();
+            assertThat(limit.nearlyReached()).isTrue();
+            assertThat(limit.hasRoom()).isFalse();
         }
     }
 

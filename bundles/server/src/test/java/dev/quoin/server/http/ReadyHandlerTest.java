@@ -88,15 +88,13 @@ class ReadyHandlerTest {
     void aLogThatLacksAcknowledgedEntriesIsNotReady() {
         member.missing = "entries up to 9 are missing";
         assertThat(ask("/readyz/log_disk")).isEqualTo("503 [-]log_disk failed: entries up to 9 are missing\n");
-        member.stalled = true;
-        assertThat(ask("/readyz/log_disk")).isEqualTo("503 [-]log_disk failed: the disk of the log has stalled\n");
     }
 
     @Test
     void oneCheckIsAskedByItsPathAndOthersAreLeftOut() {
-        member.stalled = true;
+        member.missing = "entries are missing";
         assertThat(ask("/readyz/data_corruption")).isEqualTo("200 ok\n");
-        assertThat(ask("/readyz/log_disk")).isEqualTo("503 [-]log_disk failed: the disk of the log has stalled\n");
+        assertThat(ask("/readyz/log_disk")).isEqualTo("503 [-]log_disk failed: entries are missing\n");
         assertThat(ask("/readyz?exclude=log_disk")).isEqualTo("200 ok\n");
         assertThat(ask("/readyz?exclude=log_disk&exclude=linearizable_read&verbose"))
                 .isEqualTo(
@@ -105,22 +103,17 @@ class ReadyHandlerTest {
         assertThat(ask("/livez/log_disk")).isEqualTo("404 404 page not found\n");
     }
 
-    /** A read would wait for the disk, and nobody would be told why. */
     @Test
-    void aStalledDiskIsToldWithoutARead() {
+    void aSlowDiskAndDamageThatIsNotFencedAreWarnings() {
         member.stalled = true;
-        assertThat(ask("/readyz")).isEqualTo("""
-                        503 [+]bundles ok
-                        [+]data_corruption ok
-                        [-]log_disk failed: the disk of the log has stalled
-                        [+]replica_hash ok
-                        [+]stored_records ok
-                        [+]serializable_read ok
-                        [-]linearizable_read failed: not tried while the disk of the log has stalled
+        member.damage = "a record is not as it was";
+        assertThat(ask("/readyz")).startsWith("200 ").endsWith("""
+                        [+]linearizable_read ok
+                        [!]log_disk warning: the disk of the log has stalled
+                        [!]stored_records warning: a record is not as it was
+                        ok
                         """);
-        assertThat(member.reads).isZero();
-        ask("/readyz/linearizable_read");
-        assertThat(member.reads).isEqualTo(1);
+        assertThat(member.reads).isOne();
     }
 
     @Test

@@ -147,7 +147,8 @@ class DivergenceCheckTest {
     }
 
     private Fencing fencing() {
-        return new Fencing(new FenceMarker(DIRECTORY, disk), workers, meters, () -> fences++);
+        return new Fencing(
+                new FenceMarker(DIRECTORY, disk), workers, meters, members.conditions(peers), true, () -> fences++);
     }
 
     private DivergenceCheck judgement() {

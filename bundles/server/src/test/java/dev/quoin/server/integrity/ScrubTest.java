@@ -9,10 +9,13 @@ import dev.quoin.env.fixture.CrashableDisk;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.ScrubSettings;
 import dev.quoin.server.fixture.CountedMeters;
+import dev.quoin.server.fixture.FakeMembers;
+import dev.quoin.server.fixture.FakePeers;
 import dev.quoin.server.fixture.KeyValueState;
 import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
 import dev.quoin.server.fixture.ScriptedLoop;
+import dev.quoin.server.membership.Conditions;
 import dev.quoin.server.request.Workers;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +38,7 @@ class ScrubTest {
     private final CrashableDisk disk = new CrashableDisk();
     private KeyValueState state;
     private Fencing fencing;
-    private boolean othersVote = true;
+    private final FakePeers peers = new FakePeers();
     private Scrub scrub;
 
     @BeforeEach
@@ -50,7 +53,10 @@ class ScrubTest {
         lease.put(Bucket.LEASE, new byte[8], new byte[100]);
         lease.end();
         Workers workers = new Workers(new ManualExecutors(clock));
-        fencing = new Fencing(new FenceMarker(directory, disk), workers, meters, () -> {});
+        peers.answers("http://p:2", 200, "");
+        peers.answers("http://p:3", 200, "");
+        Conditions conditions = new FakeMembers().voters(1, 2, 3).conditions(peers);
+        fencing = new Fencing(new FenceMarker(directory, disk), workers, meters, conditions, true, () -> {});
         scrub = new Scrub(
                 new Scrub.Stored(() -> state.store, () -> state.keyValues),
                 scripted.loop,
@@ -58,7 +64,6 @@ class ScrubTest {
                 clock,
                 meters,
                 fencing,
-                () -> othersVote,
                 new ScrubSettings(1_000, MINUTE.toMillis()));
     }
 
@@ -126,13 +131,16 @@ class ScrubTest {
     }
 
     @Test
-    void aLoneMemberIsNotFencedButSaysWhatIsDamaged() throws Exception {
-        othersVote = false;
+    void aDamagedMemberServesUntilTheOthersAreAQuorumWithoutDamage() throws Exception {
+        peers.answers("http://p:3", 200, "CORRUPT\n");
         loseARecord();
         round();
         round();
         assertThat(scrub.damage()).isNotEmpty();
         assertThat(fencing.fenced()).isFalse();
+        peers.answers("http://p:3", 200, "");
+        fencing.enforce();
+        assertThat(fencing.fenced()).isTrue();
     }
 
     private void loseARecord() throws Exception {

@@ -53,6 +53,15 @@ class DepartedLeaderTest {
         assertThat(raft.preCampaigns).isZero();
     }
 
+    @Test
+    void anElectionThatIsUnderWayIsNotDisturbed() {
+        DepartedLeader departed = new DepartedLeader(2);
+        departed.departed(raft, 3);
+        raft.term++;
+        tick(departed, 10);
+        assertThat(raft.preCampaigns).isZero();
+    }
+
     /** The ticks at which a member asks for pre-votes. */
     private List<Integer> preCampaigns(long self, int ticks) {
         DepartedLeader departed = new DepartedLeader(self);

@@ -20,24 +20,25 @@ class DiskStallTest {
             clock.pass(Duration.ofMillis(2));
             assertThat(stall.begins()).isTrue();
             assertThat(stall.begins()).isFalse();
-            assertThat(stall.wantsProbe()).isFalse();
         });
         assertThat(stall.stalled()).isTrue();
         assertThat(stall.stalls()).isEqualTo(1);
     }
 
     @Test
-    void aDiskIsWellAgainOnceASyncIsQuick() throws IOException {
-        stall.watched(() -> {
-            clock.pass(Duration.ofSeconds(3));
-            assertThat(stall.begins()).isTrue();
-        });
-        assertThat(stall.wantsProbe()).isTrue();
-        assertThat(stall.probe(() -> clock.pass(Duration.ofMillis(500)))).isFalse();
-        assertThat(stall.stalled()).isTrue();
-        assertThat(stall.probe(() -> clock.pass(Duration.ofMillis(5)))).isTrue();
+    void aSeriesOfSlowWritesIsOneStallThatEndsByItself() throws IOException {
+        for (int i = 0; i < 3; i++) {
+            stall.watched(() -> {
+                clock.pass(Duration.ofSeconds(3));
+                assertThat(stall.begins()).isTrue();
+            });
+            assertThat(stall.begins()).isFalse();
+            assertThat(stall.stalled()).isTrue();
+        }
+        clock.pass(Duration.ofSeconds(5));
+        assertThat(stall.begins()).isFalse();
         assertThat(stall.stalled()).isFalse();
-        assertThat(stall.wantsProbe()).isFalse();
+        assertThat(stall.stalls()).isOne();
     }
 
     @Test

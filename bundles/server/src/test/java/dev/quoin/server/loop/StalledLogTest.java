@@ -21,7 +21,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,15 +40,14 @@ class StalledLogTest {
     private final ScriptedRaft raft = new ScriptedRaft();
     private final Semaphore writing = new Semaphore(0);
     private final CountDownLatch goOn = new CountDownLatch(1);
-    private final AtomicInteger syncs = new AtomicInteger();
     private final List<Message> sent = new CopyOnWriteArrayList<>();
     private final List<Entry> applied = new CopyOnWriteArrayList<>();
-    private volatile Duration syncTakes = Duration.ZERO;
 
     private final DiskStall stall = new DiskStall(clock, STALL_MILLIS);
     private final ThreadExecutors executors = new ThreadExecutors();
     private final LogWriter log = new LogWriter(new SlowLog(), snapshot -> {}, stall, false, executors);
-    private final RaftLoop loop = new RaftLoop(raft, 1, log, new ApplyLoop(executors), sent::addAll, executors);
+    private final RaftLoop loop = new RaftLoop(
+            raft, new LoopSettings(1, 10, true, true), log, new ApplyLoop(executors), sent::addAll, executors);
 
     /** A log that waits for the test. */
     private final class SlowLog extends ForgetfulLog {
@@ -57,12 +55,6 @@ class StalledLogTest {
         public void save(HardState hardState, List<Entry> entries) {
             writing.release();
             await(goOn);
-        }
-
-        @Override
-        public void sync() {
-            syncs.incrementAndGet();
-            clock.pass(syncTakes);
         }
     }
 
@@ -116,32 +108,24 @@ class StalledLogTest {
     }
 
     @Test
-    void aMemberWhoseLogHangsDoesNotCampaignBeforeASyncWasQuick() throws Exception {
+    void aFollowersTimeStopsForItsOwnWriteAndNoLonger() throws Exception {
         raft.state = new SoftState(2, RaftRole.FOLLOWER);
         hang();
-        for (int i = 0; i < 20; i++) {
-            loop.tick();
-        }
-        settle();
-        assertThat(stall.stalled()).isTrue();
-        assertThat(raft.ticks)
-                .as("no time passes, so that it never asks for votes")
-                .hasValue(0);
+        tick(20);
+        assertThat(raft.ticks).hasValue(0);
         goOn.countDown();
         written();
-        syncTakes = Duration.ofMillis(STALL_MILLIS);
-        probe();
-        assertThat(syncs).as("it was asked").hasValue(1);
-        assertThat(stall.stalled()).as("but came back slowly").isTrue();
-        assertThat(raft.ticks).hasValue(0);
-        syncTakes = Duration.ofMillis(1);
-        probe();
-        assertThat(syncs).hasValue(2);
-        assertThat(stall.stalled()).isFalse();
-        int before = raft.ticks.get();
-        loop.tick();
-        settle();
-        assertThat(raft.ticks).hasValue(before + 1);
+        tick(20);
+        assertThat(stall.stalled()).isTrue();
+        assertThat(raft.ticks).as("the others' disks may be as slow").hasValue(20);
+    }
+
+    @Test
+    void aLeadersTimeStopsOnceItIsSilentSoThatItDoesNotDeposeItself() throws Exception {
+        raft.state = new SoftState(1, RaftRole.LEADER);
+        hang();
+        tick(30);
+        assertThat(raft.ticks).hasValue(10);
     }
 
     @Test
@@ -189,11 +173,11 @@ class StalledLogTest {
         clock.pass(LONG);
     }
 
-    /** Lets the loop look whether the disk syncs again, and waits until it has. */
-    private void probe() {
-        loop.tick();
-        written();
-        settle();
+    private void tick(int ticks) {
+        for (int i = 0; i < ticks; i++) {
+            loop.tick();
+            settle();
+        }
     }
 
     /** Waits until what was to be written or synced so far is. */

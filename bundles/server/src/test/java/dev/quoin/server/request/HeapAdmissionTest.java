@@ -17,6 +17,7 @@ import dev.quoin.server.apply.HeapLimit;
 import dev.quoin.server.apply.Outcome;
 import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
+import dev.quoin.server.fixture.FakePeers;
 import dev.quoin.server.fixture.KeyValueState;
 import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.Proposing;
@@ -53,7 +54,13 @@ class HeapAdmissionTest {
         HeapLimit limit = new HeapLimit(
                 new HeapLimit.Dependencies(() -> state.keyValues, () -> 0, () -> tree, () -> accounts, alarms),
                 HEAP_BYTES);
-        proposals.admitBy(new HeapAdmission(limit, new NoSpaceAlarm(ScriptedLoop.ID, alarms, proposals)));
+        proposals.admitBy(new HeapAdmission(
+                limit,
+                new NoSpaceAlarm(
+                        ScriptedLoop.ID,
+                        alarms,
+                        proposals,
+                        new FakeMembers().voters(1).conditions(new FakePeers()))));
     }
 
     @AfterEach

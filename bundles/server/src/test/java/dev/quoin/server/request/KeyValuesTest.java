@@ -30,6 +30,7 @@ import dev.quoin.server.apply.SlowRequests;
 import dev.quoin.server.apply.TxnApplier;
 import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
+import dev.quoin.server.fixture.FakePeers;
 import dev.quoin.server.fixture.FutureReply;
 import dev.quoin.server.fixture.KeyValueState;
 import dev.quoin.server.fixture.ManualClock;
@@ -88,7 +89,11 @@ class KeyValuesTest {
                 new TxnApplier(() -> state.keyValues, headers, () -> false),
                 new QuotaCheck(
                         new Quota(QUOTA_BYTES, () -> false, state.store::sizeOnDisk),
-                        new NoSpaceAlarm(ScriptedLoop.ID, new Alarms(() -> false), proposals)),
+                        new NoSpaceAlarm(
+                                ScriptedLoop.ID,
+                                new Alarms(() -> false),
+                                proposals,
+                                new FakeMembers().voters(1).conditions(new FakePeers()))),
                 workers,
                 new SlowRequests(clock, meters, 100));
     }

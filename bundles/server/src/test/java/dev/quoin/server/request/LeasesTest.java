@@ -16,6 +16,7 @@ import dev.quoin.server.apply.Headers;
 import dev.quoin.server.apply.Quota;
 import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
+import dev.quoin.server.fixture.FakePeers;
 import dev.quoin.server.fixture.KeyValueState;
 import dev.quoin.server.fixture.ManualClock;
 import dev.quoin.server.fixture.ManualExecutors;
@@ -71,7 +72,11 @@ class LeasesTest {
                 new Headers(3, ScriptedLoop.ID, () -> 2),
                 new QuotaCheck(
                         new Quota(QUOTA_BYTES, () -> false, state.store::sizeOnDisk),
-                        new NoSpaceAlarm(ScriptedLoop.ID, new Alarms(() -> false), proposing.proposals)),
+                        new NoSpaceAlarm(
+                                ScriptedLoop.ID,
+                                new Alarms(() -> false),
+                                proposing.proposals,
+                                new FakeMembers().voters(1).conditions(new FakePeers()))),
                 ids,
                 new Workers(executors));
         scripted.leads(ScriptedLoop.ID);

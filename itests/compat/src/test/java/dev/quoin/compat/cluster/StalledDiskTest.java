@@ -45,7 +45,7 @@ class StalledDiskTest {
                 Cluster.put(other, "k", "after");
                 awaitAll(
                         () -> pages.ready(slow),
-                        "[-]log_disk failed: the disk of the log has stalled\n",
+                        "[!]log_disk warning: the disk of the log has stalled\n",
                         "[+]serializable_read ok\n");
                 awaitAll(
                         () -> pages.metrics(slow),

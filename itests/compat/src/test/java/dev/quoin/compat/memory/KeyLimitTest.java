@@ -75,7 +75,7 @@ class KeyLimitTest {
         try (Server server = Server.launch(Kind.QUOIN, data, heap, "--quota-backend-bytes=8000000000")) {
             awaitLeader(server);
             listAndDelete(server, keys);
-            assertThat(server.etcdctl("alarm", "disarm").text()).contains("NOSPACE");
+            assertThat(server.etcdctl("alarm", "disarm").status()).isZero();
             assertThat(server.etcdctl("put", "after", "1").text()).contains("OK");
         }
     }

@@ -1,0 +1,38 @@
+package dev.quoin.server.config;
+
+import dev.quoin.api.env.Disk;
+import java.io.IOException;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The usable bytes on the WAL's disk or on the store's, whichever has fewer. One thread. */
+public final class FreeSpace implements LongSupplier {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FreeSpace.class);
+
+    private final Disk disk;
+    private final DataDirectory directory;
+    private boolean warned;
+
+    public FreeSpace(Disk disk, DataDirectory directory) {
+        this.disk = disk;
+        this.directory = directory;
+    }
+
+    /** {@link Long#MAX_VALUE} where the file system does not answer: that is no reason to refuse a write. */
+    @Override
+    public long getAsLong() {
+        try {
+            long usable = Math.min(disk.usableBytes(directory.wal()), disk.usableBytes(directory.snap()));
+            warned = false;
+            return usable;
+        } catch (IOException e) {
+            if (!warned) {
+                LOG.atWarn().setCause(e).log("cannot read the free disk space");
+            }
+            warned = true;
+            return Long.MAX_VALUE;
+        }
+    }
+}

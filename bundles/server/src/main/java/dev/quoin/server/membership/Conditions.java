@@ -1,0 +1,78 @@
+package dev.quoin.server.membership;
+
+import dev.quoin.api.peer.PeerResponse;
+import dev.quoin.server.membership.MemberInquiry.Question;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The conditions of this member that a safeguard acts on, and whether the other voters are free of them. A safeguard asks before
+ * it acts, because the right action depends on whether the cluster can do without this member. Any thread; nothing blocks.
+ */
+public final class Conditions {
+
+    /** The page on the peer port: the names of the conditions that hold, one a line. */
+    public static final String PATH = "/quoin/conditions";
+
+    /** The names are sent between members. */
+    public enum Condition {
+        /** The disk or the heap is at or near its limit. */
+        LOW_SPACE,
+        /** The stored data is damaged, or differs from the majority's. */
+        CORRUPT
+    }
+
+    private final long self;
+    private final Membership membership;
+    private final MemberInquiry inquiry;
+    private final Set<Condition> own = ConcurrentHashMap.newKeySet();
+
+    public Conditions(long self, Membership membership, MemberInquiry inquiry) {
+        this.self = self;
+        this.membership = membership;
+        this.inquiry = inquiry;
+    }
+
+    /** Records whether a condition holds for this member. */
+    public void set(Condition condition, boolean holds) {
+        if (holds) {
+            own.add(condition);
+        } else {
+            own.remove(condition);
+        }
+    }
+
+    /** The body of {@link #PATH}. */
+    public String page() {
+        return own.stream().sorted().map(condition -> condition + "\n").collect(Collectors.joining());
+    }
+
+    /** Whether the other voters that answer, and do not have the condition, are a quorum. Never fails. */
+    public CompletableFuture<Boolean> quorumWithout(Condition condition) {
+        List<ClusterMember> voters = membership.voters();
+        CompletableFuture<Integer> free = CompletableFuture.completedFuture(0);
+        for (ClusterMember voter : voters) {
+            if (voter.id() != self) {
+                free = free.thenCombine(
+                        inquiry.ask(voter, Question.of(PATH), (url, response, failure) -> isFree(response, condition)),
+                        (count, answer) -> answer.orElse(false) ? count + 1 : count);
+            }
+        }
+        return free.thenApply(count -> 2 * count > voters.size());
+    }
+
+    /** etcd and earlier releases lack the page, and count as free of every condition. */
+    private static Optional<Boolean> isFree(@Nullable PeerResponse response, Condition condition) {
+        if (response == null || (response.status() != 200 && response.status() != 404)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new String(response.body(), StandardCharsets.UTF_8).lines().noneMatch(condition.name()::equals));
+    }
+}

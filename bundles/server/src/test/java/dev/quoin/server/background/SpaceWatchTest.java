@@ -1,0 +1,74 @@
+package dev.quoin.server.background;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.rpc.etcdserverpb.AlarmType;
+import dev.quoin.server.apply.Alarms;
+import dev.quoin.server.apply.Outcome;
+import dev.quoin.server.fixture.CountedMeters;
+import dev.quoin.server.fixture.FakeMembers;
+import dev.quoin.server.fixture.ManualClock;
+import dev.quoin.server.fixture.Proposing;
+import dev.quoin.server.fixture.ScriptedLoop;
+import dev.quoin.server.membership.Conditions;
+import dev.quoin.server.request.NoSpaceAlarm;
+import java.io.IOException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Member 1 of three voters and a learner. No alarm is ever applied here, as if each were disarmed at once. */
+class SpaceWatchTest {
+
+    private final ScriptedLoop scripted = new ScriptedLoop();
+    private final CountedMeters meters = new CountedMeters();
+    private final FakeMembers members = new FakeMembers().voters(1, 2, 3).add(4, true, "m4");
+    private final Proposing proposing = new Proposing(scripted, members.membership, new ManualClock(), meters);
+    private final Conditions conditions = members.conditions(proposing.peers);
+    private long free = SpaceWatch.RESERVE_BYTES - 1;
+    private final SpaceWatch watch = new SpaceWatch(
+            () -> free,
+            null,
+            conditions,
+            new NoSpaceAlarm(1, new Alarms(() -> true), proposing.proposals, conditions),
+            meters);
+
+    @AfterEach
+    void close() throws IOException {
+        scripted.close();
+    }
+
+    @ParameterizedTest(name = "member 3 answers {0} {1}: {2} alarms")
+    @CsvSource({"200,'',0", "200,CORRUPT,0", "404,not found,0", "200,LOW_SPACE,1", "503,stopped,1"})
+    void raisesTheAlarmOnlyWhereTheOtherVotersAreNoQuorumWithRoom(int status, String page, int alarms)
+            throws Exception {
+        proposing.peers.answers("http://p:2", 200, "");
+        proposing.peers.answers("http://p:3", status, page + "\n");
+        proposing.peers.answers("http://p:4", 200, "");
+        watch.run();
+        assertThat(scripted.proposed()).hasSize(alarms);
+        assertThat(conditions.page()).isEqualTo("LOW_SPACE\n");
+        assertThat(meters.gauge("quoin_server_disk_nearly_full")).isOne();
+    }
+
+    @Test
+    void keepsStillAboveTheReserve() throws Exception {
+        free = SpaceWatch.RESERVE_BYTES;
+        watch.run();
+        assertThat(proposing.peers.asked).isEmpty();
+        assertThat(scripted.proposed()).isEmpty();
+    }
+
+    @Test
+    void raisesTheAlarmAgainAfterItWasDisarmed() throws Exception {
+        watch.run();
+        proposing.proposals.answer(scripted.proposed().get(0).getHeader().getID(), Outcome.NOTHING);
+        for (int i = 0; i < SpaceWatch.RUNS_BETWEEN_QUESTIONS; i++) {
+            watch.run();
+        }
+        assertThat(scripted.proposed())
+                .hasSize(2)
+                .allMatch(request -> request.getAlarm().getAlarm() == AlarmType.NOSPACE);
+    }
+}
