@@ -12,7 +12,7 @@ const CHARTS = [
   ["WAL fsync (ms)", 1, { fsyncMean: "mean", fsyncP99: "p99" }],
   ["Memory (MiB)", MIB, { heap: "heap", resident: "resident" }],
   ["Watchers", 1, { watchers: "watchers" }],
-  ["Database size (MiB)", MIB, { size: "on disk", sizeInUse: "in use" }],
+  ["Database size (MiB)", MIB, { size: "total", sizeInUse: "in use" }],
 ];
 
 const color = (name) => () => getComputedStyle(document.body).getPropertyValue(name).trim();

@@ -9,7 +9,7 @@ import { usagePanel } from "./usage.js";
 async function databaseSize() {
   const [status, samples] = await Promise.all([own("status"), metrics()]);
   const [bytes, quota] = [status.size, total(samples, "etcd_server_quota_backend_bytes")];
-  const text = `${size(bytes)} on disk, ${size(status.sizeInUse)} in use`;
+  const text = `${size(bytes)} in total, ${size(status.sizeInUse)} in use`;
   return quota > 0 ? progress(`${text}, quota ${size(quota)}`, bytes, quota) : muted(text);
 }
 

@@ -160,6 +160,8 @@ final class BufferedStore implements StateStore {
         writer.callAtBoundary(() -> {
             Marker old = directory.intactMarker();
             OpenEngine engine = writer.engine();
+            engine.backend.resetTotal();
+            writer.measure();
             directory.prepare(engine, new Marker(engine.directory, old == null ? "" : old.configured()));
             directory.activate();
         });
@@ -213,20 +215,17 @@ final class BufferedStore implements StateStore {
 
     @Override
     public long sizeOnDisk() {
-        return writer.sizeOnDisk() + buffered();
+        return writer.sizeOnDisk() + queue.view().bufferedBytes();
     }
 
     @Override
     public long sizeInUse() {
-        return writer.sizeInUse() + buffered();
+        return writer.sizes().inUse();
     }
 
-    private long buffered() {
-        long bytes = 0;
-        for (WriteBuffer buffer : queue.view().buffers()) {
-            bytes += buffer.bytes();
-        }
-        return bytes;
+    @Override
+    public long totalSize() {
+        return writer.sizes().total();
     }
 
     @Override
@@ -294,7 +293,7 @@ final class BufferedStore implements StateStore {
                     Reason.NOT_SERVING, "the store is being replaced by a snapshot from the leader; try again later");
         }
         FreeSpaceCheck freeSpace = new FreeSpaceCheck(directory.disk(), directory.path("."));
-        freeSpace.require(writer.factory(), target, sizeInUse());
+        freeSpace.requireAtStart(writer.factory(), target, this);
         Migration move = new Migration(
                 new Migration.Dependencies(
                         this, queue, writer, directory, freeSpace, limiter, checkpoint, this::underMarkerLock),

@@ -51,10 +51,10 @@ class FreeSpaceCheckTest extends ThreeEngines {
 
     @Test
     void theDiskIsLeftOnlyWhereItHasRoomForTheCheckpoint() {
-        FreeSpaceCheck room = room((256 + 6) * MIB);
+        FreeSpaceCheck room = room(6 * MIB);
         fits(room, xodus, memory, 4 * MIB);
-        refused(room, xodus, memory, 8 * MIB, "the checkpoint needs about 9 MiB");
-        refused(room, memory, xodus, 8 * MIB, "the copy needs about 9 MiB");
+        refused(room, xodus, memory, 8 * MIB, "the checkpoint needs at least 8 MiB");
+        refused(room, memory, xodus, 8 * MIB, "the copy needs at least 8 MiB");
         fits(room, memory, memory, 8 * MIB);
     }
 }

@@ -38,6 +38,8 @@ public final class HeapEngine implements BackendFactory {
     volatile Trouble trouble = () -> {};
     volatile int batchBytesMin = 32 << 10;
     volatile int valueBytesMax = Integer.MAX_VALUE;
+    volatile boolean closeFails;
+    final AtomicInteger syncedBatches = new AtomicInteger();
     final AtomicInteger open = new AtomicInteger();
     final AtomicInteger batches = new AtomicInteger();
     final AtomicInteger syncs = new AtomicInteger();
@@ -135,6 +137,7 @@ public final class HeapEngine implements BackendFactory {
                 }
             });
             states.put(directory, next);
+            syncedBatches.addAndGet(durability == Durability.SYNCED ? 1 : 0);
             batches.incrementAndGet();
         }
 
@@ -184,10 +187,13 @@ public final class HeapEngine implements BackendFactory {
         public void reclaim() {}
 
         @Override
-        public void close() {
+        public void close() throws BackendException {
             if (!closed) {
                 closed = true;
                 open.decrementAndGet();
+            }
+            if (closeFails) {
+                throw new BackendException("cannot close");
             }
         }
     }

@@ -56,7 +56,8 @@ class LargeValuesTest extends ThreeEngines {
             txn.end();
         }
         assertThat(xodus.stored(root.resolve("backend/xodus-5")).count(Bucket.LOCAL))
-                .isZero();
+                .as("only the record of the sizes")
+                .isOne();
     }
 
     @Test
@@ -66,8 +67,9 @@ class LargeValuesTest extends ThreeEngines {
             Transactions.put(store, "x".repeat(5 * LIMIT));
             store.commit(Durability.SYNCED);
             Path directory = root.resolve("backend/xodus-1");
-            assertThat(xodus.stored(directory).of(Bucket.LOCAL)).hasSize(7);
-            for (byte[] key : xodus.stored(directory).of(Bucket.LOCAL).keySet()) {
+            var pieces = xodus.stored(directory).of(Bucket.LOCAL).tailMap(new byte[] {(byte) 0xff});
+            assertThat(pieces).hasSize(7);
+            for (byte[] key : pieces.keySet()) {
                 xodus.damage(directory, Bucket.LOCAL, key);
                 assertThatThrownBy(() -> Transactions.get(store)).isInstanceOf(CorruptRecordException.class);
                 xodus.damage(directory, Bucket.LOCAL, key);

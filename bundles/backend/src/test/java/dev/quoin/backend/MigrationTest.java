@@ -196,10 +196,12 @@ class MigrationTest extends ThreeEngines {
 
     @Test
     void refusesWhereTheDiskHasNoRoom() throws Exception {
-        ActiveStore active = active(withRoom(200L << 20), "");
+        ActiveStore active = active(withRoom(10), "");
         try (StateStore store = active.open(root)) {
+            Transactions.put(store, "more than ten bytes");
+            store.commit(Durability.BUFFERED);
             BackendOperations moves = moves(active);
-            refused(() -> moves.switchTo("other", MigrationTest::nobody), Reason.NO_ROOM, "the disk has only 200 MiB");
+            refused(() -> moves.switchTo("other", MigrationTest::nobody), Reason.NO_ROOM, "the disk has only 0 MiB");
             refused(() -> moves.defragment(MigrationTest::nobody), Reason.NO_ROOM, "free some space first");
             assertThat(store.engine()).isEqualTo("xodus");
         }

@@ -2,6 +2,7 @@ package dev.quoin.mvcc;
 
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.Bucket;
+import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.api.env.Clock;
@@ -56,6 +57,8 @@ final class Compactor {
      */
     boolean compact(long revision, BooleanSupplier stopping, LongPredicate pause) throws BackendException {
         long begun = clock.nanos();
+        // The store's sizes change with its batches: the total size must include what is about to be deleted.
+        store.commit(Durability.BUFFERED);
         long deleted = 0;
         byte[] from = new byte[0];
         while (from != null) {
@@ -102,7 +105,9 @@ final class Compactor {
         return true;
     }
 
-    private void finished(long revision, long deleted, long begun) {
+    private void finished(long revision, long deleted, long begun) throws BackendException {
+        // The answer to a physical compaction follows the fall of the size in use.
+        store.commit(Durability.BUFFERED);
         meters.compactionTotalMillis.observe(millisSince(begun));
         meters.compacted(clock.wallMillis() / 1000);
         store.reclaim();

@@ -79,12 +79,16 @@ final class MvccMeters {
             meters.gauge(
                     prefix + "db_total_size_in_bytes",
                     "Total size of the underlying database physically allocated in bytes.",
-                    store::sizeOnDisk);
+                    store::totalSize);
         }
         meters.gauge(
                 "etcd_mvcc_db_total_size_in_use_in_bytes",
                 "Total size of the underlying database logically in use in bytes.",
                 store::sizeInUse);
+        meters.gauge(
+                "quoin_backend_disk_bytes",
+                "Bytes that the storage engine takes on disk, or on the heap if it is not durable.",
+                store::sizeOnDisk);
     }
 
     void ended(WriteTxn txn) {

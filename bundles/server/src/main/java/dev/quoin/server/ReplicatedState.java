@@ -98,14 +98,14 @@ record ReplicatedState(
     Quota quota(long bytes, Meters meters) {
         HeapLimit.Dependencies dependencies = new HeapLimit.Dependencies(
                 this::keyValues,
-                () -> store().durable() ? 0 : store().sizeInUse(),
+                () -> store().durable() ? 0 : store().sizeOnDisk(),
                 this::tree,
                 () -> authorizer.store().state(),
                 alarms);
         HeapLimit heap = new HeapLimit(dependencies, Runtime.getRuntime().maxMemory());
         heap.observe(meters);
         return new Quota(
-                bytes, () -> membership.appliesFrom(CompatibilityLevel.V3_5), () -> store().sizeOnDisk(), heap);
+                bytes, () -> membership.appliesFrom(CompatibilityLevel.V3_5), () -> store().totalSize(), heap);
     }
 
     /**

@@ -40,7 +40,7 @@ public interface Backend extends AutoCloseable {
     /** Bytes that the store takes on disk (or in memory, where it has no disk). */
     long sizeOnDisk();
 
-    /** Bytes of {@link #sizeOnDisk()} that hold live data, estimated. */
+    /** Bytes of {@link #sizeOnDisk()} that hold live data, estimated. The sizes that a member reports do not depend on it. */
     long sizeInUse();
 
     /** Hint that much was deleted or a long snapshot was closed, and space may be reclaimed in the background. */

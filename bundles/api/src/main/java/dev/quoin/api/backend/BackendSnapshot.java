@@ -10,6 +10,12 @@ public interface BackendSnapshot extends AutoCloseable {
     /** The value of a key, or null; the array is the caller's to keep, and nobody's to change. */
     byte @Nullable [] get(Bucket bucket, byte[] key) throws BackendException;
 
+    /** The length of a key's value, or -1 where there is none; providers that know it without reading the value leave that out. */
+    default int valueBytes(Bucket bucket, byte[] key) throws BackendException {
+        byte[] value = get(bucket, key);
+        return value == null ? -1 : value.length;
+    }
+
     /** Walks keys from {@code from} (inclusive) to {@code to} (exclusive, null = to the end) in order. */
     Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) throws BackendException;
 

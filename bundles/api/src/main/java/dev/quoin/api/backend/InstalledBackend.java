@@ -7,6 +7,6 @@ package dev.quoin.api.backend;
  * @param active whether the member's store is on it
  * @param durable whether what it stores outlives the process
  * @param sizeOnDisk bytes that the member's store takes on disk (or in memory), 0 where it is not active
- * @param sizeInUse bytes of it that hold live data, 0 where it is not active
+ * @param sizeInUse bytes of its keys and values, 0 where it is not active
  */
 public record InstalledBackend(String name, boolean active, boolean durable, long sizeOnDisk, long sizeInUse) {}

@@ -43,11 +43,19 @@ public interface StateStore extends AutoCloseable {
         return Integer.MAX_VALUE;
     }
 
-    /** Bytes on disk, with what is buffered. */
+    /** Bytes that the engine takes on disk, or on the heap if it is not durable, with what is buffered. */
     long sizeOnDisk();
 
-    /** Bytes that hold live data. */
+    /**
+     * The sum of the lengths of all keys and values that have reached the engine, without {@link Bucket#LOCAL}. It is the same with
+     * every engine. Any thread.
+     */
     long sizeInUse();
+
+    /** The highest {@link #sizeInUse()} since the store was made or last rewritten: what the quota limits. Any thread. */
+    default long totalSize() {
+        return sizeOnDisk();
+    }
 
     /** Hint that much was deleted. */
     void reclaim();

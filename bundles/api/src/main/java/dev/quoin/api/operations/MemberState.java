@@ -27,7 +27,7 @@ public record MemberState(
     /**
      * What etcd's status tells. Ids are 0 where there is none.
      *
-     * @param sizeOnDisk bytes
+     * @param sizeOnDisk the total size in bytes, which the quota limits
      * @param sizeInUse bytes
      */
     public record Figures(

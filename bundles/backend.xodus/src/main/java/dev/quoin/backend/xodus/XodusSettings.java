@@ -27,8 +27,8 @@ final class XodusSettings {
     /** Share of live bytes below which files are rewritten. */
     private static final int UTILIZATION_PERCENT_MIN = 60;
 
-    /** Upper bound on what a loss of power takes, beside the explicit syncs. */
-    private static final long SYNC_PERIOD_MILLIS = 1_000;
+    /** Never: the caller asks for syncs, and Xodus would time its own by the wall clock. */
+    private static final long SYNC_PERIOD_MILLIS = Long.MAX_VALUE / 2;
 
     private XodusSettings() {}
 

@@ -65,6 +65,21 @@ final class XodusSnapshot implements BackendSnapshot {
     }
 
     @Override
+    public int valueBytes(Bucket bucket, byte[] key) throws BackendException {
+        try {
+            Transaction reader = readers.take();
+            try {
+                ByteIterable value = store(bucket).get(reader, new ArrayByteIterable(key));
+                return value == null ? -1 : value.getLength();
+            } finally {
+                readers.giveBack(reader);
+            }
+        } catch (RuntimeException e) {
+            throw failure(bucket, e);
+        }
+    }
+
+    @Override
     public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) throws BackendException {
         try {
             return new Walk(bucket, from, to);

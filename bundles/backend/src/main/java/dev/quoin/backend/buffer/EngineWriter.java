@@ -5,7 +5,9 @@ import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.Durability;
 import dev.quoin.backend.directory.OpenEngine;
 import dev.quoin.backend.directory.SharedSnapshot;
+import dev.quoin.backend.size.Sizes;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -16,17 +18,24 @@ public final class EngineWriter {
 
     private static final Logger log = LoggerFactory.getLogger(EngineWriter.class);
 
+    /**
+     * A batch is synced if the last sync is this old. That bounds the replay after a loss of power, and shows a slow disk in the
+     * commit durations with every engine.
+     */
+    private static final long SYNC_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final BatchQueue queue;
     private final StoreMeters meters;
     private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
     // The writer thread's own.
     private OpenEngine engine;
+    private long syncedNanos = System.nanoTime() - SYNC_PERIOD_NANOS;
     private @Nullable Consumer<WriteBuffer> tee;
     private final RetiredEngines retired = new RetiredEngines();
 
     private volatile long sizeOnDisk;
-    private volatile long sizeInUse;
+    private volatile Sizes sizes;
     private volatile BackendFactory factory;
 
     public EngineWriter(BatchQueue queue, OpenEngine engine, StoreMeters meters) {
@@ -34,6 +43,7 @@ public final class EngineWriter {
         this.engine = engine;
         this.factory = engine.factory;
         this.meters = meters;
+        this.sizes = engine.backend.sizes();
     }
 
     /** Starts the thread; {@code whenEnded} runs on it last. */
@@ -67,8 +77,8 @@ public final class EngineWriter {
         return sizeOnDisk;
     }
 
-    public long sizeInUse() {
-        return sizeInUse;
+    public Sizes sizes() {
+        return sizes;
     }
 
     public String engineName() {
@@ -101,7 +111,10 @@ public final class EngineWriter {
         if (work instanceof WriterWork.Apply apply) {
             apply(apply.batch());
         } else if (work instanceof WriterWork.Sync sync) {
+            long begun = System.nanoTime();
             engine.backend.sync();
+            syncedNanos = System.nanoTime();
+            meters.committed(syncedNanos - begun);
             queue.synced(sync.number());
         } else if (work instanceof WriterWork.Run run) {
             run.task().run();
@@ -115,8 +128,11 @@ public final class EngineWriter {
 
     private void apply(WriteBuffer batch) throws BackendException {
         long begun = System.nanoTime();
-        engine.backend.apply(new ChecksummedBatch(batch), Durability.BUFFERED);
-        meters.committed(System.nanoTime() - begun);
+        boolean sync = begun - syncedNanos >= SYNC_PERIOD_NANOS;
+        engine.backend.apply(new ChecksummedBatch(batch), sync ? Durability.SYNCED : Durability.BUFFERED);
+        long done = System.nanoTime();
+        syncedNanos = sync ? done : syncedNanos;
+        meters.committed(done - begun);
         Consumer<WriteBuffer> copying = tee;
         if (copying != null) {
             copying.accept(batch);
@@ -126,9 +142,10 @@ public final class EngineWriter {
         queue.applied(newest);
     }
 
-    private void measure() {
+    /** Reads the engine's sizes again. */
+    public void measure() {
         sizeOnDisk = engine.backend.sizeOnDisk();
-        sizeInUse = engine.backend.sizeInUse();
+        sizes = engine.backend.sizes();
     }
 
     private void closeAll() throws BackendException {

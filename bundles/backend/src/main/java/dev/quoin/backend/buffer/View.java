@@ -21,6 +21,15 @@ public final class View {
         return buffers;
     }
 
+    /** Bytes that have not reached the engine yet. */
+    public long bufferedBytes() {
+        long bytes = 0;
+        for (WriteBuffer buffer : buffers) {
+            bytes += buffer.bytes();
+        }
+        return bytes;
+    }
+
     public SharedSnapshot engine() {
         return engine;
     }

@@ -15,6 +15,12 @@ record JoinedSnapshot(BackendSnapshot state) implements BackendSnapshot {
         return stored == null ? null : joined(bucket, key, stored);
     }
 
+    @Override
+    public int valueBytes(Bucket bucket, byte[] key) throws BackendException {
+        int bytes = state.valueBytes(bucket, key);
+        return SplitValue.isStub(bytes) ? SplitValue.of(bucket, key).length(state) : bytes;
+    }
+
     private byte[] joined(Bucket bucket, byte[] key, byte[] stored) throws BackendException {
         return SplitValue.isStub(stored.length) ? SplitValue.of(bucket, key).read(state) : stored;
     }

@@ -1,8 +1,8 @@
 package dev.quoin.backend.directory;
 
-import dev.quoin.api.backend.Backend;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendFactory;
+import dev.quoin.backend.size.MeasuredBackend;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -12,13 +12,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class OpenEngine {
 
     public final BackendFactory factory;
-    public final Backend backend;
+    public final MeasuredBackend backend;
     public final String directory;
 
     private final AtomicInteger holders = new AtomicInteger(1);
     private volatile Runnable whenUnused = () -> {};
 
-    public OpenEngine(BackendFactory factory, Backend backend, String directory) {
+    public OpenEngine(BackendFactory factory, MeasuredBackend backend, String directory) {
         this.factory = factory;
         this.backend = backend;
         this.directory = directory;

@@ -5,6 +5,7 @@ import dev.quoin.api.backend.BackendFactory;
 import dev.quoin.api.backend.DamagedStoreException;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
+import dev.quoin.backend.size.MeasuredBackend;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
@@ -137,7 +138,7 @@ public final class StoreDirectory {
         }
         checkReadable(path);
         try {
-            return new OpenEngine(factory, SplittingBackend.wrap(factory.open(path)), directory);
+            return new OpenEngine(factory, MeasuredBackend.wrap(SplittingBackend.wrap(factory.open(path))), directory);
         } catch (BackendException e) {
             // A subclass states its reason. Engines throw the plain class for damage and for I/O errors alike.
             throw e.getClass() == BackendException.class

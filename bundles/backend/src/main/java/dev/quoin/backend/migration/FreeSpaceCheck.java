@@ -2,20 +2,28 @@ package dev.quoin.backend.migration;
 
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendFactory;
+import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.MoveRefusedException;
 import dev.quoin.api.backend.NoSpaceException;
+import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.env.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Whether a second store fits beside the first. */
+/**
+ * Whether a second store fits beside the first. A move is refused only if it cannot fit. What an engine adds to the records is
+ * not known beforehand, so a copy that may fit begins, and ends early if it would take the room of the store that serves.
+ */
 public final class FreeSpaceCheck {
 
-    /** Left for the log and for the store that serves; with less the member refuses writes. */
-    private static final long RESERVE_BYTES = 256L << 20;
+    /** Left free on a member without writes: enough for an alarm, a compaction and the marker. */
+    private static final long RESERVE_BYTES_MIN = 256L << 10;
 
-    /** What an engine adds to the pairs, in per cent. */
-    private static final long OVERHEAD_PERCENT = 20;
+    /** Left free on a busy member: one segment of the WAL. */
+    private static final long RESERVE_BYTES_MAX = 64L << 20;
+
+    /** What the heap takes beside the pairs, in per cent. */
+    private static final long HEAP_OVERHEAD_PERCENT = 20;
 
     /** The part of the heap that stores in memory may take, all together. */
     private static final long HEAP_PERCENT = 60;
@@ -28,6 +36,30 @@ public final class FreeSpaceCheck {
         this.directory = directory;
     }
 
+    /** As {@link #require}, but lets a defragmentation begin whose size depends on a pending compaction: it is checked later. */
+    public void requireAtStart(BackendFactory from, BackendFactory target, StateStore store)
+            throws MoveRefusedException {
+        try {
+            require(from, target, store);
+        } catch (MoveRefusedException refusal) {
+            try {
+                if (from.name().equals(target.name()) && !new PendingCompaction(store).finished()) {
+                    return;
+                }
+                store.commit(Durability.BUFFERED);
+            } catch (BackendException e) {
+                throw new MoveRefusedException(
+                        MoveRefusedException.Reason.NOT_SERVING, "the store failed: " + e.getMessage());
+            }
+            require(from, target, store);
+        }
+    }
+
+    void require(BackendFactory from, BackendFactory target, StateStore store) throws MoveRefusedException {
+        boolean heapToHeap = !from.durable() && !target.durable();
+        require(from, target, heapToHeap ? store.sizeOnDisk() : store.sizeInUse());
+    }
+
     /**
      * Refuses to move a store where there is no room for what comes beside it: the copy, and a checkpoint where the store
      * leaves the disk.
@@ -35,14 +67,13 @@ public final class FreeSpaceCheck {
      * @param bytesInUse live bytes of the store
      */
     public void require(BackendFactory from, BackendFactory target, long bytesInUse) throws MoveRefusedException {
-        long needed = bytesInUse / 100 * (100 + OVERHEAD_PERCENT);
         if (target.durable()) {
-            requireDisk("the copy", needed);
+            requireDisk("the copy", bytesInUse);
             return;
         }
-        requireHeap(needed, from.durable() ? 0 : bytesInUse);
+        requireHeap(bytesInUse / 100 * (100 + HEAP_OVERHEAD_PERCENT), from.durable() ? 0 : bytesInUse);
         if (from.durable()) {
-            requireDisk("the checkpoint", needed);
+            requireDisk("the checkpoint", bytesInUse);
         }
     }
 
@@ -56,29 +87,36 @@ public final class FreeSpaceCheck {
     }
 
     private void requireDisk(String what, long needed) throws MoveRefusedException {
-        long usable;
-        try {
-            usable = disk.usableBytes(directory);
-        } catch (IOException e) {
-            throw refused("cannot determine free disk space: " + e.getMessage());
-        }
-        if (usable - RESERVE_BYTES < needed) {
-            throw refused(what + " needs about " + mib(needed) + " and " + mib(RESERVE_BYTES) + " must stay free,"
-                    + " but the disk has only " + mib(usable) + "; free some space first");
+        long usable = usableBytes();
+        if (usable < needed) {
+            throw refused(what + " needs at least " + mib(needed + (1 << 20) - 1) + ", but the disk has only "
+                    + mib(usable) + "; free some space first");
         }
     }
 
-    /** Gives up before the store that serves, and the log, have no room. */
-    void requireReserve() throws BackendException {
+    /**
+     * Ends a copy before the WAL or the store that serves has no room. Each write goes to both, and what was written since the copy
+     * began is the estimate of what is written until its files are removed.
+     *
+     * @param nextBytes what the copy is about to write
+     * @param servedBytes written to the store that serves since the copy began
+     */
+    void requireReserve(long nextBytes, long servedBytes) throws NoSpaceException {
+        long reserve = Math.min(RESERVE_BYTES_MAX, RESERVE_BYTES_MIN + 2 * servedBytes);
+        long usable = usableBytes();
+        if (usable - nextBytes < reserve) {
+            throw new NoSpaceException(
+                    "the disk is too full for the copy, which was removed; free some space and try again",
+                    new IOException(usable + " bytes are left"));
+        }
+    }
+
+    /** A disk that does not tell is no reason to refuse: a write that fails ends the copy too. */
+    private long usableBytes() {
         try {
-            if (disk.usableBytes(directory) < RESERVE_BYTES) {
-                IOException cause = new IOException("less than " + mib(RESERVE_BYTES) + " are left");
-                throw new NoSpaceException("the disk is nearly full; free some space and try again", cause);
-            }
-        } catch (NoSpaceException e) {
-            throw e;
+            return disk.usableBytes(directory);
         } catch (IOException e) {
-            throw new BackendException("cannot determine free disk space: " + e.getMessage(), e);
+            return Long.MAX_VALUE;
         }
     }
 

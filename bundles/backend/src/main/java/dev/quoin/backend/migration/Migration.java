@@ -55,7 +55,7 @@ public final class Migration implements StoreMove {
     private final AtomicReference<Fate> fate = new AtomicReference<>(Fate.OPEN);
     private final CompletableFuture<MoveProgress> ended = new CompletableFuture<>();
 
-    /** Completed after {@link #ended}, so that whoever waits for the end never waits for what follows it. */
+    /** Completed after {@link #ended}, so that {@link #await()} never waits for the tasks that follow the end. */
     private final CompletableFuture<@Nullable Void> notified = new CompletableFuture<>();
 
     private volatile @Nullable BackendException failure;
@@ -202,13 +202,12 @@ public final class Migration implements StoreMove {
         }
     }
 
-    /** Between two pieces of the copy. */
-    private void betweenPieces(TeeQueue tee) throws BackendException {
+    /** Between two pieces of the copy, of which the next has so many bytes. The queue spills to disk with every target. */
+    private void betweenPieces(TeeQueue tee, long nextBytes) throws BackendException {
         checkGoingOn();
         tee.sync();
-        if (target.durable()) {
-            dependencies.freeSpace().requireReserve();
-        }
+        long served = tee.addedBytes() + dependencies.queue().view().bufferedBytes();
+        dependencies.freeSpace().requireReserve(target.durable() ? nextBytes : 0, served);
     }
 
     /** Only a serving member compacts, and only it sets a checkpoint writer. */
@@ -243,6 +242,18 @@ public final class Migration implements StoreMove {
         checkGoingOn();
         // Deletions that are still buffered would otherwise be copied first and deleted afterwards.
         dependencies.queue().flush(false);
+        EngineWriter writer = dependencies.writer();
+        if (!target.name().equals(from)) {
+            moveToNextDirectory();
+            return;
+        }
+        dependencies.freeSpace().require(target, target, dependencies.store());
+        DefragmentationLog lines = DefragmentationLog.begin(dependencies.directory().path(""), writer.sizes());
+        moveToNextDirectory();
+        lines.finish(writer.sizes());
+    }
+
+    private void moveToNextDirectory() throws BackendException {
         StoreDirectory directory = dependencies.directory();
         Marker marker = directory.marker();
         if (marker == null) {
@@ -251,14 +262,15 @@ public final class Migration implements StoreMove {
         String name = marker.next(target.name());
         // Something may be left of an attempt that failed.
         directory.remove(name);
-        OpenEngine opened = directory.open(target, name);
+        OpenEngine opened = null;
         boolean flipped = false;
         try (TeeQueue tee = new TeeQueue(directory.disk(), directory.path(name + ".tee"), TeeQueue.MEMORY_BYTES_MAX)) {
+            opened = directory.open(target, name);
             move(opened, new Marker(name, configured == null ? marker.configured() : configured), tee);
             flipped = true;
         } finally {
             if (!flipped) {
-                giveUp(opened);
+                giveUp(opened, name);
             }
         }
     }
@@ -284,7 +296,7 @@ public final class Migration implements StoreMove {
         CatchUp written = new CatchUp(tee, to.backend);
         written.run(batches -> {
             report.behind(batches);
-            betweenPieces(tee);
+            betweenPieces(tee, 0);
         });
         checkGoingOn();
         if (!fate.compareAndSet(Fate.OPEN, Fate.SEALED)) {
@@ -335,15 +347,19 @@ public final class Migration implements StoreMove {
     }
 
     /** Leaves nothing of the new directory, unless it is unknown whether it is the one that counts. */
-    private void giveUp(OpenEngine to) throws BackendException {
+    private void giveUp(@Nullable OpenEngine to, String name) throws BackendException {
         try {
-            dependencies.writer().callAtBoundary(() -> dependencies.writer().teeInto(null));
-        } finally {
-            to.backend.close();
+            if (to != null) {
+                to.backend.close();
+            }
+        } catch (BackendException e) {
+            // Closing writes, so it fails on a full disk.
+            log.debug("closing {}", name, e);
         }
-        if (dependencies.queue().failure() == null) {
-            dependencies.directory().remove(to.directory);
+        if (fate.get() != Fate.SEALED || dependencies.queue().failure() == null) {
+            removeOld(name);
         }
+        dependencies.writer().callAtBoundary(() -> dependencies.writer().teeInto(null));
     }
 
     private final class CopyProgress implements SnapshotCopy.Progress {
@@ -355,10 +371,14 @@ public final class Migration implements StoreMove {
         }
 
         @Override
+        public void writing(long bytes) throws BackendException {
+            betweenPieces(tee, bytes);
+        }
+
+        @Override
         public void copied(long keys, long bytes) throws BackendException {
             report.copied(keys, bytes);
             dependencies.limiter().acquire(bytes, () -> fate.get() == Fate.CANCELED);
-            betweenPieces(tee);
         }
 
         @Override
@@ -368,7 +388,7 @@ public final class Migration implements StoreMove {
                 report.checking();
             }
             report.checked(keys);
-            betweenPieces(tee);
+            betweenPieces(tee, 0);
         }
     }
 }

@@ -31,6 +31,9 @@ public final class SnapshotCopy {
     /** Is told of each chunk; what it throws ends the copy. */
     public interface Progress {
 
+        /** A chunk of so many bytes is written next. */
+        default void writing(long bytes) throws BackendException {}
+
         void copied(long keys, long bytes) throws BackendException;
 
         void checked(long keys) throws BackendException;
@@ -92,6 +95,7 @@ public final class SnapshotCopy {
     }
 
     private void write(Chunk chunk, Backend to) throws BackendException {
+        progress.writing(chunk.bytes);
         unsynced += chunk.bytes;
         boolean sync = unsynced >= UNSYNCED_BYTES_MAX;
         to.apply(chunk, sync ? Durability.SYNCED : Durability.BUFFERED);

@@ -32,9 +32,11 @@ final class TeeQueue implements AutoCloseable {
     private final Deque<WriteBuffer> memory = new ArrayDeque<>();
     private final Deque<Spilled> spilled = new ArrayDeque<>();
     private long memoryBytes;
+    private long addedBytes;
     private long takenBytes;
     private long fileEnd;
     private long unsynced;
+    private boolean closed;
     private @Nullable DiskFile spill;
     private @Nullable BackendException failure;
 
@@ -46,9 +48,10 @@ final class TeeQueue implements AutoCloseable {
 
     /** Adds a sealed batch. Failing to spill must not harm the store, so it is told to the copier instead. */
     synchronized void add(WriteBuffer batch) {
-        if (failure != null) {
+        if (failure != null || closed) {
             return;
         }
+        addedBytes += batch.bytes();
         if (spilled.isEmpty() && memoryBytes + batch.bytes() <= memoryBytesMax) {
             memory.addLast(batch);
             memoryBytes += batch.bytes();
@@ -118,6 +121,11 @@ final class TeeQueue implements AutoCloseable {
         return read(next);
     }
 
+    /** Bytes of all batches that were added. */
+    synchronized long addedBytes() {
+        return addedBytes;
+    }
+
     /** Bytes of all batches that were taken. */
     synchronized long takenBytes() {
         return takenBytes;
@@ -144,6 +152,7 @@ final class TeeQueue implements AutoCloseable {
     /** Lets go of everything, the file too. */
     @Override
     public synchronized void close() throws BackendException {
+        closed = true;
         memory.clear();
         spilled.clear();
         DiskFile open = spill;

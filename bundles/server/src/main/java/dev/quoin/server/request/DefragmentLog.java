@@ -25,7 +25,7 @@ final class DefragmentLog implements LongConsumer {
         long now = clock.nanos();
         if (now - saidNanos >= PERIOD_NANOS) {
             saidNanos = now;
-            LOG.atInfo().addKeyValue("copied-pairs", copied).log("defragmenting");
+            LOG.atInfo().addKeyValue("copied-pairs", copied).log("defragmentation progress");
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.quoin.server.request;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.MoveCanceledException;
 import dev.quoin.api.backend.MoveRefusedException;
+import dev.quoin.api.backend.NoSpaceException;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.metrics.Histogram;
@@ -122,6 +123,8 @@ public final class MaintenanceService implements MaintenanceRequests {
         }
         ClusterMember self = state.membership().member(headers.memberId());
         VersionState versions = state.membership().versions();
+        // A new store is empty until its first batch, and etcdctl divides by the size.
+        long sizeInUse = Math.max(1, state.store().get().sizeInUse());
         StatusResponse.Builder response = StatusResponse.newBuilder()
                 .setHeader(headers.at(state.keyValues().get().revision()))
                 .setVersion(versions.own().version().toString())
@@ -129,8 +132,8 @@ public final class MaintenanceService implements MaintenanceRequests {
                 .setRaftIndex(state.loop().committed())
                 .setRaftAppliedIndex(state.applied().get())
                 .setRaftTerm(state.loop().term())
-                .setDbSize(state.store().get().sizeOnDisk())
-                .setDbSizeInUse(state.store().get().sizeInUse())
+                .setDbSize(Math.max(sizeInUse, state.store().get().totalSize()))
+                .setDbSizeInUse(sizeInUse)
                 .setIsLearner(self != null && self.learner());
         if (state.level().atLeast(CompatibilityLevel.V3_6)) {
             response.setStorageVersion(versions.storageVersion())
@@ -160,8 +163,8 @@ public final class MaintenanceService implements MaintenanceRequests {
             LOG.info("starting defragment");
             try {
                 state.store().get().defragment(reply.nanosLeft(), new DefragmentLog(clock));
-            } catch (MoveRefusedException | MoveCanceledException e) {
-                // The store is as it was, and well.
+            } catch (MoveRefusedException | MoveCanceledException | NoSpaceException e) {
+                // The store is as it was.
                 LOG.atWarn().addKeyValue("error", e.getMessage()).log("failed to defragment");
                 throw new MemberException("etcdserver: " + e.getMessage());
             }

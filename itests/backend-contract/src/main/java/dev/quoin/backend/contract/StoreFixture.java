@@ -67,22 +67,25 @@ public final class StoreFixture {
     }
 
     /**
-     * Reads everything, and checks that it is exactly what the last transaction left.
+     * Reads everything, and checks that it and the size in use are exactly what the last transaction left.
      *
      * @return the number of the last transaction
      */
     public static long check(StateStore store) throws BackendException {
         long last = last(store);
         long next = last / DELETE_EVERY + 1;
+        long bytes = last == 0 ? 0 : INDEX.length + revision(last).length;
         try (BackendSnapshot pinned = store.pin();
                 BackendSnapshot.Cursor pairs = pinned.scan(Bucket.KEY, new byte[0], null)) {
             while (pairs.next()) {
                 assertThat(pairs.key()).isEqualTo(revision(next));
                 assertThat(pairs.value()).isEqualTo(value(next));
+                bytes += pairs.key().length + pairs.value().length;
                 next++;
             }
         }
         assertThat(next).isEqualTo(last + 1);
+        assertThat(store.sizeInUse()).isEqualTo(bytes);
         return last;
     }
 }

@@ -55,6 +55,9 @@ class StorageLimitsTest {
                             .status(StatusRequest.getDefaultInstance())
                             .getDbSize())
                     .isLessThan(MIB);
+            assertThat(server.log())
+                    .containsPattern("\"msg\":\"defragmenting\",\"path\":.*\"current-db-size-in-use\":\"52[0-9] kB\"")
+                    .containsPattern("\"finished defragmenting directory\".*-size-bytes-diff\":-[0-9]+,.*\"took\":");
             assertThat(server.etcdctl("alarm", "disarm").status()).isZero();
 
             put(client, value);

@@ -91,7 +91,7 @@ public final class Replica implements AutoCloseable {
     InternalRaftRequest apply(LogEntry entry) throws IOException {
         long index = point.index() + 1;
         if (txn == null) {
-            requireHeap(applier.keyValues().heapBytes() + (store.durable() ? 0 : store.sizeInUse()));
+            requireHeap(applier.keyValues().heapBytes() + (store.durable() ? 0 : store.sizeOnDisk()));
             txn = store.begin();
         }
         InternalRaftRequest request = applier.apply(txn, index, entry.getData());

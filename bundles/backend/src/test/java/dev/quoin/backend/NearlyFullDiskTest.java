@@ -1,0 +1,119 @@
+package dev.quoin.backend;
+
+import static dev.quoin.backend.Transactions.revision;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.backend.Bucket;
+import dev.quoin.api.backend.Durability;
+import dev.quoin.api.backend.MoveRefusedException;
+import dev.quoin.api.backend.NoSpaceException;
+import dev.quoin.api.backend.StateStore;
+import dev.quoin.api.backend.StoreMove;
+import dev.quoin.api.backend.StoreTxn;
+import dev.quoin.env.LocalDisk;
+import dev.quoin.env.fixture.ForwardingDisk;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Defragmentation of a store of 4 MiB on a disk with little room. */
+@Timeout(60)
+class NearlyFullDiskTest extends ThreeEngines {
+    private static final int MIB = 1 << 20;
+    private static final int REVISIONS = 64;
+
+    private volatile long usable;
+    private final ActiveStore active = active(
+            new ForwardingDisk(new LocalDisk()) {
+                @Override
+                public long usableBytes(Path path) {
+                    return usable;
+                }
+            },
+            "");
+    private StateStore store;
+
+    @BeforeEach
+    void fill() throws BackendException {
+        store = active.open(root);
+        store.checkpointBy(watcher -> {});
+        StoreTxn txn = store.begin();
+        for (int main = 1; main <= REVISIONS; main++) {
+            txn.append(Bucket.KEY, revision(main), new byte[4 * MIB / REVISIONS]);
+        }
+        txn.end();
+        store.commit(Durability.SYNCED);
+    }
+
+    @AfterEach
+    void close() throws BackendException {
+        store.close();
+    }
+
+    @Test
+    void needsLittleMoreThanTheCopy() throws Exception {
+        usable = 4 * MIB + MIB / 2;
+        xodus.trouble = () -> usable = usable - 4 * MIB / REVISIONS;
+        store.defragment(Long.MAX_VALUE, pairs -> {});
+        Transactions.awaitFiles(root, "active", "xodus-2");
+    }
+
+    @Test
+    void isRefusedIfTheRecordsAloneDoNotFit() {
+        usable = 3 * MIB;
+        assertThatThrownBy(() -> store.defragment(Long.MAX_VALUE, pairs -> {}))
+                .isInstanceOf(MoveRefusedException.class)
+                .hasMessageContaining("needs at least 5 MiB, but the disk has only 3 MiB");
+    }
+
+    @Test
+    void needsNoRoomForWhatAPendingCompactionDeletes() throws Exception {
+        usable = MIB;
+        StoreTxn txn = store.begin();
+        txn.put(Bucket.META, "scheduledCompactRev".getBytes(UTF_8), revision(REVISIONS));
+        txn.end();
+        StoreMove defragmentation = new BackendOperations(offer, active, () -> "").defragment(progress -> {});
+        txn = store.begin();
+        for (int main = 1; main < REVISIONS; main++) {
+            txn.delete(Bucket.KEY, revision(main));
+        }
+        txn.put(Bucket.META, "finishedCompactRev".getBytes(UTF_8), revision(REVISIONS));
+        txn.end();
+        defragmentation.await();
+        assertThat(store.totalSize()).isLessThan(MIB);
+    }
+
+    @Test
+    void aCopyThatOutgrowsTheDiskEndsBeforeItIsFull() throws Exception {
+        usable = 5 * MIB;
+        xodus.trouble = () -> usable = usable - 8 * MIB / REVISIONS;
+        assertFailsAlone();
+        assertThat(usable).isPositive();
+    }
+
+    @Test
+    void aCopyThatCanNeitherBeWrittenNorClosedIsRemoved() throws Exception {
+        usable = 5 * MIB;
+        xodus.closeFails = true;
+        xodus.trouble = () -> {
+            throw new NoSpaceException("no space left", new IOException());
+        };
+        assertFailsAlone();
+    }
+
+    private void assertFailsAlone() throws Exception {
+        assertThatThrownBy(() -> store.defragment(Long.MAX_VALUE, pairs -> {})).isInstanceOf(NoSpaceException.class);
+        assertThat(Transactions.files(root)).containsExactly("active", "xodus-1");
+        xodus.closeFails = false;
+        xodus.trouble = () -> {};
+        Transactions.put(store, "still served");
+        store.commit(Durability.SYNCED);
+        assertThat(store.failure()).isNull();
+    }
+}
