@@ -23,6 +23,7 @@ import dev.quoin.backend.checksum.ChecksummedFiles;
 import dev.quoin.backend.checksum.RecordChecksum;
 import dev.quoin.backend.directory.Marker;
 import dev.quoin.backend.directory.OpenEngine;
+import dev.quoin.backend.directory.SharedSnapshot;
 import dev.quoin.backend.directory.StoreDirectory;
 import dev.quoin.backend.migration.FreeSpaceCheck;
 import dev.quoin.backend.migration.Migration;
@@ -205,7 +206,8 @@ final class BufferedStore implements StateStore {
 
     @Override
     public BackendSnapshot pin() throws BackendException {
-        return new CheckedSnapshot(queue.pin(), bytes -> limiter.acquire(bytes, closed::get));
+        SharedSnapshot pinned = queue.pin();
+        return new CheckedSnapshot(pinned.stored(), pinned::release, bytes -> limiter.acquire(bytes, closed::get));
     }
 
     @Override

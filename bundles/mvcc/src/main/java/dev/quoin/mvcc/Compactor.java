@@ -105,9 +105,7 @@ final class Compactor {
         return true;
     }
 
-    private void finished(long revision, long deleted, long begun) throws BackendException {
-        // The answer to a physical compaction follows the fall of the size in use.
-        store.commit(Durability.BUFFERED);
+    private void finished(long revision, long deleted, long begun) {
         meters.compactionTotalMillis.observe(millisSince(begun));
         meters.compacted(clock.wallMillis() / 1000);
         store.reclaim();
@@ -129,6 +127,9 @@ final class Compactor {
         }
         txn.end();
         meters.compactionPauseMillis.observe(millisSince(begun));
+        // One batch of the store for each, as in etcd: deletions leave its queue to the writes, a B-tree copies a bounded number
+        // of pages, and the size in use has fallen when a physical compaction is answered.
+        store.commit(Durability.BUFFERED);
     }
 
     private double millisSince(long begun) {

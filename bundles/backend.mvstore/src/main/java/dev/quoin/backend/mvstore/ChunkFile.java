@@ -119,6 +119,19 @@ final class ChunkFile extends SingleFileStore {
         }
     }
 
+    /** Bytes written since the file was opened. */
+    long bytesWritten() {
+        return writeBytes.get();
+    }
+
+    /**
+     * Marks the live pages of sparse chunks as changed, so that the next commit moves them; false if there are none.
+     * {@code MVStore.compact} would also take old chunks that are full.
+     */
+    boolean rewriteSparseChunks(int bytesMax, int livePercentMax) {
+        return rewriteChunks(bytesMax, livePercentMax);
+    }
+
     /** MVStore would commit in the middle of a large batch. */
     @Override
     public boolean shouldSaveNow(int unsavedMemory, int autoCommitMemory) {

@@ -1,6 +1,7 @@
 package dev.quoin.backend.mvstore;
 
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.h2.mvstore.MVStore;
 
 /**
@@ -9,21 +10,25 @@ import org.h2.mvstore.MVStore;
  */
 final class Housekeeping {
 
-    /** Live bytes in a hundred bytes of chunks below which chunks are rewritten. */
-    private static final int LIVE_PERCENT_MIN = 60;
+    /** Live bytes in a hundred bytes of chunks below which chunks are rewritten. The gaps between chunks take more. */
+    private static final int LIVE_PERCENT_MIN = 80;
 
-    /** Bytes rewritten in one step, which the next batch waits for. */
-    private static final int STEP_BYTES = 4 << 20;
+    /** Bytes rewritten in one step, which the next batch waits for: twice what the batch before it wrote, within these limits. */
+    private static final int STEP_BYTES_MIN = 4 << 20;
+
+    private static final int STEP_BYTES_MAX = 16 << 20;
 
     /** A smaller file is left as it is. */
     private static final long FILE_BYTES_MIN = 16 << 20;
 
-    /** How often it is looked at; adding up the chunks takes time in proportion to their number. */
+    /** How often it is looked at after small batches; adding up the chunks takes time in proportion to their number. */
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final MVStore store;
     private final ChunkFile file;
     private volatile int livePercent = 100;
+    private int chunksLivePercent = 100;
+    private long writtenAtStep;
 
     /** The first version that no longer uses the chunks rewritten last. */
     private long rewrittenAt;
@@ -45,35 +50,36 @@ final class Housekeeping {
      * rewrites would only grow the file.
      *
      * @param oldestPinned the version of the oldest open snapshot
+     * @return whether it has committed a new version
      */
-    void step(long oldestPinned) {
-        look(false);
-        if (file.size() >= FILE_BYTES_MIN && livePercent < LIVE_PERCENT_MIN && oldestPinned >= rewrittenAt) {
-            rewrite();
-        }
+    boolean step(long oldestPinned) {
+        long due = 2 * (file.bytesWritten() - writtenAtStep);
+        look(due >= STEP_BYTES_MIN);
+        boolean rewritten = file.size() >= FILE_BYTES_MIN
+                && chunksLivePercent < LIVE_PERCENT_MIN
+                && oldestPinned >= rewrittenAt
+                && rewrite((int) Math.max(STEP_BYTES_MIN, Math.min(STEP_BYTES_MAX, due)));
+        writtenAtStep = file.bytesWritten();
+        return rewritten;
     }
 
     void look(boolean now) {
         long nanos = System.nanoTime();
         if (now || nanos - lookedNanos >= LOOK_NANOS) {
             lookedNanos = nanos;
-            livePercent = Math.max(0, Math.min(100, file.getFillRate() * file.getChunksFillRate() / 100));
+            chunksLivePercent = file.getChunksFillRate();
+            livePercent = Math.max(0, Math.min(100, file.getFillRate() * chunksLivePercent / 100));
         }
     }
 
-    /** MVStore waits for its lock in a way that an interrupt would end. */
-    private void rewrite() {
-        boolean interrupted = Thread.interrupted();
-        try {
-            if (store.compact(LIVE_PERCENT_MIN, STEP_BYTES)) {
-                store.commit();
-                store.sync();
-                rewrittenAt = store.getCurrentVersion();
-            }
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
+    private boolean rewrite(int bytesMax) {
+        AtomicBoolean changed = new AtomicBoolean();
+        store.executeFilestoreOperation(() -> changed.set(file.rewriteSparseChunks(bytesMax, LIVE_PERCENT_MIN)));
+        if (changed.get()) {
+            store.commit();
+            store.sync();
+            rewrittenAt = store.getCurrentVersion();
         }
+        return changed.get();
     }
 }

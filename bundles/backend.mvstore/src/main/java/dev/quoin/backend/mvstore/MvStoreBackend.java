@@ -120,7 +120,10 @@ final class MvStoreBackend implements Backend {
             store.sync();
             check(directory, file);
             committed();
-            housekeeping.step(oldestPinned());
+            if (housekeeping.step(oldestPinned())) {
+                check(directory, file);
+                committed();
+            }
             check(directory, file);
             applied = true;
         } catch (RuntimeException e) {

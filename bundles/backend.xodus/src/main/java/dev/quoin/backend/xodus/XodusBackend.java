@@ -53,6 +53,7 @@ final class XodusBackend implements Backend {
     private final EnvironmentImpl environment;
     private final Map<Bucket, Store> stores;
     private final Set<XodusSnapshot> snapshots = ConcurrentHashMap.newKeySet();
+    private final Cleaner cleaner;
     private boolean failed;
     private volatile boolean closed;
 
@@ -67,6 +68,10 @@ final class XodusBackend implements Backend {
         this.writer = writer;
         this.environment = environment;
         this.stores = stores;
+        this.cleaner = new Cleaner(
+                environment,
+                () -> snapshots.stream().mapToLong(XodusSnapshot::end).min().orElse(Long.MAX_VALUE));
+        cleaner.attach();
     }
 
     static XodusBackend open(Path directory, Function<FileDataReader, LogFileWriter> writing) throws BackendException {
@@ -138,6 +143,7 @@ final class XodusBackend implements Backend {
     public void apply(WriteBatch batch, Durability durability) throws BackendException {
         check();
         try {
+            cleaner.wake();
             // Exclusive, so that it never has to be made again because the cleaner committed in between.
             Transaction transaction = environment.beginExclusiveTransaction();
             boolean committed = false;
@@ -189,11 +195,19 @@ final class XodusBackend implements Backend {
                     environment,
                     stores,
                     (end, pinned) -> new XodusFiles(directory, properties, end, pinned),
-                    snapshots::remove);
+                    this::released);
             snapshots.add(snapshot);
             return snapshot;
         } catch (RuntimeException e) {
             throw failure("cannot read " + directory, e);
+        }
+    }
+
+    /** A snapshot may have paused the cleaner. */
+    private void released(XodusSnapshot snapshot) {
+        snapshots.remove(snapshot);
+        if (!closed) {
+            cleaner.resume();
         }
     }
 
@@ -228,7 +242,7 @@ final class XodusBackend implements Backend {
     @Override
     public void reclaim() {
         if (!closed) {
-            environment.gc();
+            cleaner.wake();
         }
     }
 

@@ -14,18 +14,16 @@ final class XodusSettings {
     /** Small for reads at random; {@link ReadAhead} serves those in order. */
     private static final int CACHE_PAGE_BYTES = 4 << 10;
 
-    /** How long one run of the cleaner may keep commits waiting: about this and the copying of one file. */
-    private static final int CLEANER_TRANSACTION_MILLIS = 20;
-
     private static final int CLEANER_ACQUIRE_MILLIS = 1_000;
-    private static final int CLEANER_START_MILLIS = 10_000;
-    private static final int CLEANER_PERIOD_MILLIS = 1_000;
 
-    /** Not 0: a reader that has just begun may still look into the file. */
-    private static final int DELETION_DELAY_MILLIS = 1_000;
+    /** As far in the past as can be, so that a wall clock that is set back does not put the cleaner off. */
+    private static final int CLEANER_START_MILLIS = Integer.MIN_VALUE;
 
-    /** Share of live bytes below which files are rewritten. */
-    private static final int UTILIZATION_PERCENT_MIN = 60;
+    /** How long one run lasts. Files are deleted between two runs. */
+    private static final int CLEANER_PERIOD_MILLIS = 50;
+
+    /** Xodus deletes a file only after the transactions that began before it was cleaned. */
+    private static final int DELETION_DELAY_MILLIS = 0;
 
     /** Never: the caller asks for syncs, and Xodus would time its own by the wall clock. */
     private static final long SYNC_PERIOD_MILLIS = Long.MAX_VALUE / 2;
@@ -53,10 +51,10 @@ final class XodusSettings {
                 .setLogAllowRemote(true)
                 .setLogAllowRamDisk(true)
                 .setGcEnabled(true)
-                .setGcStartIn(CLEANER_START_MILLIS)
+                .setSetting(EnvironmentConfig.GC_START_IN, CLEANER_START_MILLIS)
                 .setGcRunPeriod(CLEANER_PERIOD_MILLIS)
-                .setGcMinUtilization(UTILIZATION_PERCENT_MIN)
-                .setGcTransactionTimeout(CLEANER_TRANSACTION_MILLIS)
+                .setGcMinUtilization(Cleaner.LIVE_PERCENT_MIN)
+                .setGcTransactionTimeout(Cleaner.STEP_MILLIS)
                 .setGcTransactionAcquireTimeout(CLEANER_ACQUIRE_MILLIS)
                 .setGcFilesDeletionDelay(DELETION_DELAY_MILLIS)
                 .setGcUtilizationFromScratch(recount)

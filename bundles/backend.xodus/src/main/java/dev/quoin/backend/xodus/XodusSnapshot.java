@@ -25,6 +25,7 @@ final class XodusSnapshot implements BackendSnapshot {
     private final EnvironmentImpl environment;
     private final Map<Bucket, Store> stores;
     private final ReaderPool readers;
+    private final long end;
     private final LoggedBytes bytes;
     private final BiFunction<Long, BooleanSupplier, StoreFiles> files;
     private final Consumer<XodusSnapshot> whenClosed;
@@ -42,7 +43,13 @@ final class XodusSnapshot implements BackendSnapshot {
         this.stores = stores;
         this.whenClosed = whenClosed;
         this.readers = new ReaderPool(environment);
+        this.end = readers.end();
         this.bytes = new LoggedBytes(environment.getLog().getCachePageSize());
+    }
+
+    /** The address in the log at which this state ends. */
+    long end() {
+        return end;
     }
 
     private Store store(Bucket bucket) {
@@ -99,7 +106,7 @@ final class XodusSnapshot implements BackendSnapshot {
 
     @Override
     public StoreFiles files() {
-        return files.apply(readers.end(), readers::isOpen);
+        return files.apply(end, readers::isOpen);
     }
 
     /** The page that is being filled stays: it is no part of the cache. */

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BatchQueue {
 
-    /** How long an idle engine keeps the same snapshot. */
-    private static final long SNAPSHOT_AGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+    /** How long an idle engine keeps the same snapshot, and with it the files that its cleaner has emptied. */
+    private static final long SNAPSHOT_AGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private static final long REST_MILLIS_MAX = 100;
 

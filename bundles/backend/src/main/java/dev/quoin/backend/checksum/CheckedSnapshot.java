@@ -4,7 +4,6 @@ import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StoreFiles;
-import dev.quoin.backend.directory.SharedSnapshot;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -12,24 +11,26 @@ import org.jspecify.annotations.Nullable;
 /** A pinned state, values without their sums after a check. */
 public final class CheckedSnapshot implements BackendSnapshot {
 
-    private final SharedSnapshot shared;
+    private final BackendSnapshot stored;
+    private final Runnable release;
     private final LongConsumer limiter;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /**
-     * Takes over one use of {@code shared}.
-     *
+     * @param stored the engine's state, values with their sums
+     * @param release ends this use of it
      * @param limiter waits until so many bytes may be copied
      */
-    public CheckedSnapshot(SharedSnapshot shared, LongConsumer limiter) {
+    public CheckedSnapshot(BackendSnapshot stored, Runnable release, LongConsumer limiter) {
         this.limiter = limiter;
-        this.shared = shared;
+        this.stored = stored;
+        this.release = release;
     }
 
     @Override
     public byte @Nullable [] get(Bucket bucket, byte[] key) throws BackendException {
-        byte[] stored = stored().get(bucket, key);
-        return stored == null ? null : RecordChecksum.strip(bucket, key, stored);
+        byte[] value = stored().get(bucket, key);
+        return value == null ? null : RecordChecksum.strip(bucket, key, value);
     }
 
     @Override
@@ -79,13 +80,13 @@ public final class CheckedSnapshot implements BackendSnapshot {
         if (closed.get()) {
             throw new BackendException("the snapshot is closed");
         }
-        return shared.stored();
+        return stored;
     }
 
     @Override
     public void close() {
         if (!closed.getAndSet(true)) {
-            shared.release();
+            release.run();
         }
     }
 }

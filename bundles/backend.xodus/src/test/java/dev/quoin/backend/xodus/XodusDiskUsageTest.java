@@ -1,0 +1,12 @@
+package dev.quoin.backend.xodus;
+
+import dev.quoin.api.backend.BackendFactory;
+import dev.quoin.backend.contract.DiskUsageContract;
+
+class XodusDiskUsageTest extends DiskUsageContract {
+
+    @Override
+    protected BackendFactory factory() {
+        return new XodusFactory();
+    }
+}

@@ -1,0 +1,165 @@
+package dev.quoin.backend.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.backend.BackendFactory;
+import dev.quoin.api.backend.BackendSnapshot;
+import dev.quoin.api.backend.Bucket;
+import dev.quoin.api.backend.Durability;
+import dev.quoin.api.backend.StateStore;
+import dev.quoin.api.backend.StoreTxn;
+import dev.quoin.backend.OfflineBackend;
+import dev.quoin.env.LocalDisk;
+import java.io.File;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Under steady rewriting with compaction, an engine's files stay below twice the size in use plus 64 MiB, without a
+ * defragmentation. The test of a durable engine that reclaims space by itself extends it.
+ */
+@Timeout(600)
+public abstract class DiskUsageContract {
+
+    private static final long MIB = 1 << 20;
+    private static final long FIXED_BYTES = 64 * MIB;
+
+    /** As etcd's {@code --compaction-batch-limit}. */
+    private static final int DELETES_PER_TXN = 1_000;
+
+    @TempDir
+    protected Path root;
+
+    private final Random random = new Random(1);
+    private final List<Long> outdated = new ArrayList<>();
+    private long[] newest = {};
+    private int valueBytes;
+    private long lastRevision;
+
+    protected abstract BackendFactory factory();
+
+    @Test
+    void staysWithinTheBound() throws BackendException {
+        rewrite(48 * MIB, 4_000, 15);
+    }
+
+    @Test
+    @Tag("long")
+    void staysWithinTheBoundWithMuchData() throws BackendException {
+        rewrite(320 * MIB, 2_000, 10);
+    }
+
+    @Test
+    @Tag("long")
+    void staysWithinTheBoundWithSmallValues() throws BackendException {
+        rewrite(64 * MIB, 200, 10);
+    }
+
+    @Test
+    @Tag("long")
+    void staysWithinTheBoundWithLargeValues() throws BackendException {
+        rewrite(200 * MIB, 1_500_000, 10);
+    }
+
+    @Test
+    void copiesLittleWhileASnapshotKeepsItFromFreeingAnything() throws BackendException {
+        try (StateStore store = open(96 * MIB, 4_000);
+                BackendSnapshot pinned = store.pin()) {
+            long before = bytesOnDisk(root.toFile());
+            for (int key = 0; key < newest.length; key++) {
+                if (key % 1_000 < 450) {
+                    outdated.add(newest[key]);
+                }
+            }
+            compact(store);
+            for (int i = 0; i < 50; i++) {
+                write(store, 0);
+                store.commit(Durability.BUFFERED);
+            }
+            assertThat(bytesOnDisk(root.toFile()) - before).isLessThan(42 * MIB);
+            assertThat(pinned.count(Bucket.KEY)).isEqualTo(newest.length);
+        }
+    }
+
+    /** Writes three times the live data to keys at random, and compacts whenever the history is so many per cent of it. */
+    private void rewrite(long liveBytes, int bytes, int historyPercent) throws BackendException {
+        try (StateStore store = open(liveBytes, bytes)) {
+            long inUse = store.sizeInUse();
+            int writes = newest.length * historyPercent / 100;
+            long worst = 0;
+            for (int round = 0; round < 300 / historyPercent; round++) {
+                for (int i = 0; i < writes; i++) {
+                    write(store, random.nextInt(newest.length));
+                }
+                compact(store);
+                assertThat(store.sizeInUse()).isEqualTo(inUse);
+                assertThat(store.totalSize()).isEqualTo(inUse / newest.length * (newest.length + writes));
+                worst = Math.max(worst, bytesOnDisk(root.toFile()));
+            }
+            assertThat(worst).isLessThan(2 * inUse + FIXED_BYTES);
+        }
+    }
+
+    private StateStore open(long liveBytes, int bytes) throws BackendException {
+        StateStore store =
+                OfflineBackend.of(new LocalDisk(), List.of(factory())).open(root);
+        valueBytes = bytes;
+        newest = new long[(int) (liveBytes / bytes)];
+        for (int key = 0; key < newest.length; key++) {
+            write(store, key);
+        }
+        outdated.clear();
+        store.commit(Durability.BUFFERED);
+        return store;
+    }
+
+    private void write(StateStore store, int key) throws BackendException {
+        outdated.add(newest[key]);
+        newest[key] = ++lastRevision;
+        StoreTxn txn = store.begin();
+        txn.append(Bucket.KEY, revision(lastRevision), new byte[valueBytes]);
+        txn.end();
+    }
+
+    /** The calls that a member's compaction makes. */
+    private void compact(StateStore store) throws BackendException {
+        store.commit(Durability.BUFFERED);
+        Collections.sort(outdated);
+        for (int first = 0; first < outdated.size(); first += DELETES_PER_TXN) {
+            StoreTxn txn = store.begin();
+            for (long main : outdated.subList(first, Math.min(first + DELETES_PER_TXN, outdated.size()))) {
+                txn.delete(Bucket.KEY, revision(main));
+            }
+            txn.end();
+            store.commit(Durability.BUFFERED);
+        }
+        outdated.clear();
+        store.reclaim();
+    }
+
+    private static byte[] revision(long main) {
+        return ByteBuffer.allocate(17).putLong(main).put((byte) '_').putLong(0).array();
+    }
+
+    /** With {@link File}, to which a file that is deleted meanwhile is empty. */
+    private static long bytesOnDisk(File file) {
+        File[] entries = file.listFiles();
+        if (entries == null) {
+            return file.length();
+        }
+        long bytes = 0;
+        for (File entry : entries) {
+            bytes += bytesOnDisk(entry);
+        }
+        return bytes;
+    }
+}
