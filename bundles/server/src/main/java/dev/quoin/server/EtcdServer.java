@@ -222,6 +222,10 @@ final class EtcdServer implements AutoCloseable {
         return 2 * options.raft().electionMillis();
     }
 
+    long requestTimeoutMillis() {
+        return options.requestTimeoutMillis();
+    }
+
     /** Whether clients may be served. */
     boolean ready() {
         return events.ready();

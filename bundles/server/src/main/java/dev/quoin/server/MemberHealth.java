@@ -1,12 +1,14 @@
 package dev.quoin.server;
 
 import dev.quoin.api.server.CompatibilityLevel;
+import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.etcdserverpb.AlarmMember;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.server.apply.Alarms;
 import dev.quoin.server.http.Health;
 import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +37,14 @@ record MemberHealth(EtcdServer member) implements Health {
 
     @Override
     public void read(Consumer<@Nullable MemberException> outcome) {
-        member.requests.reads.whenLinearizable(outcome);
+        // A member whose disk hangs gets its read index, and then waits without a limit for the entries to be applied.
+        CompletableFuture<@Nullable MemberException> first = new CompletableFuture<>();
+        var unused = first.thenAccept(outcome);
+        member.requests.reads.whenLinearizable(first::complete);
+        if (!first.isDone()) {
+            member.requests.ticker.after(
+                    member.requestTimeoutMillis(), () -> first.complete(new MemberException(EtcdError.TIMEOUT)));
+        }
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.quoin.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.api.server.MemberException;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.CrashableDisk;
 import dev.quoin.itests.support.Await;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -123,6 +125,23 @@ final class SafeguardsTest {
         leader.close();
         network.isolate(behind.id(), false);
         Await.until("the entry to reach the other member", () -> "v".equals(behind.get("k")));
+    }
+
+    @Test
+    void theHealthCheckOfAMemberWhoseDiskHangsEndsWithATimeOut() throws Exception {
+        start(Map.of(), "a", "b", "c");
+        WiredMember leader = WiredMember.leaderOf(members);
+        WiredMember hung = members.get(members.get(0) == leader ? 1 : 0);
+        hung.stalling.stall(true);
+        try {
+            leader.putAndWait("k", "v");
+            leader.putAndWait("k", "w");
+            CompletableFuture<MemberException> outcome = new CompletableFuture<>();
+            new MemberHealth(hung.member).read(outcome::complete);
+            assertThat(outcome.get(60, TimeUnit.SECONDS)).hasMessageContaining("request timed out");
+        } finally {
+            hung.stalling.stall(false);
+        }
     }
 
     private static boolean alarmed(WiredMember member) {

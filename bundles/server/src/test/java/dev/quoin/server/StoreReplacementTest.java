@@ -91,8 +91,8 @@ final class StoreReplacementTest {
     @Test
     void aDamagedStoreStaysWhereTheLogCannotBeReplayed() throws Exception {
         Path segment = DIRECTORY.wal().resolve(disk.list(DIRECTORY.wal()).get(0));
-        LogRecord early = LogRecord.entriesBeforeAState(LogRecord.in(disk.bytes(segment)))
-                .get(5);
+        LogRecord early =
+                LogRecord.entriesBeforeAState(LogRecord.in(disk.bytes(segment))).get(5);
         disk.flipBit(segment, early.end() - 1L, 0);
         whole.failing(new DamagedStoreException("malformed"));
         assertThatThrownBy(() -> OpenedDirectory.open(disk, whole, SETTINGS))
@@ -133,7 +133,9 @@ final class StoreReplacementTest {
 
     private static void assertWhole(Disk on, KeptBackend backend) throws Exception {
         try (OpenedDirectory opened = OpenedDirectory.open(on, backend, SETTINGS)) {
-            assertThat(opened.booted().store().get(Bucket.META, UNLOGGED)).asString().isEqualTo(VALUE);
+            assertThat(opened.booted().store().get(Bucket.META, UNLOGGED))
+                    .asString()
+                    .isEqualTo(VALUE);
         }
     }
 }

@@ -80,8 +80,7 @@ final class LogRepair {
                     + ", does not fit the log from " + point.index() + " to "
                     + found.end().index() + HELP);
         }
-        RepairedMembership members =
-                RepairedMembership.of(store, point, found.entries(), index, dependencies.rafts());
+        RepairedMembership members = RepairedMembership.of(store, point, found.entries(), index, dependencies.rafts());
         boolean losesEntries = index < found.wholeFrom() - 1;
         if (losesEntries && !hasOthers(found, members.confState())) {
             throw new BootException(damage.getMessage() + "; entries up to " + (found.wholeFrom() - 1) + " of "
@@ -102,8 +101,7 @@ final class LogRepair {
                     .addKeyValue("index", index)
                     .addKeyValue("lost-below", found.wholeFrom())
                     .addKeyValue("kept-entries", found.end().index() - index)
-                    .log(
-                            "repaired the log: a snapshot takes the place of its damaged part, which is kept as .broken");
+                    .log("repaired the log: a snapshot takes the place of its damaged part, which is kept as .broken");
         }
     }
 

@@ -15,7 +15,11 @@ import org.jspecify.annotations.Nullable;
  * @param reason why the backend is not the source; empty if it is
  */
 public record StoragePlan(
-        Source source, Path file, Optional<StoredSnapshot> start, @Nullable StateStore store, String reason) {
+        Source source,
+        Path file,
+        Optional<StoredSnapshot> start,
+        @Nullable StateStore store,
+        String reason) {
 
     /** The copies, in the order of preference. All but {@link #BACKEND} replace the backend. */
     public enum Source {

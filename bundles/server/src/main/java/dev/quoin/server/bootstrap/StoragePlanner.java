@@ -157,8 +157,7 @@ public final class StoragePlanner {
     }
 
     /** The newest checkpoint from which the log continues, or else the log if it holds all history. */
-    private @Nullable StoragePlan ownCopy(List<SnapshotMark> marks, boolean withLog, String reason)
-            throws IOException {
+    private @Nullable StoragePlan ownCopy(List<SnapshotMark> marks, boolean withLog, String reason) throws IOException {
         boolean wholeLog = !withLog || SnapshotMark.wholeHistory(marks);
         for (long index : checkpoints.indexes()) {
             List<SnapshotMark> same =
