@@ -58,9 +58,9 @@ final class ReadLogCall extends ServerCall.Listener<ReadLogRequest> implements R
 
     @Override
     public void done(ReadLogResponse response) {
-        try (Charge encoded = memory.child(Charge.Kind.REQUEST)) {
+        try (Charge encoded = memory.child(Charge.Kind.RESPONSE)) {
             int bytes = response.getSerializedSize();
-            if (!encoded.tryAdd(bytes)) {
+            if (!encoded.tryExtend(bytes)) {
                 call.close(Status.RESOURCE_EXHAUSTED.withDescription(encoded.refusal(bytes)), new Metadata());
                 return;
             }

@@ -5,8 +5,6 @@ import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
 import io.grpc.Attributes;
 import io.grpc.Context;
-import io.grpc.Status;
-import io.grpc.StatusException;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.Supplier;
@@ -23,8 +21,8 @@ public final class CallMemory implements AutoCloseable {
 
     static final Context.Key<CallMemory> KEY = Context.key("quoin-call-memory");
 
-    /** The objects of a call in the transport, the service and the member. */
-    private static final int CALL_BYTES = 4 << 10;
+    /** The objects of a call in the transport, the service and the member: what a heap histogram shows of a watch stream. */
+    private static final int CALL_BYTES = 3_584;
 
     private static final int MESSAGE_BYTES = 64;
 
@@ -35,13 +33,16 @@ public final class CallMemory implements AutoCloseable {
     /** What was charged for each message that has arrived and is not decoded yet. */
     private final Queue<Long> undecoded = new ArrayDeque<>(2);
 
+    /** What the message that is being decoded takes. */
+    private long decodedBytes;
+
     /** For responses on their way to the event loop. Most calls need none. */
     private volatile @Nullable Charge queued;
 
     public CallMemory(Account account, CallKind kind) {
         this.kind = kind;
         this.call = account.open(kind.lasting() ? Charge.Kind.LASTING : Charge.Kind.REQUEST, kind.essential());
-        this.messages = kind.oneRequest() ? call : call.child(Charge.Kind.REQUEST);
+        this.messages = kind.oneRequest() && !kind.lasting() ? call : call.child(Charge.Kind.REQUEST);
     }
 
     /** What a message takes: it is there as frames and an array, then as an array and a log entry. */
@@ -49,10 +50,50 @@ public final class CallMemory implements AutoCloseable {
         return MESSAGE_BYTES + 2 * length;
     }
 
-    /** Charges the call itself. Returns why it is refused, or null. */
-    public @Nullable String admit(long headerBytes) {
-        long bytes = CALL_BYTES + 2 * headerBytes;
-        return call.tryAdd(bytes) ? null : Refusals.reason(call, bytes);
+    /** How a charge went that may wait. */
+    public enum Outcome {
+        CHARGED,
+        /** The task that was given runs, on any thread, when it is charged. */
+        WAITS,
+        /** It can never fit, or too many calls wait. */
+        REFUSED
+    }
+
+    /** What the call itself is charged. */
+    public static long callBytes(long headerBytes) {
+        return CALL_BYTES + 2 * headerBytes;
+    }
+
+    /** Charges the call itself. A lasting one does not wait: only the end of another would make room, which may never come. */
+    public Outcome admit(long bytes, Runnable granted) {
+        if (call.tryAdd(bytes)) {
+            return Outcome.CHARGED;
+        }
+        if (kind.lasting() || !call.canWait(bytes)) {
+            return Outcome.REFUSED;
+        }
+        call.add(bytes);
+        return call.addOrWait(0, granted) ? Outcome.CHARGED : Outcome.WAITS;
+    }
+
+    /** The same for a caller in this process. It has been admitted itself, and must not wait while it holds memory. */
+    boolean admitInProcess() {
+        if (kind.lasting()) {
+            return call.tryAdd(CALL_BYTES);
+        }
+        call.add(CALL_BYTES);
+        return true;
+    }
+
+    /** Charges more to {@link #messages}. */
+    public Outcome charge(long bytes, Runnable granted) {
+        if (!messages.couldHold(bytes)) {
+            return Outcome.REFUSED;
+        }
+        if (!messages.canWait(0)) {
+            return messages.tryAdd(bytes) ? Outcome.CHARGED : Outcome.REFUSED;
+        }
+        return messages.addOrWait(bytes, granted) ? Outcome.CHARGED : Outcome.WAITS;
     }
 
     public Charge call() {
@@ -69,36 +110,46 @@ public final class CallMemory implements AutoCloseable {
         undecoded.add(bytes);
     }
 
-    /**
-     * Charges a message that is about to be decoded.
-     *
-     * @return the bytes for {@link #taken}
-     * @throws StatusException if they do not fit
-     */
-    long decoding(EncodedRequest request) throws StatusException {
-        long bytes = messageBytes(request.length());
+    /** What has to be charged, beyond what the transport has, before a message is decoded. May be negative. */
+    long decoding(EncodedRequest request) {
         Long charged = undecoded.poll();
-        if (charged == null) {
-            // From within the process: the sender holds the bytes already.
-            messages.add(bytes);
-        }
-        long held = charged == null ? bytes : charged;
+        // Within the process the sender is charged the bytes, unless the call stays.
+        long bytes = charged == null && !kind.lasting() ? 0 : messageBytes(request.length());
+        decodedBytes = bytes + request.objectBytes();
         // The length differs if the message was compressed.
-        long more = bytes - held + request.objectBytes();
-        if (more <= MemoryBudget.SMALL_BYTES / 8) {
-            messages.add(more);
-        } else if (!messages.tryAdd(more)) {
-            throw Status.RESOURCE_EXHAUSTED
-                    .withDescription(Refusals.reason(messages, more))
-                    .asException();
-        }
-        return held + more;
+        return decodedBytes - (charged == null ? 0 : charged);
     }
 
-    /** The service has taken a message. The only request of a call stays charged. */
-    void taken(long bytes) {
+    /** Charges what {@link #decoding} returned. A stream cannot wait here, since the transport may wait for its next message. */
+    Outcome chargeDecoded(long more, Runnable granted) {
+        if (more <= MemoryBudget.SMALL_BYTES / 8) {
+            messages.add(more);
+            return Outcome.CHARGED;
+        }
+        if ((more <= decodedBytes / 2 || !kind.oneRequest()) && messages.tryExtend(more)) {
+            return Outcome.CHARGED;
+        }
+        return kind.oneRequest() ? charge(more, granted) : Outcome.REFUSED;
+    }
+
+    /**
+     * The service is about to take the message that was decoded. The only request of a call stays charged.
+     *
+     * @return false if the call is a lasting one and there is no room for its request
+     */
+    boolean keep() {
+        if (kind.oneRequest() && kind.lasting()) {
+            boolean kept = call.tryAdd(decodedBytes);
+            messages.add(-decodedBytes);
+            return kept;
+        }
+        return true;
+    }
+
+    /** The service has taken the message that was decoded. */
+    void taken() {
         if (!kind.oneRequest()) {
-            messages.add(-bytes);
+            messages.add(-decodedBytes);
         }
     }
 
@@ -106,17 +157,17 @@ public final class CallMemory implements AutoCloseable {
     void sending(int bytes) {
         Charge open = queued;
         if (open == null) {
-            open = call.child(Charge.Kind.REQUEST);
+            open = call.child(Charge.Kind.RESPONSE);
             queued = open;
         }
         open.add(bytes);
     }
 
-    /** The transport has begun to count what the service has sent. */
-    public void sent() {
+    /** The transport counts so many bytes of what the service has sent from now on. */
+    public void sent(long bytes) {
         Charge open = queued;
-        if (open != null) {
-            open.set(0);
+        if (open != null && open.bytes() > 0) {
+            open.add(-bytes);
         }
     }
 

@@ -1,7 +1,6 @@
 package dev.quoin.calls;
 
 import com.google.protobuf.MessageLite;
-import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
 import io.grpc.ForwardingServerCall;
 import io.grpc.Metadata;
@@ -49,14 +48,11 @@ final class ChargedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServe
         super.sendMessage(response);
     }
 
-    /** Clients open a stream again only after UNAVAILABLE. */
+    /** Clients open a stream again only after UNAVAILABLE. A single response may be that of a write, which must not be repeated. */
     private void refuse() {
         refused = true;
-        String reason = Refusals.reason(memory.call(), 0);
-        Status status = getMethodDescriptor().getType().serverSendsOneMessage()
-                ? Status.RESOURCE_EXHAUSTED.withDescription(reason + Charge.RESPONSE_DROPPED)
-                : Status.UNAVAILABLE.withDescription(reason);
-        super.close(status, new Metadata());
+        Status status = getMethodDescriptor().getType().serverSendsOneMessage() ? Status.UNKNOWN : Status.UNAVAILABLE;
+        super.close(status.withDescription(memory.call().dropped()), new Metadata());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.quoin.calls;
 
 import dev.quoin.api.endpoint.CallContext;
+import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.server.EtcdError;
 import io.grpc.Context;
@@ -10,7 +11,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
-import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ImmediateEventExecutor;
@@ -51,12 +51,13 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
     private ServerCall.@Nullable Listener<Q> listener;
 
     /**
-     * Events that come while the call is resumed. That happens outside grpc's executor for the call, which would otherwise
+     * Events that come while the call waits to decode its request, or is resumed. That happens outside grpc's executor for the call, which would otherwise
      * keep a message from arriving within the service's own request for it.
      */
     private @Nullable Queue<Runnable> postponed;
 
     private boolean halfClosed;
+    private boolean waitsToDecode;
 
     private ScopedCall(ServerCall<Q, R> call, CallScope scope) {
 
@@ -82,9 +83,8 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
         return method.withServerCallHandler((call, headers) -> {
             ScopedCall<Q, R> scoped = new ScopedCall<>(LoginCall.wrap(call), scope);
             Context context = Context.current().withValue(CallMemory.KEY, scoped.memory);
-            String refusal = scoped.ownsMemory ? scoped.memory.admit(0) : null;
-            if (refusal != null) {
-                scoped.close(Status.RESOURCE_EXHAUSTED.withDescription(refusal));
+            if (scoped.ownsMemory && !scoped.memory.admitInProcess()) {
+                scoped.refuse(scoped.memory.call(), 0);
             } else if (!scope.enter(scoped)) {
                 scoped.close(STOPPED);
             } else if (waits.getAsBoolean()) {
@@ -107,10 +107,17 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
         }
         postponed = events;
         start(service, headers);
-        while (!events.isEmpty()) {
+        runPostponed();
+    }
+
+    private void runPostponed() {
+        Queue<Runnable> events = postponed;
+        while (events != null && !waitsToDecode && !events.isEmpty()) {
             events.remove().run();
         }
-        postponed = null;
+        if (!waitsToDecode) {
+            postponed = null;
+        }
     }
 
     private void start(ServerCallHandler<Q, R> service, Metadata headers) {
@@ -126,7 +133,6 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
         forward(service -> receive(service, message));
     }
 
-    @SuppressWarnings("unchecked") // the method's own marshaller decodes it
     private void receive(ServerCall.Listener<Q> service, Q message) {
         if (message instanceof EncodedRequest.Unreadable unreadable) {
             close(unreadable.reason());
@@ -136,17 +142,49 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
             service.onMessage(message);
             return;
         }
-        long bytes;
+        long more = memory.decoding(request);
+        Context context = Context.current();
+        switch (memory.chargeDecoded(more, () -> later(context.wrap(() -> granted(request))))) {
+            case CHARGED -> decode(service, request);
+            case REFUSED -> refuse(memory.messages(), more);
+            case WAITS -> {
+                waitsToDecode = true;
+                postponed = postponed == null ? new ArrayDeque<>() : postponed;
+            }
+        }
+    }
+
+    private void later(Runnable task) {
+        if (!loop.isShuttingDown()) {
+            loop.execute(task);
+        }
+    }
+
+    private void granted(EncodedRequest request) {
+        waitsToDecode = false;
+        deliver(service -> decode(service, request));
+        runPostponed();
+    }
+
+    @SuppressWarnings("unchecked") // the method's own marshaller decodes it
+    private void decode(ServerCall.Listener<Q> service, EncodedRequest request) {
+        if (!memory.keep()) {
+            refuse(memory.call(), 0);
+            return;
+        }
         Q decoded;
         try {
-            bytes = memory.decoding(request);
             decoded = (Q) request.decode();
-        } catch (StatusException | StatusRuntimeException e) {
-            close(Status.fromThrowable(e));
+        } catch (StatusRuntimeException e) {
+            close(e.getStatus());
             return;
         }
         service.onMessage(decoded);
-        memory.taken(bytes);
+        memory.taken();
+    }
+
+    private void refuse(Charge charge, long more) {
+        close(Status.RESOURCE_EXHAUSTED.withDescription(Refusals.reason(charge, more)));
     }
 
     @Override
@@ -224,7 +262,7 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
     }
 
     private void finish(Consumer<ServerCall.Listener<Q>> event) {
-        if (postponed == null) {
+        if (postponed == null || waitsToDecode) {
             release(event);
         } else {
             postponed.add(() -> release(event));

@@ -120,8 +120,8 @@ final class Console implements AutoCloseable {
                             status -> later(responder, () -> transfer.forward(move, status.getLeader(), list))));
                 }));
             case "api/kubernetes" ->
-                asUser.accept(
-                        list -> later(responder, () -> kubernetes.decode(request.body(), responder.memory()::tryAdd)));
+                asUser.accept(list ->
+                        later(responder, () -> kubernetes.decode(request.body(), responder.memory()::tryExtend)));
             case "api/parts" -> asRoot.accept(user -> Bundles.state(operations, user));
             case "api/backend" ->
                 asRoot.accept(user -> Bundles.switchBackend(operations, user, request.parameter("name")));

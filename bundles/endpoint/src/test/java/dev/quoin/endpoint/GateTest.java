@@ -149,11 +149,12 @@ final class GateTest {
     }
 
     @Test
-    void whatFindsNoRoomIsRefusedAtOnce() throws Exception {
+    void whatFindsNoRoomToWaitIsRefusedAtOnce() throws Exception {
         put("connects", 0).get();
         starts();
         Charge others = endpoint.budget.account().open(Charge.Kind.REQUEST);
         others.add(Running.BUDGET_BYTES);
+        others.child(Charge.Kind.WAITING).add(Running.BUDGET_BYTES);
         assertThatThrownBy(put("refused", 0)::get).hasMessageEndingWith("UNAVAILABLE: " + ReadinessGate.FULL);
         assertThat(clients.post("/echo", "x").get()).isEqualTo("503 " + ReadinessGate.FULL + "\n");
         others.close();

@@ -16,7 +16,12 @@ import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.etcdserverpb.RangeStreamResponse;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
+import dev.quoin.rpc.etcdserverpb.TxnResponse;
+import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
+import dev.quoin.rpc.etcdserverpb.WatchRequest;
+import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
+import dev.quoin.rpc.grpc.etcdserverpb.WatchGrpc;
 import dev.quoin.rpc.mvccpb.KeyValue;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -86,27 +91,98 @@ final class GrpcMemoryTest {
         }
     }
 
+    /** Their first windows alone are more than the budget. */
     @Test
-    void aFullBudgetRefusesAllButDeletes() {
+    void aBurstOfLargeRequestsOnOneConnectionIsServed() throws Exception {
+        others.add(Running.BUDGET_BYTES / 100 * 70);
+        PutRequest request = request("", 100 << 10);
+        List<Future<PutResponse>> puts = Stream.<Future<PutResponse>>generate(
+                        () -> KVGrpc.newFutureStub(clients.channel).put(request))
+                .limit(400)
+                .toList();
+        put(clients, "", 100).get();
+        others.set(0);
+        for (Future<PutResponse> put : puts) {
+            put.get();
+        }
+        assertThat(endpoint.budget.refusals()).isZero();
+    }
+
+    @Test
+    void aStreamThatHasUsedSomeOfItsWindowGoesOnWhenTheWindowsAreNarrowed() throws Exception {
+        endpoint.services.add(new Echo(), new CallScope());
+        var stream = WatchGrpc.newBlockingV2Stub(clients.channel).watch();
+        WatchRequest request = WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFrom(new byte[10_000])))
+                .build();
+        stream.write(request);
+        assertThat(stream.read().getCreated()).isTrue();
+
+        others.add(Running.BUDGET_BYTES / 100 * 69);
+        Future<PutResponse> large = put(clients, "", MIB);
+        await().until(() -> endpoint.budget.waiting() == 1);
+        // After this round trip the client has the new settings.
+        put(clients, "", 1).get();
+        stream.write(request);
+        assertThat(stream.read().getCreated()).isTrue();
+        assertThat(large).isNotDone();
+    }
+
+    @Test
+    void withAFullBudgetAllButDeletesWait() throws Exception {
         others.add(Running.BUDGET_BYTES);
-        assertThatThrownBy(put(clients, "", 1)::get).hasMessageEndingWith(TOO_MANY);
+        Future<PutResponse> put = put(clients, "", 1);
         assertThat(KVGrpc.newBlockingStub(clients.channel)
                         .deleteRange(DeleteRangeRequest.getDefaultInstance())
                         .getDeleted())
                 .isOne();
+        assertThat(put).isNotDone();
+        others.set(0);
+        put.get();
+    }
+
+    @Test
+    void theDeadlineOfACallEndsItsWait() {
+        others.add(Running.BUDGET_BYTES);
+        assertThatThrownBy(() -> KVGrpc.newBlockingStub(clients.channel)
+                        .withDeadlineAfter(Duration.ofMillis(500))
+                        .put(request("", MIB)))
+                .hasMessageStartingWith("DEADLINE_EXCEEDED");
+        await().until(() -> endpoint.budget.used() == others.bytes());
+    }
+
+    @Test
+    void aCallIsRefusedWhenThereIsNoRoomEvenToWait() {
+        others.add(Running.BUDGET_BYTES);
+        others.child(Charge.Kind.WAITING).add(Running.BUDGET_BYTES);
+        assertThatThrownBy(put(clients, "", 1)::get).hasMessageEndingWith(TOO_MANY);
     }
 
     @Test
     void oneConnectionCannotTakeItAll() throws Exception {
-        Future<PutResponse> last = null;
+        put(clients, "", 1).get();
         for (int i = 0; i < 3_000; i++) {
-            last = put(clients, "unanswered", 1);
+            var unused = put(clients, "unanswered", 1);
         }
-        assertThatThrownBy(last::get).hasMessageEndingWith(TOO_MANY);
-        assertThat(endpoint.budget.used()).isLessThan(Running.BUDGET_BYTES / 2);
+        await().atMost(Duration.ofMinutes(1)).until(() -> endpoint.budget.used() > Running.BUDGET_BYTES / 2);
         try (Clients other = new Clients(endpoint.grpcPort())) {
             put(other, "", MIB).get();
         }
+        assertThat(endpoint.budget.refusals()).isZero();
+    }
+
+    @Test
+    void aRequestThatIsLargeOnlyOnceDecodedWaitsForThat() throws Exception {
+        others.add(Running.BUDGET_BYTES / 100 * 60);
+        TxnRequest empties = TxnRequest.newBuilder()
+                .addAllCompare(Collections.nCopies(100_000, Compare.getDefaultInstance()))
+                .build();
+        Future<TxnResponse> txn = KVGrpc.newFutureStub(clients.channel).txn(empties);
+        await().until(() -> endpoint.budget.waiting() == 1);
+        put(clients, "", 1).get();
+        assertThat(txn).isNotDone();
+        others.set(0);
+        assertThat(txn.get().getSucceeded()).isTrue();
     }
 
     @Test
@@ -119,12 +195,14 @@ final class GrpcMemoryTest {
     }
 
     @Test
-    void aCompressedRequestIsChargedAtItsRealSize() {
+    void aCompressedRequestWaitsForItsRealSize() throws Exception {
         others.add(Running.BUDGET_BYTES / 100 * 69);
-        assertThatThrownBy(() -> KVGrpc.newBlockingStub(clients.channel)
-                        .withCompression("gzip")
-                        .put(request("", MIB)))
-                .hasMessage(TOO_MANY);
+        Future<PutResponse> compressed =
+                KVGrpc.newFutureStub(clients.channel).withCompression("gzip").put(request("", MIB));
+        put(clients, "", 1).get();
+        assertThat(compressed).isNotDone();
+        others.set(0);
+        compressed.get();
     }
 
     @Test
@@ -152,7 +230,7 @@ final class GrpcMemoryTest {
         call.halfClose();
         await().atMost(Duration.ofMinutes(1)).until(() -> endpoint.budget.refusals() > 0);
         call.request(Integer.MAX_VALUE);
-        assertThat(closed.get().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+        assertThat(closed.get().getCode()).isIn(Status.Code.INTERNAL, Status.Code.UNAVAILABLE);
     }
 
     @Test
@@ -181,6 +259,24 @@ final class GrpcMemoryTest {
                 .build();
     }
 
+    private static final class Echo extends WatchGrpc.WatchImplBase {
+        @Override
+        public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> responses) {
+            return new StreamObserver<>() {
+                @Override
+                public void onNext(WatchRequest request) {
+                    responses.onNext(WatchResponse.newBuilder().setCreated(true).build());
+                }
+
+                @Override
+                public void onError(Throwable cause) {}
+
+                @Override
+                public void onCompleted() {}
+            };
+        }
+    }
+
     private static final class Careless extends KVGrpc.KVImplBase {
         @Override
         public void put(PutRequest request, StreamObserver<PutResponse> response) {
@@ -188,6 +284,12 @@ final class GrpcMemoryTest {
                 response.onNext(PutResponse.getDefaultInstance());
                 response.onCompleted();
             }
+        }
+
+        @Override
+        public void txn(TxnRequest request, StreamObserver<TxnResponse> response) {
+            response.onNext(TxnResponse.newBuilder().setSucceeded(true).build());
+            response.onCompleted();
         }
 
         @Override

@@ -47,6 +47,8 @@ final class JvmReadings {
         registry.gauge(
                 "quoin_memory_budget_bytes", "The memory that clients may make this process hold.", budget::limit);
         registry.gauge("quoin_memory_budget_used_bytes", "The part of the memory budget that is in use.", budget::used);
+        registry.gauge(
+                "quoin_memory_budget_waiting_calls", "Calls that wait for room in the memory budget.", budget::waiting);
         registry.counter(
                 "quoin_memory_budget_refused_total",
                 "Requests that were refused or cut off for lack of memory.",

@@ -76,7 +76,7 @@ final class V2Routes implements AutoCloseable {
         String path = exchange.request().path();
         KeyStore store = settings.v3Prefix().isEmpty()
                 ? new TreeStore(v2, settings.quotaBytes(), proposedBytes)
-                : new V3Store(member, settings.v3Prefix());
+                : new V3Store(member, settings.v3Prefix(), exchange.responseMemory());
         AccessControl access = new AccessControl(store, passwords, settings.certificateNames());
         if (within(path, KeysHandler.PATH)) {
             keys.handle(exchange, v2, store, access);

@@ -15,16 +15,9 @@ import dev.quoin.v3.call.MemberSlot;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
-import io.grpc.Status;
 
 /** Streams the database: the image in pieces, then its SHA-256. */
 final class SnapshotHandler implements ServerCallHandler<SnapshotRequest, SnapshotResponse> {
-    /** Longest wait for a slot. */
-    private static final long WAIT_MILLIS_MAX = 60_000;
-
-    private static final Status BUSY = Statuses.of(
-            MemberException.exhausted("too many snapshots are being sent; try again when one of them has finished"));
-
     private final MemberSlot slot;
     private final SnapshotSlots slots = new SnapshotSlots();
     private final EventLoops<EventLoop> loops = new EventLoops<>(loop -> loop);
@@ -45,7 +38,6 @@ final class SnapshotHandler implements ServerCallHandler<SnapshotRequest, Snapsh
         private final SnapshotStream stream;
         private final Caller caller;
         private final boolean requiresLeader;
-        private EventLoop.Timer timeout = () -> {};
 
         Call(ServerCall<SnapshotRequest, SnapshotResponse> call, Metadata headers) {
             this.stream = new SnapshotStream(call, slots::contended);
@@ -55,15 +47,7 @@ final class SnapshotHandler implements ServerCallHandler<SnapshotRequest, Snapsh
 
         @Override
         public void onHalfClose() {
-            timeout = loop.after(WAIT_MILLIS_MAX, () -> {
-                if (slots.withdraw(Call.this)) {
-                    stream.end(BUSY);
-                }
-            });
-            if (!slots.enter(Call.this)) {
-                timeout.cancel();
-                stream.end(BUSY);
-            }
+            slots.enter(Call.this);
         }
 
         /** This call has a slot. Any thread. */
@@ -73,7 +57,6 @@ final class SnapshotHandler implements ServerCallHandler<SnapshotRequest, Snapsh
         }
 
         private void begin() {
-            timeout.cancel();
             try {
                 Member member = slot.require(requiresLeader);
                 member.maintenance().snapshot(caller, new Reply<>() {
@@ -108,7 +91,6 @@ final class SnapshotHandler implements ServerCallHandler<SnapshotRequest, Snapsh
 
         @Override
         public void onCancel() {
-            timeout.cancel();
             slots.withdraw(Call.this);
             stream.cancel();
         }

@@ -12,26 +12,24 @@ final class SnapshotSlots {
     /** Half of the member's maintenance threads. */
     static final int SENDING_MAX = 2;
 
-    static final int WAITING_MAX = 16;
-
     private final Set<Runnable> sending = new HashSet<>();
     private final Set<Runnable> waiting = new LinkedHashSet<>();
 
-    /** Runs {@code start} now or when a slot becomes free; false where too many wait. */
-    boolean enter(Runnable start) {
+    /** Runs {@code start} now or when a slot becomes free. Each that waits is an open call, which the endpoint charges. */
+    void enter(Runnable start) {
         synchronized (this) {
             if (sending.size() >= SENDING_MAX) {
-                return waiting.size() < WAITING_MAX && waiting.add(start);
+                waiting.add(start);
+                return;
             }
             sending.add(start);
         }
         start.run();
-        return true;
     }
 
-    /** Stops waiting; false where it did not wait any more. */
-    synchronized boolean withdraw(Runnable start) {
-        return waiting.remove(start);
+    /** Stops waiting. */
+    synchronized void withdraw(Runnable start) {
+        waiting.remove(start);
     }
 
     /** Passes a slot on. */

@@ -44,10 +44,16 @@ public interface HttpResponder {
     /**
      * The request's part of the memory budget, which is given back when the response has been given or the client is gone. It
      * covers {@link #REQUEST_COPIES} times the request's head and, unless the body comes in parts, its body. A handler adds what else it builds or
-     * keeps, and answers {@link HttpHandler#refuse} where that does not fit.
+     * keeps. Where that does not fit it waits ({@link Charge#addOrWait}), or answers {@link HttpHandler#refuse} if nothing has been
+     * written.
      */
     default Charge memory() {
         return Charge.uncounted();
+    }
+
+    /** Runs a task on the connection's event loop, later; at once where there is none. For a request that has waited for memory. */
+    default void later(Runnable task) {
+        task.run();
     }
 
     /** Whether the request came over TLS. */

@@ -6,7 +6,7 @@
  * {@link dev.quoin.api.endpoint.HttpHandler} services.
  */
 @Export
-@Version("1.0.2")
+@Version("1.0.3")
 @NullMarked
 package dev.quoin.api.endpoint;
 

@@ -1,17 +1,9 @@
 package dev.quoin.api.memory;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
-
 /** What one connection holds of a {@link MemoryBudget}. Any thread. */
 public final class Account {
-    record Wait(long bytes, Runnable granted) {}
-
     final MemoryBudget budget;
     final Usage usage = new Usage();
-
-    /** In order of arrival. Guarded by the budget. */
-    final Map<Charge, Wait> waiters = new LinkedHashMap<>();
 
     Account(MemoryBudget budget) {
         this.budget = budget;

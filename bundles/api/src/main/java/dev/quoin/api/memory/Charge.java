@@ -8,17 +8,19 @@ import org.jspecify.annotations.Nullable;
 public final class Charge implements AutoCloseable {
     /** What the bytes are for. */
     public enum Kind {
-        /** A request or a response, which is soon gone. */
+        /** A request, which is soon gone. */
         REQUEST,
         /** What stays for as long as the client likes: a stream, a watcher, a waiter, a cache entry. */
         LASTING,
-        /** The first bytes of a request that waits for the memory for all of it. */
+        /** What a call holds while it waits for memory. It has a share of its own, and keeps no other call waiting. */
         WAITING,
         /** The traffic of other members. It counts against clients, and is never refused because of them. */
-        PEER
+        PEER,
+        /** A response. It is admitted before requests, and whatever they hold, so its call may wait for it. */
+        RESPONSE
     }
 
-    /** Follows a {@link #refusal} where it is the response that did not fit. */
+    /** The end of the text of {@link #dropped}. */
     public static final String RESPONSE_DROPPED = ": the response was dropped; a write may have taken effect";
 
     private static final MemoryBudget UNLIMITED = new MemoryBudget(Long.MAX_VALUE / 8);
@@ -33,6 +35,9 @@ public final class Charge implements AutoCloseable {
     private boolean closed;
     private boolean ended;
     private boolean waited;
+    /** Whether the bytes count as {@link Kind#WAITING}, until the wait is over. */
+    private volatile boolean parked;
+
     private @Nullable List<Charge> children;
 
     Charge(Account account, Kind kind, boolean essential) {
@@ -86,6 +91,25 @@ public final class Charge implements AutoCloseable {
         }
     }
 
+    /** As {@link #tryAdd}, but up to the limit of the whole budget: for a call that has been admitted and cannot wait. */
+    public boolean tryExtend(long more) {
+        if (tryAdd(more)) {
+            return true;
+        }
+        synchronized (account.budget) {
+            synchronized (this) {
+                boolean fits = !ended
+                        && (kind == Kind.REQUEST || kind == Kind.RESPONSE)
+                        && couldHold(more)
+                        && !account.budget.isOverdrawn(this, more);
+                if (fits) {
+                    change(more);
+                }
+                return fits;
+            }
+        }
+    }
+
     /** As {@link #tryAdd}, for a new total. A smaller one always fits. */
     public boolean trySet(long total) {
         long more = total - bytes;
@@ -119,20 +143,25 @@ public final class Charge implements AutoCloseable {
     }
 
     /**
-     * Takes bytes now, or as soon as they fit. A charge waits for one amount at a time, and until it is closed: the caller sets
-     * the time limit.
+     * Takes bytes now, or as soon as they fit. A charge waits for one amount at a time, and until it is closed. What a
+     * {@link Kind#REQUEST} holds counts as {@link Kind#WAITING} meanwhile, if {@link #canWait}.
      *
      * @param granted runs when they have been taken later, on any thread; must not block
      * @return true if they were taken now
      */
     public boolean addOrWait(long more, Runnable granted) {
-        return (more <= MemoryBudget.SMALL_BYTES && addIfFits(more))
+        return (more <= MemoryBudget.SMALL_BYTES && !account.budget.isContended() && addIfFits(more))
                 || account.budget.addOrEnqueue(this, more, granted);
+    }
+
+    /** Whether what this charge holds, and so many more bytes, fit into the share of calls that wait. */
+    public boolean canWait(long more) {
+        return account.budget.fitsWaiting(account.usage, (parked ? 0 : bytes) + more);
     }
 
     /** Whether anything large would fit now. */
     public boolean hasRoom() {
-        return account.budget.fits(this, MemoryBudget.SMALL_BYTES + 1);
+        return fits(MemoryBudget.SMALL_BYTES + 1);
     }
 
     /** Whether so many more bytes would fit if nobody else held any. */
@@ -142,7 +171,7 @@ public final class Charge implements AutoCloseable {
 
     /** Whether bytes that were counted without room have taken the budget past its limit. */
     public boolean isOverdrawn() {
-        return account.budget.isOverdrawn(this);
+        return account.budget.isOverdrawn(this, 0);
     }
 
     /** Counts the refusal of a request for which so many more bytes did not fit, and returns what its client is told. */
@@ -153,6 +182,15 @@ public final class Charge implements AutoCloseable {
                 ? text
                 : text + ": the request needs more than the " + (account.budget.bytesMax(this) >> 20)
                         + " MiB that the memory budget allows; send or ask for less, or give the server more memory";
+    }
+
+    /**
+     * Counts a response that is given up for lack of memory, and returns the text for its client. The request may have been applied,
+     * so this must not go with a status that means a refusal.
+     */
+    public String dropped() {
+        account.budget.countRefusal();
+        return "etcdserver: out of memory for responses" + RESPONSE_DROPPED;
     }
 
     /** Keeps the bytes counted after {@link #close}, until {@link #release}: for work that goes on when its client has left. */
@@ -202,8 +240,12 @@ public final class Charge implements AutoCloseable {
         }
     }
 
+    private boolean fits(long more) {
+        return parked ? account.budget.fits(this, 0, bytes + more) : account.budget.fits(this, bytes, more);
+    }
+
     synchronized boolean addIfFits(long more) {
-        if (ended || !account.budget.fits(this, more)) {
+        if (ended || !fits(more)) {
             return false;
         }
         change(more);
@@ -213,15 +255,36 @@ public final class Charge implements AutoCloseable {
     /** Returns false if the charge has ended. */
     synchronized boolean beginWait() {
         waited = true;
+        park(kind == Kind.REQUEST && canWait(0));
         return !ended;
+    }
+
+    synchronized boolean endWaitIfFits(long more) {
+        boolean added = addIfFits(more);
+        if (added) {
+            park(false);
+        }
+        return added;
+    }
+
+    private void park(boolean waits) {
+        if (parked != waits) {
+            count(waits ? Kind.WAITING : kind, bytes);
+            count(waits ? kind : Kind.WAITING, -bytes);
+            parked = waits;
+        }
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // under the lock; volatile for readers without it
     private void change(long more) {
         if (!ended && more != 0) {
             bytes += more;
-            account.usage.add(this, more);
-            account.budget.count(this, more);
+            count(parked ? Kind.WAITING : kind, more);
         }
+    }
+
+    private void count(Kind as, long more) {
+        account.usage.add(as, essential, more);
+        account.budget.count(as, essential, more);
     }
 }

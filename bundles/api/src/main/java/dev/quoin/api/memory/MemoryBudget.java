@@ -1,20 +1,18 @@
 package dev.quoin.api.memory;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The bytes that clients may make a process hold: requests, their decoded form, waiting calls, watchers, tokens, unread output
  * and caches. Any thread.
  *
- * <p>Each kind of use stops at a ceiling of its own, so that there is room for small requests when large ones are refused, and for
- * keep-alives, health checks and deletes after that. One connection gets half of a ceiling.
+ * <p>Each kind of use stops at a ceiling of its own, so that there is room for responses when large requests wait, for small
+ * requests after that, and last for keep-alives, health checks and deletes. One connection gets a part of a ceiling.
+ *
+ * <p>Waiting cannot deadlock. What a waiting request holds is counted apart, so it keeps no other request waiting. A response
+ * needs only that other responses have left, whatever the requests hold.
  */
 public final class MemoryBudget {
     /** A charge up to this size is small. */
@@ -23,19 +21,27 @@ public final class MemoryBudget {
     /** For this process: a quarter of the heap, or two thirds of the direct memory where that is less. */
     public static final MemoryBudget PROCESS = new MemoryBudget(processLimit());
 
-    // Ceilings for the sum of all charges, in percent of the limit.
-    private static final int SHORT_PERCENT = 60;
+    // Ceilings for the sum of all charges that do not wait, in percent of the limit.
     private static final int LARGE_PERCENT = 70;
-    private static final int LASTING_PERCENT = 75;
-    private static final int WAITING_PERCENT = 80;
+    private static final int RESPONSE_PERCENT = 80;
     private static final int SMALL_PERCENT = 90;
+
+    // Shares of one kind, for all connections and for one.
+    private static final int LASTING_PERCENT = 50;
+    private static final int CONNECTION_LASTING_PERCENT = 45;
+    private static final int WAITING_PERCENT = 40;
+    private static final int CONNECTION_WAITING_PERCENT = 30;
+    private static final int CONNECTION_RESPONSES_PERCENT = 20;
+
+    /** While the other responses hold no more than this, a response is admitted above its ceiling. */
+    private static final int FEW_RESPONSES_PERCENT = 5;
 
     private final long limit;
     private final Usage all = new Usage();
     private final LongAdder refusals = new LongAdder();
 
-    /** The accounts that have a waiting charge. Guarded by this. */
-    private final Set<Account> waiting = new LinkedHashSet<>();
+    /** Guarded by this. */
+    private final Waiters waiters = new Waiters();
 
     private volatile boolean contended;
 
@@ -60,12 +66,17 @@ public final class MemoryBudget {
     }
 
     public long used() {
-        return all.total();
+        return all.active() + all.waiting();
     }
 
     /** How many requests have been refused. */
     public long refusals() {
         return refusals.sum();
+    }
+
+    /** How many charges wait for memory. */
+    public synchronized int waiting() {
+        return waiters.size();
     }
 
     /** What one cache may hold. */
@@ -75,56 +86,80 @@ public final class MemoryBudget {
 
     /** Whether others need the memory: a client that holds some and makes no progress is then cut off early. */
     public boolean isShort() {
-        return used() > percent(contended ? LARGE_PERCENT / 3 : SHORT_PERCENT);
+        return all.active() > percent(contended ? LARGE_PERCENT / 3 : LARGE_PERCENT);
     }
 
-    void count(Charge charge, long bytes) {
-        all.add(charge, bytes);
+    void count(Charge.Kind kind, boolean essential, long bytes) {
+        all.add(kind, essential, bytes);
     }
 
     void countRefusal() {
         refusals.increment();
     }
 
-    boolean isOverdrawn(Charge charge) {
+    /** Whether so many more bytes would be past the limit. */
+    boolean isOverdrawn(Charge charge, long more) {
         long peers = all.peers();
-        return (charge.kind == Charge.Kind.PEER ? peers : used() - peers) > limit;
+        return (charge.kind == Charge.Kind.PEER ? peers : all.active() - peers) + more > limit;
     }
 
     /** The most that a charge could hold if it were alone. */
     long bytesMax(Charge charge) {
         return switch (charge.kind) {
-            case REQUEST -> percent(LARGE_PERCENT);
-            case LASTING -> limit / 4;
-            case WAITING -> limit / 5;
+            case REQUEST, RESPONSE -> percent(LARGE_PERCENT);
+            case LASTING -> percent(CONNECTION_LASTING_PERCENT);
+            case WAITING -> percent(CONNECTION_WAITING_PERCENT);
             case PEER -> 2 * limit;
         };
     }
 
-    boolean fits(Charge charge, long more) {
-        long total = used() + more;
-        long own = charge.bytes();
+    /**
+     * Whether a charge may grow.
+     *
+     * @param own what it holds as its own kind
+     */
+    boolean fits(Charge charge, long own, long more) {
+        long total = all.active() + more;
         Usage account = charge.account.usage;
         boolean small = own + more <= SMALL_BYTES;
         boolean fits =
                 switch (charge.kind) {
                     case REQUEST -> {
                         long ceiling = percent(small ? SMALL_PERCENT : LARGE_PERCENT);
-                        long connection = account.total() - account.waiting();
+                        long connection = account.requests() + (small ? 0 : account.responses());
                         // A connection's only large charge may exceed its half, or some valid requests would never be
                         // served.
                         yield total <= ceiling && (connection + more <= ceiling / 2 || connection - own <= limit / 10);
                     }
+                    case RESPONSE -> own + more <= bytesMax(charge) && fitsResponse(account, total, own, more);
+                    // Requests are soon gone, and new ones make way: they are no reason to refuse a watcher.
                     case LASTING ->
-                        total <= percent(LASTING_PERCENT)
-                                && all.lasting() + more <= limit / 2
+                        all.lasting() + more <= percent(LASTING_PERCENT)
                                 && account.lasting() + more <= bytesMax(charge);
-                    case WAITING -> total <= percent(WAITING_PERCENT) && all.waiting() + more <= bytesMax(charge);
+                    case WAITING -> fitsWaiting(account, more);
                     case PEER ->
                         all.peers() + more <= (small ? 3 * limit : limit / 2)
                                 || (all.peers() - own <= limit / 10 && own + more <= bytesMax(charge));
                 };
-        return fits || (charge.essential && fitsReserve(account, total, more));
+        return fits || (charge.essential && charge.kind != Charge.Kind.WAITING && fitsReserve(account, total, more));
+    }
+
+    private boolean fitsResponse(Usage account, long total, long own, long more) {
+        long few = percent(FEW_RESPONSES_PERCENT);
+        if (all.responses() - own <= few) {
+            return true;
+        }
+        if (own + more <= SMALL_BYTES) {
+            return total <= percent(SMALL_PERCENT) && account.responses() + more <= percent(LARGE_PERCENT) / 2;
+        }
+        return total <= percent(RESPONSE_PERCENT)
+                && (account.responses() + more <= percent(CONNECTION_RESPONSES_PERCENT)
+                        || account.responses() - own <= few);
+    }
+
+    boolean fitsWaiting(Usage account, long more) {
+        return all.waiting() + more <= percent(WAITING_PERCENT)
+                && account.waiting() + more <= percent(CONNECTION_WAITING_PERCENT);
     }
 
     /** The second condition holds while bytes that could not be refused have taken the total past the limit. */
@@ -136,57 +171,49 @@ public final class MemoryBudget {
         return limit / 100 * percent;
     }
 
+    /** Whether a charge waits. */
+    boolean isContended() {
+        return contended;
+    }
+
     /** Returns true if the bytes were added at once. */
     boolean addOrEnqueue(Charge charge, long more, Runnable granted) {
         synchronized (this) {
-            Account account = charge.account;
-            if (!account.waiters.containsKey(charge)) {
-                // Set before the look at the counters, so that a release meanwhile is not missed.
-                contended = true;
-                if ((account.waiters.isEmpty() || more <= SMALL_BYTES) && charge.addIfFits(more)) {
-                    contended = !waiting.isEmpty();
-                    return true;
-                }
-                if (charge.beginWait()) {
-                    account.waiters.put(charge, new Account.Wait(more, granted));
-                    waiting.add(account);
-                }
-                contended = !waiting.isEmpty();
+            if (waiters.contains(charge)) {
+                return false;
             }
-            return false;
+            // Set before the look at the counters, so that a release meanwhile is not missed.
+            contended = true;
+            boolean added = (charge.essential || waiters.wouldBeFirst(charge, more)) && charge.addIfFits(more);
+            if (!added && charge.beginWait()) {
+                waiters.add(charge, more, granted);
+            }
+            contended = !waiters.isEmpty();
+            if (added) {
+                return true;
+            }
         }
+        if (charge.bytes() > 0) {
+            // They count as waiting now.
+            released();
+        }
+        return false;
     }
 
     synchronized void dequeue(Charge charge) {
-        Account account = charge.account;
-        if (account.waiters.remove(charge) != null && account.waiters.isEmpty()) {
-            waiting.remove(account);
-            contended = !waiting.isEmpty();
-        }
+        waiters.remove(charge);
+        contended = !waiters.isEmpty();
     }
 
-    /** Bytes were given back: serves those who wait, each connection in turn. */
+    /** Bytes were given back: serves the charges that wait. */
     void released() {
         if (!contended) {
             return;
         }
         List<Runnable> granted = new ArrayList<>(0);
         synchronized (this) {
-            Queue<Account> round = new ArrayDeque<>(waiting);
-            for (Account account = round.poll(); account != null; account = round.poll()) {
-                Map.Entry<Charge, Account.Wait> first =
-                        account.waiters.entrySet().iterator().next();
-                if (first.getKey().addIfFits(first.getValue().bytes())) {
-                    granted.add(first.getValue().granted());
-                    account.waiters.remove(first.getKey());
-                    waiting.remove(account);
-                    if (!account.waiters.isEmpty()) {
-                        waiting.add(account);
-                        round.add(account);
-                    }
-                }
-            }
-            contended = !waiting.isEmpty();
+            waiters.grant(granted);
+            contended = !waiters.isEmpty();
         }
         for (Runnable task : granted) {
             try {

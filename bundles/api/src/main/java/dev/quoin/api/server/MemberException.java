@@ -35,6 +35,11 @@ public final class MemberException extends Exception {
         return new MemberException(EtcdError.Code.RESOURCE_EXHAUSTED, "etcdserver: " + text);
     }
 
+    /** A write has been applied, and its response cannot be given: UNKNOWN, which no client takes for a refusal or repeats. */
+    public static MemberException responseLost(String reason) {
+        return new MemberException("etcdserver: the write was applied, but its response could not be read: " + reason);
+    }
+
     /** The gRPC code. */
     public EtcdError.Code code() {
         return code;

@@ -15,6 +15,16 @@ public interface Pieces<T> extends AutoCloseable {
     /** Whether the last piece has arrived. */
     boolean finished();
 
+    /** About the heap that all pieces take as one decoded message; 0 where that is not known. */
+    default long decodedBytes() {
+        return 0;
+    }
+
+    /** Whether this is the response to a write that has been applied, and so must not be answered as refused. */
+    default boolean applied() {
+        return false;
+    }
+
     /** Releases what the member keeps for it. Any thread, at any time. */
     @Override
     void close();

@@ -38,13 +38,14 @@ public interface Reply<T> {
     }
 
     /**
-     * The answer, instead of {@link #done}, as the pieces of its protobuf encoding. The default refuses it as too large.
+     * The answer, instead of {@link #done}, as the pieces of its protobuf encoding. The default fails it as too large.
      *
      * @param bytes length of all pieces together
      */
     default void doneInPieces(int bytes, Pieces<ByteString> pieces) {
         pieces.close();
-        failed(MemberException.exhausted("a response of " + bytes + " bytes does not fit into the member's memory for"
-                + " responses; ask for fewer keys with a limit, or use gRPC"));
+        String reason = "a response of " + bytes + " bytes does not fit into the member's memory for responses; ask"
+                + " for fewer keys with a limit, or use gRPC";
+        failed(pieces.applied() ? MemberException.responseLost(reason) : MemberException.exhausted(reason));
     }
 }

@@ -25,7 +25,7 @@ class MemoryBudgetTest {
     void eachKindOfUseLeavesRoomForTheNext() {
         assertThat(fill(Kind.LASTING, false, 1 << 10)).isEqualTo(50);
         assertThat(fill(Kind.REQUEST, false, PERCENT)).isEqualTo(70);
-        assertThat(fill(Kind.WAITING, false, PERCENT)).isEqualTo(80);
+        assertThat(fill(Kind.RESPONSE, false, PERCENT)).isEqualTo(80);
         assertThat(fill(Kind.REQUEST, false, 1 << 10)).isEqualTo(90);
         assertThat(fill(Kind.REQUEST, true, 1 << 10)).isGreaterThanOrEqualTo(100);
         assertThat(budget.account().open(Kind.PEER).tryAdd(10 * PERCENT)).isTrue();
@@ -71,6 +71,81 @@ class MemoryBudgetTest {
         holder.close();
         assertThat(granted).containsExactly("a1", "b1", "a2");
         assertThat(budget.used()).isEqualTo(3 * PERCENT);
+    }
+
+    @Test
+    void requestsThatWaitHoldNothingThatAnotherNeeds() {
+        List<Charge> requests = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            requests.add(budget.account().open(Kind.REQUEST));
+            requests.get(i).add(10 * PERCENT);
+        }
+        for (int i = 0; i < 3; i++) {
+            String name = "r" + i;
+            assertThat(requests.get(i).addOrWait(55 * PERCENT, () -> granted.add(name)))
+                    .isEqualTo(i == 2);
+        }
+        assertThat(budget.used()).isEqualTo(85 * PERCENT);
+        requests.get(2).close();
+        assertThat(granted).containsExactly("r0");
+        requests.get(0).close();
+        assertThat(granted).containsExactly("r0", "r1");
+        requests.get(1).close();
+        assertThat(budget.used()).isZero();
+    }
+
+    @Test
+    void aResponseWaitsOnlyForOtherResponses() {
+        Account connection = budget.account();
+        connection.open(Kind.REQUEST).add(90 * PERCENT);
+        await(connection, "request");
+        Charge first = connection.open(Kind.RESPONSE);
+        assertThat(first.addOrWait(6 * PERCENT, () -> {})).isTrue();
+        assertThat(connection.open(Kind.RESPONSE).addOrWait(PERCENT, () -> granted.add("second")))
+                .isFalse();
+        first.close();
+        assertThat(granted).containsExactly("second");
+    }
+
+    @Test
+    void aSmallRequestDoesNotWaitBehindALargeOne() {
+        Charge holder = budget.account().open(Kind.REQUEST);
+        holder.add(90 * PERCENT);
+        Account connection = budget.account();
+        await(connection, "large");
+        assertThat(connection.open(Kind.REQUEST).addOrWait(100, () -> granted.add("small")))
+                .isFalse();
+        holder.add(-PERCENT);
+        assertThat(granted).containsExactly("small");
+    }
+
+    @Test
+    void whatWaitsHasAShareOfItsOwn() {
+        assertThat(fill(Kind.WAITING, true, PERCENT)).isEqualTo(40);
+        assertThat(budget.isShort()).isFalse();
+        Charge request = budget.account().open(Kind.REQUEST);
+        assertThat(request.tryAdd(70 * PERCENT)).isTrue();
+        assertThat(request.isOverdrawn()).isFalse();
+        assertThat(request.canWait(0)).isFalse();
+    }
+
+    @Test
+    void watchersAndRequestsOfOneConnectionDoNotRefuseEachOther() {
+        Account connection = budget.account();
+        assertThat(connection.open(Kind.LASTING).tryAdd(40 * PERCENT)).isTrue();
+        assertThat(connection.open(Kind.REQUEST).tryAdd(15 * PERCENT)).isTrue();
+        assertThat(connection.open(Kind.REQUEST).tryAdd(15 * PERCENT)).isTrue();
+        fill(Kind.REQUEST, false, 1 << 10);
+        assertThat(connection.open(Kind.LASTING).tryAdd(5 * PERCENT)).isTrue();
+    }
+
+    @Test
+    void anAdmittedCallMayUseTheBudgetUpToItsLimit() {
+        budget.account().open(Kind.REQUEST).add(70 * PERCENT);
+        Charge call = budget.account().open(Kind.REQUEST);
+        assertThat(call.tryAdd(30 * PERCENT)).isFalse();
+        assertThat(call.tryExtend(30 * PERCENT)).isTrue();
+        assertThat(call.tryExtend(1)).isFalse();
     }
 
     @Test

@@ -100,7 +100,7 @@ public final class Http2Input extends ChannelInboundHandlerAdapter {
         if (type == Http2FrameTypes.HEADERS || type == Http2FrameTypes.CONTINUATION) {
             endsBlock = last && headerBlock.bytes() > 0;
             // The decoder's buffer grows by doubling.
-            return last || headerBlock.tryAdd(2L * skipped);
+            return last || headerBlock.tryExtend(2L * skipped);
         }
         return true;
     }

@@ -16,9 +16,6 @@ import io.netty.util.AttributeKey;
  */
 public record TransferLimits(
         int bodyBytesMax, long stallMillis, long idleMillis, MemoryBudget budget, Charge.Kind kind) {
-    /** How long a request is not read while it waits for memory. Long enough for stalled holders to be cut off. */
-    public static final long MEMORY_WAIT_MILLIS = 10_000;
-
     /** While the budget is short, less than this is no progress. */
     public static final int PROGRESS_BYTES_MIN = 64 << 10;
 
@@ -68,5 +65,15 @@ public record TransferLimits(
     /** The HTTP/2 window of a stream: what a client can send of a request that is not being read. */
     public int windowBytes() {
         return (int) Math.max(64 << 10, Math.min(budget.limit() / 1024, 1 << 20));
+    }
+
+    /** The HTTP/2 window of a connection: what a client can send before it learns that its streams' windows are narrowed. */
+    int connectionWindowBytes() {
+        return 8 * windowBytes();
+    }
+
+    /** The streams that a connection may have open. Clients queue further calls, for which there would be no memory to wait in. */
+    public int streamsMax() {
+        return (int) Math.min(Integer.MAX_VALUE, budget.limit() / (7 << 10));
     }
 }

@@ -4,6 +4,7 @@ import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.calls.CallKind;
 import dev.quoin.calls.CallMemory;
+import dev.quoin.calls.CallMemory.Outcome;
 import dev.quoin.calls.ReadinessGate;
 import dev.quoin.calls.Refusals;
 import dev.quoin.endpoint.connection.TransferLimits;
@@ -27,7 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One gRPC stream and its memory. A message reaches grpc-java only when all of it is charged. Until then its frames wait here, and
- * the stream's window stays closed, while the connection's other streams go on. Confined to the connection's event loop.
+ * the stream's window stays closed, for as long as its client likes, while the connection's other streams go on.
+ * Confined to the connection's event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a write that fails closes its stream or the connection
 final class ChargedStream {
@@ -48,12 +50,14 @@ final class ChargedStream {
     private final CallMemory memory;
     private final MessageBounds bounds;
 
-    /** The frames that are not read yet, and what they take. The first is the one that waits for {@link #wanted} bytes. */
+    /** The frames that are not read yet, and what they take. */
     private @Nullable Queue<Frame> unread;
 
     private @Nullable Charge unreadMemory;
-    private long wanted;
-    private int waitTicks;
+    private boolean waits;
+
+    /** Whether the wait is for the first unread frame, and not for the call itself. */
+    private boolean waitsForFrame;
 
     private @Nullable Charge output;
     private int extraWindow;
@@ -76,33 +80,57 @@ final class ChargedStream {
         this.bounds = new MessageBounds(connection.messageBytesMax, memory);
     }
 
+    /** Charges the call itself. Returns false if it is refused. */
+    boolean admit(long headerBytes) {
+        long bytes = CallMemory.callBytes(headerBytes);
+        proceeds(memory.admit(bytes, this::granted), memory.call(), bytes);
+        return !refused;
+    }
+
     void data(ByteBuf data, boolean last) throws Http2Exception {
         if (refused) {
             return;
         }
         progress += data.readableBytes();
-        if (!waits() && charge(data)) {
+        if (!waits && charge(data)) {
             pass(data, last);
         } else if (!refused) {
             keep(data, last);
         }
     }
 
-    private boolean waits() {
-        return unread != null && !unread.isEmpty();
-    }
-
     /** Returns false if the frame has to wait, or the stream is refused. */
     private boolean charge(ByteBuf data) {
-        wanted = bounds.advance(data);
-        if (wanted == 0) {
+        boolean surplus = kind.oneRequest() && bounds.anyWhole();
+        boolean within = bounds.withinMessage();
+        long wanted = bounds.advance(data);
+        Charge messages = memory.messages();
+        if (wanted == 0 || (within && wanted <= MessageBounds.FRAME_BYTES && messages.tryExtend(wanted))) {
             return true;
         }
-        if (!memory.messages().couldHold(wanted)) {
-            refuse(Refusals.reason(memory.messages(), wanted));
-            return false;
+        if (surplus) {
+            // A second request is an error, and the call may be waiting to decode the first.
+            return proceeds(messages.tryAdd(wanted) ? Outcome.CHARGED : Outcome.REFUSED, messages, wanted);
         }
-        return memory.messages().addOrWait(wanted, this::granted);
+        waitsForFrame = !proceeds(memory.charge(wanted, this::granted), messages, wanted);
+        return !waitsForFrame;
+    }
+
+    private boolean proceeds(Outcome outcome, Charge charge, long wanted) {
+        if (outcome == Outcome.REFUSED) {
+            refuse(Refusals.reason(charge, wanted));
+        } else if (outcome == Outcome.WAITS) {
+            waits = true;
+            connection.windows.waitBegan(ctx);
+        }
+        return outcome == Outcome.CHARGED;
+    }
+
+    private void endWait() {
+        if (waits) {
+            waits = false;
+            connection.windows.waitEnded();
+        }
     }
 
     private void keep(ByteBuf data, boolean last) {
@@ -113,7 +141,7 @@ final class ChargedStream {
         if (unreadMemory.tryAdd(data.readableBytes() + FRAME_BYTES)) {
             unread.add(new Frame(copy(data), last));
         } else {
-            refuse(Refusals.reason(memory.messages(), wanted));
+            refuse(Refusals.reason(memory.messages(), 0));
         }
     }
 
@@ -125,18 +153,19 @@ final class ChargedStream {
     }
 
     private void readOn() {
+        endWait();
         Queue<Frame> frames = unread;
         Charge kept = unreadMemory;
-        if (frames == null || kept == null || refused || closed) {
+        if (frames == null || kept == null) {
             return;
         }
-        waitTicks = 0;
         try {
-            do {
+            while (!refused && !closed && !frames.isEmpty() && (waitsForFrame || charge(frames.element().data))) {
+                waitsForFrame = false;
                 Frame frame = frames.remove();
                 kept.add(-frame.data.readableBytes() - FRAME_BYTES);
                 pass(frame.data, frame.last);
-            } while (!refused && !closed && !frames.isEmpty() && charge(frames.element().data));
+            }
             connection.handler.flush(ctx);
         } catch (Http2Exception e) {
             connection.handler.onError(ctx, false, e);
@@ -146,7 +175,7 @@ final class ChargedStream {
     private void pass(ByteBuf data, boolean last) throws Http2Exception {
         boolean within = bounds.withinMessage();
         // The rest of a message that is charged may come at once, without waiting for window updates.
-        if (within && extraWindow == 0 && bounds.missing() > connection.limits.windowBytes()) {
+        if (within && extraWindow == 0 && bounds.missing() > connection.windows.streamBytes()) {
             changeWindow((int) bounds.missing());
         } else if (!within && extraWindow > 0) {
             changeWindow(-extraWindow);
@@ -159,9 +188,7 @@ final class ChargedStream {
 
     private void changeWindow(int bytes) throws Http2Exception {
         extraWindow += bytes;
-        if (stream.state().remoteSideOpen()) {
-            connection.handler.decoder().flowController().incrementWindowSize(stream, bytes);
-        }
+        connection.windows.change(stream, bytes);
     }
 
     /** On the heap, so that it needs no release. */
@@ -172,20 +199,20 @@ final class ChargedStream {
     /** Charges a write until the socket has taken it. */
     void writing(int bytes, ChannelPromise promise) {
         if (output == null) {
-            output = memory.call().child(Charge.Kind.REQUEST);
+            output = memory.call().child(Charge.Kind.RESPONSE);
         }
         Charge unsent = output;
-        memory.sent();
         unsent.add(bytes + FRAME_BYTES);
+        memory.sent(bytes);
         promise.addListener(written -> {
             unsent.add(-bytes - FRAME_BYTES);
             progress += bytes;
             connection.read(bytes);
         });
         connection.watch();
-        if (unsent.bytes() > MemoryBudget.SMALL_BYTES && unsent.isOverdrawn()) {
-            // The service does not wait for its clients.
-            refuse(Refusals.reason(unsent, 0));
+        if (kind.lasting() && unsent.bytes() > MemoryBudget.SMALL_BYTES && unsent.isOverdrawn()) {
+            // The service of a stream does not wait for its clients.
+            refuse(unsent.dropped());
         }
     }
 
@@ -197,25 +224,26 @@ final class ChargedStream {
      * Ends the stream if its time is over. Returns whether it has to be looked at again.
      *
      * @param connectionRead what the client has read of the connection since the last tick
+     * @param connectionReceived what it has sent meanwhile
      */
-    boolean tick(boolean isShort, long connectionRead) {
+    boolean tick(boolean isShort, long connectionRead, long connectionReceived) {
         if (refused) {
             return false;
         }
-        if (waits()) {
-            if (millis(++waitTicks) >= TransferLimits.MEMORY_WAIT_MILLIS) {
-                refuse(Refusals.reason(memory.messages(), 0));
-            }
-            return true;
-        }
+        // A compressed response is shorter than what was charged for it.
+        memory.sent(Long.MAX_VALUE);
         boolean writes = hasOutput();
-        boolean reads = stream.state().remoteSideOpen()
+        boolean reads = !waits
+                && stream.state().remoteSideOpen()
                 && (bounds.withinMessage()
                         || kind.oneRequest()
                         || !stream.state().localSideOpen());
         // A stream with an open window is only waiting for its turn on the connection.
         if (writes && connection.handler.encoder().flowController().windowSize(stream) > 0) {
             progress += connectionRead;
+        }
+        if (reads && !writes && !bounds.withinMessage()) {
+            progress += connectionReceived;
         }
         if (!(writes || reads) || progress >= (isShort ? TransferLimits.PROGRESS_BYTES_MIN : 1)) {
             progress = 0;
@@ -231,7 +259,10 @@ final class ChargedStream {
             LOG.debug(
                     "resetting a call of {}, which makes no progress",
                     ctx.channel().remoteAddress());
-            refuse(Refusals.reason(memory.call(), 0) + ": timed out reading the request");
+            refuse(
+                    writes
+                            ? memory.call().dropped()
+                            : Refusals.reason(memory.call(), 0) + ": timed out reading the request");
         }
         return true;
     }
@@ -246,6 +277,7 @@ final class ChargedStream {
 
     void closed() {
         closed = true;
+        endWait();
         unread = null;
         memory.close();
     }
@@ -270,7 +302,8 @@ final class ChargedStream {
             Http2Error error = Http2Error.NO_ERROR;
             if (hasOutput()) {
                 // Trailers would wait behind the output. Go's client opens a stream again after an internal error.
-                error = kind.oneRequest() ? Http2Error.ENHANCE_YOUR_CALM : Http2Error.INTERNAL_ERROR;
+                // ENHANCE_YOUR_CALM would become RESOURCE_EXHAUSTED, although a write has been applied.
+                error = Http2Error.INTERNAL_ERROR;
             } else if (stream.state().localSideOpen()) {
                 handler.encoder().writeHeaders(ctx, stream.id(), trailers(reason), 0, true, ctx.newPromise());
             }
@@ -288,7 +321,9 @@ final class ChargedStream {
             trailers.status("200").set("content-type", "application/grpc");
         }
         boolean starting = connection.services.holdsCalls();
-        Status.Code code = starting || !kind.oneRequest() ? Status.Code.UNAVAILABLE : Status.Code.RESOURCE_EXHAUSTED;
+        boolean served = output != null || stream.isHeadersSent();
+        Status.Code code =
+                starting || served || !kind.oneRequest() ? Status.Code.UNAVAILABLE : Status.Code.RESOURCE_EXHAUSTED;
         return trailers.setInt("grpc-status", code.value()).set("grpc-message", starting ? ReadinessGate.FULL : reason);
     }
 }

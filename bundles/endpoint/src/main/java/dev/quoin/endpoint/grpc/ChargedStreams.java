@@ -4,6 +4,7 @@ import dev.quoin.api.memory.Account;
 import dev.quoin.calls.CallKind;
 import dev.quoin.calls.CallMemory;
 import dev.quoin.calls.ServiceTable;
+import dev.quoin.endpoint.connection.ReceiveWindows;
 import dev.quoin.endpoint.connection.TransferLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -30,24 +31,24 @@ import org.jspecify.annotations.Nullable;
 final class ChargedStreams extends Http2FrameListenerDecorator {
     static final int TICK_MILLIS = 1_000;
 
-    /** Large, because it is the streams' windows that hold a client back. */
-    private static final int CONNECTION_WINDOW_BYTES = 8 << 20;
-
     private static final int HEADER_OVERHEAD_BYTES = 16;
 
     final Http2ConnectionHandler handler;
     final TransferLimits limits;
     final ServiceTable services;
     final int messageBytesMax;
+    final ReceiveWindows windows;
     private final Channel channel;
     private final Account account;
     private final Http2Connection.PropertyKey key;
     private @Nullable CallMemory newCall;
-    private boolean windowRaised;
     private boolean ticking;
 
     /** Bytes that the client has read since the last tick, on any stream. */
     private long read;
+
+    /** The same for what it has sent. */
+    private long received;
 
     private ChargedStreams(
             Http2ConnectionHandler handler,
@@ -61,6 +62,7 @@ final class ChargedStreams extends Http2FrameListenerDecorator {
         this.limits = limits;
         this.services = services;
         this.messageBytesMax = messageBytesMax;
+        this.windows = ReceiveWindows.of(channel, handler, limits);
         this.account = limits.account(channel);
         this.key = handler.connection().newKey();
     }
@@ -105,12 +107,13 @@ final class ChargedStreams extends Http2FrameListenerDecorator {
     @Override
     public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings) throws Http2Exception {
         super.onSettingsRead(ctx, settings);
-        if (!windowRaised) {
-            windowRaised = true;
-            handler.decoder()
-                    .flowController()
-                    .incrementWindowSize(handler.connection().connectionStream(), CONNECTION_WINDOW_BYTES);
-        }
+        windows.keepOpen();
+    }
+
+    @Override
+    public void onSettingsAckRead(ChannelHandlerContext ctx) throws Http2Exception {
+        super.onSettingsAckRead(ctx);
+        windows.settingsAcknowledged();
     }
 
     @Override
@@ -135,9 +138,7 @@ final class ChargedStreams extends Http2FrameListenerDecorator {
         CallMemory memory = new CallMemory(account, kind);
         ChargedStream charged = new ChargedStream(this, ctx, stream, kind, memory);
         stream.setProperty(key, charged);
-        String refusal = memory.admit(size(headers));
-        if (refusal != null) {
-            charged.refuse(refusal);
+        if (!charged.admit(size(headers))) {
             return;
         }
         watch();
@@ -157,7 +158,9 @@ final class ChargedStreams extends Http2FrameListenerDecorator {
             return super.onDataRead(ctx, id, data, padding, last);
         }
         watch();
+        received += data.readableBytes();
         charged.data(data, last);
+        windows.keepOpen();
         // grpc-java opens the window when it has taken the bytes, and Netty when the stream closes.
         return padding;
     }
@@ -190,12 +193,14 @@ final class ChargedStreams extends Http2FrameListenerDecorator {
     private void tick() {
         ticking = false;
         long connectionRead = read;
+        long connectionReceived = received;
         read = 0;
+        received = 0;
         boolean isShort = limits.budget().isShort();
         try {
             handler.connection().forEachActiveStream(stream -> {
                 ChargedStream charged = stream.getProperty(key);
-                if (charged != null && charged.tick(isShort, connectionRead)) {
+                if (charged != null && charged.tick(isShort, connectionRead, connectionReceived)) {
                     watch();
                 }
                 return true;

@@ -64,7 +64,7 @@ public final class GrpcListener {
                 .flowControlWindow(transfers.windowBytes())
                 .maxInboundMessageSize(limits.messageBytesMax())
                 .maxInboundMetadataSize(HEADER_BYTES_MAX)
-                .maxConcurrentCallsPerConnection(limits.callsMax())
+                .maxConcurrentCallsPerConnection(Math.min(limits.callsMax(), transfers.streamsMax()))
                 .permitKeepAliveWithoutCalls(false);
         // As in etcd: without one, the library's limit of five minutes holds.
         if (limits.pingMillisMin() > 0) {

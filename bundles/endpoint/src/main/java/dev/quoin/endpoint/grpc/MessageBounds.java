@@ -9,12 +9,17 @@ final class MessageBounds {
     private static final int PREFIX_BYTES = 5;
 
     /** The objects that keep a frame. A larger frame is covered by its message's charge. */
-    private static final int FRAME_BYTES = 128;
+    static final int FRAME_BYTES = 128;
+
+    /** No gzip data grows by more when it is decompressed. */
+    private static final int INFLATION_MAX = 1032;
 
     private final int messageBytesMax;
     private final CallMemory memory;
     private int prefixSeen;
     private long missing;
+    private boolean compressed;
+    private boolean anyWhole;
 
     /** For the message that has begun. */
     private long charged;
@@ -27,6 +32,11 @@ final class MessageBounds {
     /** Whether a message has begun and not ended. */
     boolean withinMessage() {
         return prefixSeen > 0;
+    }
+
+    /** Whether a message has ended. */
+    boolean anyWhole() {
+        return anyWhole;
     }
 
     /** What is still to come of the message that has begun. */
@@ -43,11 +53,13 @@ final class MessageBounds {
         }
         for (int at = frame.readerIndex(); at < frame.writerIndex(); ) {
             if (prefixSeen < PREFIX_BYTES) {
+                compressed = prefixSeen == 0 ? frame.getByte(at) != 0 : compressed;
                 missing = prefixSeen == 0 ? 0 : (missing << 8) | frame.getUnsignedByte(at);
                 at++;
                 if (++prefixSeen == PREFIX_BYTES) {
                     // grpc-java refuses a larger one when it gets to it; until then the window bounds what comes.
-                    long message = CallMemory.messageBytes(missing <= messageBytesMax ? missing : 0);
+                    long length = compressed ? Math.min(INFLATION_MAX * missing, messageBytesMax) : missing;
+                    long message = CallMemory.messageBytes(missing <= messageBytesMax ? length : 0);
                     bytes += message;
                     charged += message;
                 }
@@ -61,6 +73,7 @@ final class MessageBounds {
             }
             if (prefixSeen == PREFIX_BYTES && missing == 0) {
                 memory.arrived(charged);
+                anyWhole = true;
                 prefixSeen = 0;
                 charged = 0;
             }

@@ -123,7 +123,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
         // A short one is let through, so that a health check gets as far as its handler.
         if (held <= SHORT_HEAD_BYTES) {
             unserved.set(held);
-        } else if (!unserved.trySet(held)) {
+        } else if (!unserved.trySet(held) && !unserved.tryExtend(held - unserved.bytes())) {
             Refusals.reason(unserved, 0);
             drop();
         }
@@ -216,7 +216,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
         boolean full = waiting.size() >= WAITING_MAX || waitingBytes >= WAITING_BYTES_MAX;
         boolean paused = webSocket != null ? webSocket.paused() : (turn != null && turn.request.paused());
         channel.config().setAutoRead(closing || !(full || paused));
-        if (full && turn != null) {
+        if (full && turn != null && !turn.request.waits()) {
             turn.limitPipelineWait();
         }
     }

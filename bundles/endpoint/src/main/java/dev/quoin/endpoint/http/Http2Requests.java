@@ -1,5 +1,6 @@
 package dev.quoin.endpoint.http;
 
+import dev.quoin.endpoint.connection.ReceiveWindows;
 import dev.quoin.endpoint.connection.StallTimer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -49,6 +50,7 @@ final class Http2Requests extends Http2FrameListenerDecorator {
     private final boolean besideGrpc;
     private final Http2Connection.PropertyKey key;
     private final StallTimer idle;
+    private final ReceiveWindows windows;
     private int streams;
     private int lastStreamId;
     private boolean sawHttp;
@@ -67,6 +69,7 @@ final class Http2Requests extends Http2FrameListenerDecorator {
         this.channel = channel;
         this.session = session;
         this.besideGrpc = besideGrpc;
+        this.windows = ReceiveWindows.of(channel, handler, site.limits());
         this.key = handler.connection().newKey();
         this.idle = new StallTimer(channel.eventLoop(), site.limits()::idleMillis, channel::close);
     }
@@ -85,6 +88,14 @@ final class Http2Requests extends Http2FrameListenerDecorator {
         });
         idle.run(!besideGrpc);
         channel.closeFuture().addListener(closed -> idle.cancel());
+    }
+
+    @Override
+    public void onSettingsAckRead(ChannelHandlerContext ctx) throws Http2Exception {
+        super.onSettingsAckRead(ctx);
+        if (!besideGrpc) {
+            windows.settingsAcknowledged();
+        }
     }
 
     @Override
@@ -125,10 +136,13 @@ final class Http2Requests extends Http2FrameListenerDecorator {
         }
         int size = data.readableBytes();
         ours.request.part(ByteBufUtil.getBytes(data), last);
+        ours.followWait();
         if (ours.request.paused()) {
             ours.unconsumed += size;
+            windows.keepOpen();
             return padding;
         }
+        ours.widen();
         return size + padding;
     }
 
@@ -148,6 +162,7 @@ final class Http2Requests extends Http2FrameListenerDecorator {
         Stream ours = new Stream(ctx, stream, head, last);
         stream.setProperty(key, ours);
         boolean wanted = ours.request.begin();
+        ours.followWait();
         if (last) {
             ours.request.part(NO_BYTES, true);
         } else if (wanted && HttpUtil.is100ContinueExpected(head)) {
@@ -194,6 +209,8 @@ final class Http2Requests extends Http2FrameListenerDecorator {
         /** Bytes that keep the client's window closed while the handler pauses. */
         private int unconsumed;
 
+        private boolean waits;
+        private boolean widened;
         private boolean closed;
 
         Stream(ChannelHandlerContext ctx, Http2Stream stream, HttpRequest head, boolean bodiless) {
@@ -203,8 +220,28 @@ final class Http2Requests extends Http2FrameListenerDecorator {
             this.request = new IncomingRequest(site, this, head);
         }
 
+        void followWait() {
+            boolean waited = waits;
+            waits = !closed && request.waits();
+            if (waits && !waited) {
+                windows.waitBegan(ctx);
+            } else if (waited && !waits) {
+                windows.waitEnded();
+            }
+        }
+
+        /** A body that is being read need not pass through a window that was narrowed for others. */
+        void widen() throws Http2Exception {
+            int usual = site.limits().windowBytes();
+            if (!widened && windows.isNarrow()) {
+                widened = true;
+                windows.change(stream, usual);
+            }
+        }
+
         void closed() {
             closed = true;
+            followWait();
             streams--;
             idle.run(streams == 0 && !sawGrpc && channel.isActive());
             request.close(false);
@@ -254,10 +291,12 @@ final class Http2Requests extends Http2FrameListenerDecorator {
 
         @Override
         public void resumeReading() {
+            followWait();
             if (closed || request.paused()) {
                 return;
             }
             try {
+                widen();
                 handler.decoder().flowController().consumeBytes(stream, unconsumed);
                 unconsumed = 0;
                 flush();

@@ -53,7 +53,7 @@ final class HttpExchange implements HttpResponder {
         this.transport = transport;
         this.request = request;
         this.begun = begun;
-        this.out = new ResponseQueue(transport, site, memory.open());
+        this.out = new ResponseQueue(transport, site, memory.open(Charge.Kind.RESPONSE));
         this.cors = site.access();
     }
 
@@ -124,7 +124,8 @@ final class HttpExchange implements HttpResponder {
         HttpResponse head = head(101, headers);
         String refusal = WebSocketSession.handshake(request, head.headers());
         claim();
-        WebSocketSession session = new WebSocketSession(site.limits(), transport, out, memory.open(), listener);
+        WebSocketSession session =
+                new WebSocketSession(site.limits(), transport, out, memory.open(Charge.Kind.REQUEST), listener);
         if (refusal == null) {
             webSocket = session;
             onDisconnect(session::closed);
@@ -169,6 +170,11 @@ final class HttpExchange implements HttpResponder {
     }
 
     @Override
+    public void later(Runnable task) {
+        out.later(() -> runGuarded(task));
+    }
+
+    @Override
     public boolean secure() {
         return transport.session() != null;
     }
@@ -196,14 +202,21 @@ final class HttpExchange implements HttpResponder {
         if (!bodiless && !head.headers().contains(HttpHeaderNames.CONTENT_LENGTH)) {
             head.headers().set("Content-Length", body.length);
         }
-        boolean taken =
-                out.offer(head, (bodiless || isHead()) ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(body), freed);
+        boolean taken = out.offer(
+                head, (bodiless || isHead()) ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(body), freed, !isRead());
         // Only now, so that waiting requests do not take the response's place.
         out.onLoop(memory::answered);
         if (!taken) {
-            String refusal = Refusals.reason(memory.handler(), 0) + Charge.RESPONSE_DROPPED + "\n";
-            send(head(429, ERROR_HEADERS), refusal.getBytes(StandardCharsets.UTF_8));
+            // 429 would say that nothing has happened. etcd answers 500 where the outcome is unknown.
+            String reason = isRead()
+                    ? Refusals.reason(memory.handler(), 0)
+                    : memory.handler().dropped();
+            send(head(isRead() ? 429 : 500, ERROR_HEADERS), (reason + "\n").getBytes(StandardCharsets.UTF_8));
         }
+    }
+
+    private boolean isRead() {
+        return request.method().equals(HttpMethod.GET) || isHead();
     }
 
     private boolean isHead() {

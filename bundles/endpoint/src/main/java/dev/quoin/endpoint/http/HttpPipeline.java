@@ -69,7 +69,8 @@ public final class HttpPipeline {
                 .connection(connection)
                 .frameListener(new Http2FrameAdapter())
                 .initialSettings(new Http2Settings()
-                        .maxConcurrentStreams(Http2Requests.STREAMS_MAX)
+                        .maxConcurrentStreams(Math.min(
+                                Http2Requests.STREAMS_MAX, site.limits().streamsMax()))
                         .initialWindowSize(site.limits().windowBytes())
                         .maxHeaderListSize(HEAD_BYTES_MAX))
                 .build();

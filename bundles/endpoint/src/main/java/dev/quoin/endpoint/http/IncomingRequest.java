@@ -2,6 +2,7 @@ package dev.quoin.endpoint.http;
 
 import dev.quoin.api.endpoint.HttpUpload;
 import dev.quoin.api.endpoint.StreamingHttpHandler;
+import dev.quoin.api.memory.Charge;
 import dev.quoin.calls.CallScope;
 import dev.quoin.calls.ReadinessGate;
 import dev.quoin.endpoint.connection.StallTimer;
@@ -38,6 +39,7 @@ final class IncomingRequest implements CallScope.Call {
     private @Nullable CallScope scope;
     private long size;
     private long progress;
+    private boolean routed;
     private boolean complete;
     private boolean closed;
 
@@ -47,14 +49,12 @@ final class IncomingRequest implements CallScope.Call {
         this.limits = site.limits();
         var parsed = Router.parse(site, transport, head);
         this.memory = new RequestMemory(
-                limits.account(transport.channel()).open(limits.kind(), Router.isEssential(site, parsed)));
+                limits.account(transport.channel()).open(limits.kind(), Router.isEssential(site, parsed)),
+                this::granted);
         this.exchange = new HttpExchange(site, transport, head, memory, this::release);
         this.router = new Router(site, transport, head, parsed, exchange, this::enter);
         this.gate = site.paths().gate();
-        this.timer = new StallTimer(
-                transport.channel().eventLoop(),
-                () -> memory.waits() ? TransferLimits.MEMORY_WAIT_MILLIS : limits.currentStallMillis(),
-                this::stalled);
+        this.timer = new StallTimer(transport.channel().eventLoop(), limits::currentStallMillis, this::stalled);
     }
 
     /** The bytes of a request's target and headers. */
@@ -82,6 +82,11 @@ final class IncomingRequest implements CallScope.Call {
         return upload != null;
     }
 
+    /** Whether the request waits for memory. */
+    boolean waits() {
+        return memory.waits();
+    }
+
     /** Whether no more of the body is to be read for now. */
     boolean paused() {
         return memory.waits() || (upload != null && upload.paused());
@@ -94,7 +99,7 @@ final class IncomingRequest implements CallScope.Call {
         }
         if (!memory.admit(size(head))) {
             refuse();
-        } else if (!waitsAtGate()) {
+        } else if (!memory.waits() && !waitsAtGate()) {
             route();
         }
         watch();
@@ -111,7 +116,8 @@ final class IncomingRequest implements CallScope.Call {
 
     private void passGate() {
         waiter = null;
-        if (!exchange.answered()) {
+        routed = false;
+        if (!exchange.answered() && !memory.waits()) {
             route();
             watch();
         }
@@ -119,13 +125,14 @@ final class IncomingRequest implements CallScope.Call {
 
     /** Hands on as much of the body as has been collected. */
     private void route() {
+        routed = true;
         // Before the handler is called: a response releases the parts.
         List<byte[]> collected = List.copyOf(parts);
         HttpUpload receiver = router.beginUpload();
         if (receiver != null) {
             parts.clear();
             memory.uncollect();
-            UploadFlow flow = new UploadFlow(transport, receiver, memory.open(), this::resumed);
+            UploadFlow flow = new UploadFlow(transport, receiver, memory.open(Charge.Kind.REQUEST), this::resumed);
             upload = flow;
             if (closed) {
                 flow.abort(new IOException("answered before the end"));
@@ -137,13 +144,13 @@ final class IncomingRequest implements CallScope.Call {
             tooLarge();
         } else if (complete && !exchange.answered()) {
             router.dispatch(body());
-        } else if (size == 0 && !exchange.answered()) {
+        } else if (!exchange.answered()) {
             expectBody(HttpUtil.getContentLength(head, 0L));
         }
     }
 
     private void expectBody(long length) {
-        if (length > 0 && !memory.expect(length, this::granted)) {
+        if (length > 0 && !memory.expect(length)) {
             refuse();
         }
     }
@@ -156,11 +163,23 @@ final class IncomingRequest implements CallScope.Call {
         loop().execute(() -> {
             if (memory.waits() && !closed) {
                 memory.granted();
-                timer.cancel();
-                dispatchIfComplete();
+                proceed();
                 resumed();
             }
         });
+    }
+
+    private void proceed() {
+        if (exchange.answered()) {
+            return;
+        }
+        if (!memory.collected(size, parts.size(), lengthMax())) {
+            refuse();
+        } else if (routed) {
+            dispatchIfComplete();
+        } else if (waiter == null && !memory.waits() && !waitsAtGate()) {
+            route();
+        }
     }
 
     private void refuse() {
@@ -234,7 +253,7 @@ final class IncomingRequest implements CallScope.Call {
         size += bytes.length;
         if (size > limits.bodyBytesMax()) {
             tooLarge();
-        } else if (!memory.collected(size, parts.size() + 1)) {
+        } else if (!memory.collected(size, parts.size() + 1, lengthMax())) {
             refuse();
         } else {
             parts.add(bytes);
@@ -258,7 +277,12 @@ final class IncomingRequest implements CallScope.Call {
             }
         }
         parts.clear();
+        memory.whole(size);
         return body;
+    }
+
+    private long lengthMax() {
+        return complete ? size : HttpUtil.getContentLength(head, (long) limits.bodyBytesMax());
     }
 
     private void tooLarge() {
@@ -267,11 +291,10 @@ final class IncomingRequest implements CallScope.Call {
 
     /** A request stream may be silent once its response streams too, as that of a watch is. */
     private void watch() {
-        if (closed || exchange.answered() || (!memory.waits() && (complete || paused()))) {
+        if (closed || exchange.answered() || complete || paused()) {
             timer.cancel();
-        } else if (!memory.waits()
-                && (progress >= TransferLimits.PROGRESS_BYTES_MIN
-                        || !limits.budget().isShort())) {
+        } else if (progress >= TransferLimits.PROGRESS_BYTES_MIN
+                || !limits.budget().isShort()) {
             progress = 0;
             timer.restart();
         } else {
@@ -294,9 +317,7 @@ final class IncomingRequest implements CallScope.Call {
     }
 
     private void stalled() {
-        if (memory.waits()) {
-            refuse();
-        } else if (upload == null) {
+        if (upload == null) {
             exchange.fail(408, "timed out reading the request body\n");
         } else {
             transport.abort();

@@ -3,6 +3,7 @@ package dev.quoin.endpoint.http;
 import static dev.quoin.api.endpoint.HttpResponder.REQUEST_COPIES;
 
 import dev.quoin.api.memory.Charge;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.calls.Refusals;
 import org.jspecify.annotations.Nullable;
 
@@ -15,17 +16,31 @@ final class RequestMemory {
     private static final int PART_BYTES = 32;
 
     private final Charge own;
+
+    /** Holds all of the request until it is answered, so that a request that waits holds nothing else. */
     private final Charge handler;
+
+    /** Runs on any thread when a wait is over, and must lead to {@link #granted}. */
+    private final Runnable onGrant;
+
     private @Nullable Charge unread;
+
+    /** What the body is charged, with what it waits for. */
     private long bodyCharged;
+
+    /** What the body was charged before the wait. */
+    private long bodyHeld;
+
+    private long objectBytes;
     private boolean waits;
 
     /** What did not fit. */
     private long wanted;
 
-    RequestMemory(Charge own) {
+    RequestMemory(Charge own, Runnable onGrant) {
         this.own = own;
         this.handler = own.child(Charge.Kind.REQUEST);
+        this.onGrant = onGrant;
     }
 
     /** As {@link HttpResponder#memory}. */
@@ -34,8 +49,8 @@ final class RequestMemory {
     }
 
     /** Opens a charge that ends with the request. */
-    Charge open() {
-        return own.child(Charge.Kind.REQUEST);
+    Charge open(Charge.Kind kind) {
+        return own.child(kind);
     }
 
     /** Whether the body must not be read, because there is no memory for it yet. */
@@ -43,51 +58,80 @@ final class RequestMemory {
         return waits;
     }
 
-    /** Charges the request and its head; false if they do not fit. */
+    /** Charges the request and its head, or begins to wait. Returns false if it is refused. */
     boolean admit(long headBytes) {
-        wanted = REQUEST_COPIES * headBytes;
-        return own.tryAdd(REQUEST_BYTES) && handler.tryAdd(wanted);
+        wanted = REQUEST_BYTES + REQUEST_COPIES * headBytes;
+        if (!handler.tryAdd(wanted)) {
+            if (!handler.couldHold(wanted) || !handler.canWait(wanted)) {
+                return false;
+            }
+            handler.add(wanted);
+            waits = !handler.addOrWait(0, onGrant);
+        }
+        objectBytes = REQUEST_BYTES;
+        return true;
     }
 
-    /**
-     * Charges a body of a known length before it is read, or begins to wait.
-     *
-     * @param granted runs on any thread when the wait is over, and must lead to {@link #granted}
-     * @return false if it can never fit
-     */
-    boolean expect(long length, Runnable granted) {
-        wanted = REQUEST_COPIES * length;
+    /** Charges a body of a known length before it is read, or begins to wait. Returns false if it is refused. */
+    boolean expect(long length) {
+        return growBody(REQUEST_COPIES * length);
+    }
+
+    private boolean growBody(long total) {
+        wanted = total - bodyCharged;
+        if (wanted <= 0) {
+            return true;
+        }
         if (!handler.couldHold(wanted)) {
             return false;
         }
-        bodyCharged = wanted;
-        waits = !handler.addOrWait(wanted, granted);
+        bodyHeld = bodyCharged;
+        bodyCharged = total;
+        if (!handler.canWait(0)) {
+            return handler.tryAdd(wanted);
+        }
+        waits = !handler.addOrWait(wanted, onGrant);
         return true;
     }
 
     void granted() {
         waits = false;
         if (unread != null) {
-            unread.close();
+            unread.set(0);
         }
     }
 
-    /** Charges what has come of the body so far; false if it does not fit. */
-    boolean collected(long bytes, int parts) {
+    /**
+     * Charges what has come of the body so far, or begins to wait. A body that is no longer small takes the memory for its rest at
+     * once: bodies that grew side by side would fill the budget, and none could end. Returns false if it is refused.
+     *
+     * @param lengthMax the most that the whole body can be
+     */
+    boolean collected(long bytes, int parts, long lengthMax) {
         long held = bytes + (long) PART_BYTES * parts;
-        if (waits) {
-            if (unread == null) {
-                unread = own.child(Charge.Kind.WAITING);
+        long total = Math.max(REQUEST_COPIES * bytes, held - PART_BYTES);
+        if (!waits && total > bodyCharged) {
+            long likely = Math.min(REQUEST_COPIES * lengthMax, handler.budget().limit() / 8);
+            if (bodyCharged > MemoryBudget.SMALL_BYTES) {
+                wanted = total - bodyCharged;
+                bodyCharged = total;
+                return handler.tryExtend(wanted);
             }
-            return unread.trySet(held);
+            if (!growBody(total > MemoryBudget.SMALL_BYTES ? Math.max(total, likely) : total)) {
+                return false;
+            }
         }
-        long more = Math.max(REQUEST_COPIES * bytes, held - PART_BYTES) - bodyCharged;
-        if (more <= 0) {
-            return true;
+        if (waits && unread == null) {
+            unread = own.child(Charge.Kind.WAITING);
         }
-        wanted = more;
-        bodyCharged += more;
-        return handler.tryAdd(more);
+        return !waits || unread == null || unread.trySet(Math.max(0, held - bodyHeld));
+    }
+
+    /** The body is whole: gives back what it did not need. */
+    void whole(long length) {
+        long spare = Math.max(0, bodyCharged - REQUEST_COPIES * length);
+        bodyCharged -= spare;
+        handler.add(-spare);
     }
 
     /** The body goes to the handler in parts after all. */
@@ -98,14 +142,20 @@ final class RequestMemory {
 
     /** The response has no end in sight. */
     void lasts() {
-        own.child(Charge.Kind.LASTING).add(own.bytes());
-        own.set(0);
+        moveObjects(own.child(Charge.Kind.LASTING));
     }
 
     /** The handler has given the whole response. */
     void answered() {
         granted();
+        moveObjects(own);
         handler.close();
+    }
+
+    private void moveObjects(Charge to) {
+        to.add(objectBytes);
+        handler.add(-objectBytes);
+        objectBytes = 0;
     }
 
     /** What the client is told after something did not fit. */

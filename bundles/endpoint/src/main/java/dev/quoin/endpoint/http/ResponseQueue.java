@@ -80,13 +80,14 @@ final class ResponseQueue {
      * Queues a whole response, unless it is large and others need the memory.
      *
      * @param freed what its request gives back: a response up to this size is never refused
+     * @param unrepeatable whether it may be the outcome of a write, for which all of the budget is used
      */
-    boolean offer(HttpResponse head, ByteBuf body, long freed) {
+    boolean offer(HttpResponse head, ByteBuf body, long freed, boolean unrepeatable) {
         int size = body.readableBytes();
         if (size <= Math.max(freed, MemoryBudget.SMALL_BYTES)
                 || !memory.budget().isShort()) {
             memory.add(size);
-        } else if (!memory.tryAdd(size) && !closed) {
+        } else if (!(unrepeatable ? memory.tryExtend(size) : memory.tryAdd(size)) && !closed) {
             return false;
         }
         unsent.addAndGet(size);

@@ -49,7 +49,7 @@ final class UploadFlow {
             held.add(bytes);
             if (!paused) {
                 reserved.add(bytes.length + PART_BYTES);
-            } else if (!reserved.tryAdd(bytes.length + PART_BYTES)) {
+            } else if (!reserved.tryExtend(bytes.length + PART_BYTES)) {
                 fail(new IOException(Refusals.reason(reserved, 0)));
                 return;
             }

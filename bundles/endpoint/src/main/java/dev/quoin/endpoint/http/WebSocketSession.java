@@ -138,7 +138,7 @@ final class WebSocketSession implements WebSocket {
         } else {
             timer.run(true);
         }
-        if (!incomplete.tryAdd(2L * bytes)) {
+        if (!incomplete.tryExtend(2L * bytes)) {
             Refusals.reason(incomplete, 0);
             close(WebSocketCloseStatus.TRY_AGAIN_LATER);
         }

@@ -161,7 +161,7 @@ final class HttpLimitsTest {
     }
 
     @Test
-    void aBodyThatGetsNoMemoryInTimeIsRefusedInTheWordsOfItsHandler() {
+    void aRequestThatCannotEvenWaitIsRefusedInTheWordsOfItsHandler() {
         paths.add(
                 new HttpHandler() {
                     @Override
@@ -183,17 +183,43 @@ final class HttpLimitsTest {
                 List.of("/own"),
                 Set.of("client"));
         try (Charge others = budget.account().open(Charge.Kind.REQUEST)) {
-            others.add(7 * MIB);
-            Client waiting = new Client().send("PUT /own HTTP/1.1\r\nContent-Length: 100000\r\n\r\n");
-            assertThat(waiting.pass(8).readAll()).isEmpty();
-            assertThat(waiting.pass(3).readAll())
+            others.add(11 * MIB);
+            others.child(Charge.Kind.WAITING).add(10 * MIB);
+            assertThat(new Client().send("PUT /own HTTP/1.1\r\n\r\n").readAll())
                     .startsWith("HTTP/1.1 503 ")
                     .endsWith("own: etcdserver: too many requests");
-
-            others.add(4 * MIB);
             assertThat(new Client().send(get(1)).readAll()).startsWith("HTTP/1.1 429 ");
             assertThat(new Client().send("DELETE /own HTTP/1.1\r\n\r\n").readAll())
                     .endsWith("served");
+        }
+    }
+
+    @Test
+    void requestsWaitForMemoryWithoutATimeLimit() {
+        String chunk = "8000\r\n" + "x".repeat(0x8000) + "\r\n";
+        String chunked = put(0).replace("Content-Length: 0", "Transfer-Encoding: chunked") + chunk;
+        Charge others = budget.account().open(Charge.Kind.REQUEST);
+        others.add(11 * MIB);
+        List<Client> waiting =
+                List.of(new Client().send(get(1)), new Client().send(put(MIB) + "x"), new Client().send(chunked));
+        assertThat(waiting)
+                .allSatisfy(client -> assertThat(client.pass(600).readAll()).isEmpty());
+
+        others.close();
+        waiting.forEach(client -> client.pass(1));
+        waiting.get(1).send("x".repeat(MIB - 1));
+        waiting.get(2).send(chunk + "0\r\n\r\n");
+        assertThat(waiting).allSatisfy(client -> assertThat(client.readAll()).startsWith("HTTP/1.1 200 "));
+        assertThat(budget.refusals()).isZero();
+    }
+
+    @Test
+    void aWriteWhoseResponseIsDroppedIsNotAnsweredAsRefused() {
+        Client client = new Client().send("PUT /poll HTTP/1.1\r\n\r\n");
+        try (Charge others = budget.account().open(Charge.Kind.RESPONSE)) {
+            others.add(11 * MIB);
+            polls.remove().respond(200, Map.of(), new byte[MIB]);
+            assertThat(client.readAll()).startsWith("HTTP/1.1 500 ").contains("a write may have taken effect");
         }
     }
 
@@ -211,6 +237,8 @@ final class HttpLimitsTest {
     @Test
     void aTrickleIsNoProgressWhileOthersNeedTheMemory() {
         Client trickling = new Client().send(put(2 * MIB));
+        assertThat(trickling.pass(7).send("x").readAll()).isEmpty();
+        new Client().send(put(MIB));
         for (int i = 0; i < 7; i++) {
             trickling.pass(1).send("x");
         }

@@ -9,7 +9,7 @@ import dev.quoin.proxy.grpc.call.Backend;
 import dev.quoin.proxy.grpc.call.CallLog;
 import dev.quoin.proxy.grpc.call.ChargedResponses;
 import dev.quoin.proxy.grpc.call.Forwarder;
-import dev.quoin.proxy.grpc.call.RepeatedRanges;
+import dev.quoin.proxy.grpc.call.RepeatedReads;
 import dev.quoin.proxy.grpc.call.UnaryHandler;
 import dev.quoin.proxy.grpc.kv.CachingBackend;
 import dev.quoin.proxy.grpc.kv.Leasing;
@@ -85,7 +85,7 @@ final class Services implements AutoCloseable {
         Client charged = cluster.intercept(new ChargedResponses(MemoryBudget.PROCESS));
         backend = namespace == null ? charged : charged.intercept(namespace);
         registration = new Registration(backend, loop, options.registration());
-        Backend direct = new RepeatedRanges(Backend.over(backend.channel()), loop);
+        Backend direct = new RepeatedReads(Backend.over(backend.channel()), MemoryBudget.PROCESS, loop);
         Ordering ordering = options.ordering() ? new Ordering(direct, cluster, loop) : null;
         Backend ordered = ordering == null ? direct : ordering;
         leasing = options.leasingPrefix().isEmpty()

@@ -62,6 +62,9 @@ final class Forwarding implements HttpBackends.Receiver {
     private final Director director;
     private final V2ProxyMeters meters;
 
+    /** For the part of a large read that is on its way to the client. */
+    private @Nullable Charge window;
+
     private final AtomicBoolean finished = new AtomicBoolean();
     private final long started = System.nanoTime();
     private final Map<String, String> headers = new LinkedHashMap<>();
@@ -159,18 +162,23 @@ final class Forwarding implements HttpBackends.Receiver {
         }
     }
 
-    /** Begins to stream a read that has outgrown the buffer, or refuses it so that the client tries another endpoint. */
+    /** Begins to stream a read that has outgrown the buffer. Without memory for that, it is sent again when there is some. */
     private void overflow() {
-        Charge memory = responder.memory().child(Charge.Kind.REQUEST);
-        if (memory.tryAdd(WINDOW_BYTES)) {
+        Charge memory = window == null ? responder.memory().child(Charge.Kind.RESPONSE) : window;
+        if (memory.trySet(WINDOW_BYTES)) {
             byte[] first = buffered.toByteArray();
             buffered = new ByteArrayOutputStream(0);
             stream = responder.stream(status, headers);
             body(first);
         } else {
-            meters.dropped(request.method(), "too_many_requests");
             finish();
-            error(responder, 503, memory.refusal(WINDOW_BYTES));
+            buffered = new ByteArrayOutputStream(0);
+            Forwarding again = new Forwarding(request, responder, candidates, members, director, meters);
+            again.window = memory;
+            Runnable resume = () -> responder.later(again::start);
+            if (memory.addOrWait(WINDOW_BYTES, resume)) {
+                resume.run();
+            }
         }
     }
 

@@ -72,7 +72,7 @@ final class ReverseProxy implements HttpHandler {
         if (available.isEmpty()) {
             meters.dropped(request.method(), "zero_endpoints");
             Forwarding.error(responder, 503, "zero endpoints currently available");
-        } else if (!memory.tryAdd(CONNECTION_BYTES)) {
+        } else if (!memory.tryExtend(CONNECTION_BYTES)) {
             refuse(request, responder, memory.refusal(0));
         } else {
             new Forwarding(request, responder, available, members, director, meters).start();

@@ -199,15 +199,15 @@ final class ReverseProxyTest {
 
     @ParameterizedTest
     @CsvSource({
-        "GET, '', false, 40000, 503",
-        "GET, false, true, 40000, 503",
-        "GET, 0, true, 40000, 503",
+        "GET, '', false, 40000, streamed 40000",
+        "GET, false, true, 40000, streamed 40000",
+        "GET, 0, true, 40000, streamed 40000",
         "GET, '', true, 3000, 200",
         "GET, true, true, 40000, streamed 40000",
         "GET, 1, true, 3000, streamed 3000",
         "PUT, '', false, 40000, streamed 40000"
     })
-    void onlyALargeReadIsRefusedWhileMemoryIsShort(
+    void noResponseIsRefusedWhileRequestsHoldTheMemory(
             String method, String wait, boolean chunked, int length, String outcome) throws IOException {
         answer.writable = true;
         answer.memory = new MemoryBudget(1_000_000).account().open(Charge.Kind.REQUEST);
@@ -223,7 +223,28 @@ final class ReverseProxyTest {
                     : "Content-Length: " + length + "\r\n\r\n" + value;
             member.getOutputStream().write(("HTTP/1.1 200 OK\r\n" + rest).getBytes(UTF_8));
             assertThat(answer.result.join()).startsWith(outcome);
-            assertThat(answer.memory.budget().refusals()).isEqualTo(outcome.equals("503") ? 1 : 0);
+            assertThat(answer.memory.budget().refusals()).isZero();
+        }
+    }
+
+    @Test
+    void aLargeReadWithoutMemoryIsSentAgainWhenThereIsSome() throws IOException {
+        answer.writable = true;
+        answer.memory = new MemoryBudget(1_000_000).account().open(Charge.Kind.REQUEST);
+        Charge others = answer.memory.budget().account().open(Charge.Kind.RESPONSE);
+        others.add(800_000);
+        byte[] response = ("HTTP/1.1 200 OK\r\nContent-Length: 32769\r\n\r\n" + "x".repeat(32_769)).getBytes(UTF_8);
+        send("GET", 0);
+        try (Socket member = first.accept()) {
+            head(member);
+            member.getOutputStream().write(response);
+            assertThat(member.getInputStream().read()).isEqualTo(-1);
+        }
+        others.close();
+        try (Socket member = first.accept()) {
+            head(member);
+            member.getOutputStream().write(response);
+            assertThat(answer.result.join()).isEqualTo("streamed 32769");
         }
     }
 

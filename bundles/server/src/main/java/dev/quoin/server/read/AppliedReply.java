@@ -13,7 +13,7 @@ public record AppliedReply<T>(Reply<T> reply) implements Reply<T> {
 
     /** The error for an applied write whose response cannot be given. */
     public static MemberException withoutResponse(String reason) {
-        return new MemberException("etcdserver: the write was applied, but its response could not be read: " + reason);
+        return MemberException.responseLost(reason);
     }
 
     @Override
@@ -55,6 +55,16 @@ public record AppliedReply<T>(Reply<T> reply) implements Reply<T> {
         @Override
         public boolean finished() {
             return pieces.finished();
+        }
+
+        @Override
+        public long decodedBytes() {
+            return pieces.decodedBytes();
+        }
+
+        @Override
+        public boolean applied() {
+            return true;
         }
 
         @Override

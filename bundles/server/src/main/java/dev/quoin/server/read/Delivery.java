@@ -114,7 +114,7 @@ public final class Delivery<T extends MessageLite> implements Runnable {
             answer.close();
             reply.done(type.cast(answer.build()));
         } else {
-            reply.doneInPieces((int) size, new EncodedPieces(answer, readers));
+            reply.doneInPieces((int) size, new EncodedPieces(answer, readers, budget.keptBytes()));
         }
     }
 

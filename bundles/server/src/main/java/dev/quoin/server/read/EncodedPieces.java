@@ -21,6 +21,7 @@ final class EncodedPieces implements Pieces<ByteString> {
 
     private final LazyResponse answer;
     private final Readers readers;
+    private final long decodedBytes;
     private final ArrayDeque<LazyResponse.Segment> segments;
     private Listing.@Nullable Pass pass;
     private int field;
@@ -30,7 +31,8 @@ final class EncodedPieces implements Pieces<ByteString> {
 
     private volatile long bytesLeft;
 
-    EncodedPieces(LazyResponse answer, Readers readers) {
+    EncodedPieces(LazyResponse answer, Readers readers, long decodedBytes) {
+        this.decodedBytes = decodedBytes;
         this.answer = answer;
         this.readers = readers;
         List<LazyResponse.Segment> all = new ArrayList<>();
@@ -97,6 +99,11 @@ final class EncodedPieces implements Pieces<ByteString> {
     @Override
     public boolean finished() {
         return bytesLeft == 0;
+    }
+
+    @Override
+    public long decodedBytes() {
+        return decodedBytes;
     }
 
     @Override

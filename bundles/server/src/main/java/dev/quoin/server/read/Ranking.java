@@ -144,7 +144,7 @@ final class Ranking implements AutoCloseable {
     }
 
     private void reserve(long bytes) throws MemberException {
-        if (bytes > memory.bytes() && !memory.trySet(bytes + bytes / 8)) {
+        if (bytes > memory.bytes() && !memory.tryExtend(bytes + bytes / 8 - memory.bytes())) {
             throw MemberException.exhausted("not enough memory to sort " + passed
                     + " or more keys; give a limit or a smaller range, or leave the order out");
         }

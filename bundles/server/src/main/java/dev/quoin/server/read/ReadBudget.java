@@ -60,6 +60,11 @@ final class ReadBudget {
         return keeping;
     }
 
+    /** The heap that all key-values so far take, or would take. */
+    long keptBytes() {
+        return keptBytes;
+    }
+
     /** Encoded length of all key-values so far. */
     long listedBytes() {
         return listedBytes;

@@ -1,5 +1,6 @@
 package dev.quoin.server.request;
 
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
@@ -17,7 +18,11 @@ public final class Workers implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
     private static final int READERS = 2;
-    private static final int READS_WAITING_MAX = 10_000;
+
+    /** More than the calls that the memory budget admits, at about 4 KiB each: only a bundle that calls the member directly meets it. */
+    private static final int READS_WAITING_MAX =
+            (int) Math.max(10_000, Math.min(1 << 20, MemoryBudget.PROCESS.limit() >> 12));
+
     private static final int MAINTAINERS = 4;
     private static final int MAINTENANCE_WAITING_MAX = 100;
 

@@ -105,6 +105,16 @@ class IsolatedReply<T> implements Reply<T> {
         }
 
         @Override
+        public long decodedBytes() {
+            return pieces.decodedBytes();
+        }
+
+        @Override
+        public boolean applied() {
+            return pieces.applied();
+        }
+
+        @Override
         public void close() {
             pieces.close();
         }

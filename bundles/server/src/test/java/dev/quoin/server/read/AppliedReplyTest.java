@@ -40,7 +40,7 @@ class AppliedReplyTest {
                     state.keyValues.openRange(ByteString.copyFromUtf8("k"), null, 0),
                     DeleteRangeResponse.getDefaultInstance());
             Readers full = (reply, work) -> reply.failed(new MemberException(EtcdError.TOO_MANY_REQUESTS));
-            new AppliedReply<>(client).doneInPieces(0, new EncodedPieces(deleted, full));
+            new AppliedReply<>(client).doneInPieces(0, new EncodedPieces(deleted, full, 0));
         }
         assertThat(piece.code()).isEqualTo(EtcdError.Code.UNKNOWN);
         assertThat(piece.failure()).startsWith("etcdserver: the write was applied");

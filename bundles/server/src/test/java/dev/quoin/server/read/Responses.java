@@ -36,7 +36,7 @@ public final class Responses {
             listing.forget();
         }
         ByteString all = ByteString.EMPTY;
-        try (Pieces<ByteString> pieces = new EncodedPieces(answer, HERE)) {
+        try (Pieces<ByteString> pieces = new EncodedPieces(answer, HERE, 0)) {
             while (!pieces.finished()) {
                 FutureReply<ByteString> piece = new FutureReply<>();
                 pieces.next(piece);

@@ -23,12 +23,18 @@ public final class Exchange {
     private final HttpRequest request;
     private final HttpResponder responder;
     private final Charge memory;
+    private final ResponseMemory responseMemory;
     private final Map<String, String> headers = new LinkedHashMap<>();
 
     public Exchange(HttpRequest request, HttpResponder responder) {
         this.request = request;
         this.responder = responder;
         this.memory = responder.memory();
+        this.responseMemory = new ResponseMemory(memory.child(Charge.Kind.RESPONSE));
+    }
+
+    public ResponseMemory responseMemory() {
+        return responseMemory;
     }
 
     public HttpRequest request() {
@@ -60,7 +66,7 @@ public final class Exchange {
     /** Charges bytes until the request ends. Any thread. */
     public void reserve(Charge.Kind kind, long bytes) throws HttpError {
         Charge charge = memory.child(kind);
-        if (!charge.tryAdd(bytes)) {
+        if (!charge.tryExtend(bytes)) {
             throw HttpError.noMemory(charge.refusal(bytes));
         }
     }
@@ -73,7 +79,7 @@ public final class Exchange {
         if (body.length > MemoryBudget.SMALL_BYTES && request.method().equals("GET")) {
             if (!memory.budget().isShort()) {
                 memory.add(body.length);
-            } else if (!memory.tryAdd(body.length)) {
+            } else if (!memory.tryExtend(body.length)) {
                 throw HttpError.noMemory(memory.refusal(body.length));
             }
         }

@@ -53,7 +53,7 @@ public final class JsonInput {
     public static JsonInput parse(byte[] utf8, Fields fields, Charge memory) throws HttpError {
         Pass check = new Pass(reader(utf8), false);
         check.read(fields);
-        if (!memory.tryAdd(check.bytes)) {
+        if (!memory.tryExtend(check.bytes)) {
             throw HttpError.noMemory(memory.refusal(check.bytes));
         }
         return new Pass(reader(utf8), true).read(fields);

@@ -27,6 +27,11 @@ final class EventEncoder {
     private @Nullable V2Node previous;
     private boolean done;
 
+    /** The values of the next files, if the event does not have them. */
+    private final Deque<String> values = new ArrayDeque<>(0);
+
+    private boolean moreValues;
+
     /** A node whose children are being written. */
     private record Open(V2Node node, Iterator<V2Node> rest) {}
 
@@ -70,8 +75,19 @@ final class EventEncoder {
         return done;
     }
 
+    /** Gives the values of the next files of a listing; {@code more} says whether others follow. */
+    void supply(List<String> next, boolean more) {
+        values.addAll(next);
+        moreValues = more;
+    }
+
+    /** Whether nothing more can be encoded before {@link #supply}. */
+    boolean needsValues() {
+        return moreValues && values.isEmpty();
+    }
+
     byte[] next(int chars) {
-        while (!done && json.length() < chars) {
+        while (!done && !needsValues() && json.length() < chars) {
             step();
         }
         return json.take();
@@ -102,7 +118,7 @@ final class EventEncoder {
         if (!key.isEmpty()) {
             json.field("key", key);
         }
-        String value = node.value();
+        String value = node.value() == null || values.isEmpty() ? node.value() : values.remove();
         if (value != null) {
             json.field("value", value);
         }

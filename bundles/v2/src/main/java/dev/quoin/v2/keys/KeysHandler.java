@@ -1,7 +1,7 @@
 package dev.quoin.v2.keys;
 
 import dev.quoin.api.endpoint.HttpResponder;
-import dev.quoin.api.memory.Charge;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.V2Requests;
@@ -11,10 +11,13 @@ import dev.quoin.rpc.etcdserverpb.Request;
 import dev.quoin.v2.auth.AccessControl;
 import dev.quoin.v2.http.Exchange;
 import dev.quoin.v2.http.HttpError;
+import dev.quoin.v2.http.ResponseMemory;
 import dev.quoin.v2.store.KeyStore;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** Serves {@code /v2/keys}. No request holds a thread. */
 public final class KeysHandler implements AutoCloseable {
@@ -73,13 +76,28 @@ public final class KeysHandler implements AutoCloseable {
         String sent = exchange.request().method();
         String method = sent.equals("GET") && parsed.request().getQuorum() ? "QGET" : sent;
         meters.received(method);
-        exchange.after(store.execute(parsed.request()), (event, failure) -> {
-            if (failure != null) {
+        attempt(exchange, member, store, parsed, method, start);
+    }
+
+    private void attempt(
+            Exchange exchange, V2Requests member, KeyStore store, KeyRequest parsed, String method, long start) {
+        exchange.after(store.begin(parsed.request()), (result, failure) -> {
+            ResponseMemory memory = exchange.responseMemory();
+            if (failure == null) {
+                indexes(exchange, member, result.event().index());
+                if (respond(exchange, result, parsed.noValueOnSuccess())) {
+                    meters.succeeded(method, System.nanoTime() - start);
+                    return;
+                }
+            } else if (!memory.lacking()) {
                 fail(exchange, method, failure);
-            } else {
-                meters.succeeded(method, System.nanoTime() - start);
-                indexes(exchange, member, event.index());
-                respond(exchange, event, parsed.noValueOnSuccess());
+                return;
+            }
+            try {
+                Runnable again = () -> attempt(exchange, member, store, parsed, method, start);
+                memory.await(() -> exchange.responder().later(again));
+            } catch (HttpError e) {
+                fail(exchange, method, e);
             }
         });
     }
@@ -110,35 +128,53 @@ public final class KeysHandler implements AutoCloseable {
                 .header("X-Raft-Term", Long.toUnsignedString(member.raftTerm()));
     }
 
-    static void respond(Exchange exchange, V2Event event, boolean noValueOnSuccess) {
+    /** Returns false if the response to a read has found no memory, and nothing was sent. */
+    static boolean respond(Exchange exchange, KeyStore.Result result, boolean noValueOnSuccess) {
+        V2Event event = result.event();
+        KeyStore.Values values = result.values();
         String method = exchange.request().method();
         boolean sets = method.equals("PUT") || method.equals("POST");
         int status = event.created() ? 201 : 200;
         // A write has happened, so nothing is reserved for its response.
-        long held = event.action().equals("get") ? EventEncoder.bytesHeld(event) : 0;
-        try {
-            if (held == 0) {
-                EventEncoder whole = new EventEncoder(event, !(sets && noValueOnSuccess));
-                exchange.respondIfFits(status, whole.next(Integer.MAX_VALUE));
-                return;
-            }
-            // Before any encoding: this may be an event loop, which a flood of refused reads must not keep busy.
-            exchange.reserve(Charge.Kind.REQUEST, held);
-        } catch (HttpError e) {
-            KeyErrors.send(exchange, e);
-            return;
+        boolean read = event.action().equals("get");
+        long held = read ? EventEncoder.bytesHeld(event) : 0;
+        // Before any encoding: this may be an event loop, which a flood of reads that have to wait must not keep busy.
+        if (held > 0 && !exchange.responseMemory().take(held)) {
+            return false;
         }
-        EventEncoder encoder = new EventEncoder(event, true);
+        EventEncoder encoder = new EventEncoder(event, !(sets && noValueOnSuccess));
+        encoder.supply(List.of(), values != null && values.hasNext());
+        byte[] first = encoder.next(held > 0 ? EventEncoder.PIECE_CHARS : Integer.MAX_VALUE);
+        if (encoder.done() && held == 0 && (!read || first.length <= MemoryBudget.SMALL_BYTES)) {
+            exchange.respond(status, first);
+            return true;
+        }
+        if (held == 0 && !exchange.responseMemory().take(first.length)) {
+            return false;
+        }
         HttpResponder.HttpBody body = exchange.stream(status);
-        body.write(encoder.next(EventEncoder.PIECE_CHARS));
-        body.onWritable(() -> pump(encoder, body));
+        body.write(first);
+        body.onWritable(() -> pump(exchange, encoder, values, body));
+        return true;
     }
 
     /** Sends pieces as the connection takes them. */
-    private static void pump(EventEncoder encoder, HttpResponder.HttpBody body) {
+    private static void pump(
+            Exchange exchange, EventEncoder encoder, KeyStore.@Nullable Values values, HttpResponder.HttpBody body) {
         while (body.open() && !encoder.done()) {
+            if (values != null && encoder.needsValues()) {
+                exchange.after(values.next(), (next, failure) -> {
+                    if (failure != null) {
+                        exchange.abort();
+                    } else {
+                        encoder.supply(next, values.hasNext());
+                        exchange.responder().later(() -> pump(exchange, encoder, values, body));
+                    }
+                });
+                return;
+            }
             if (!body.write(encoder.next(EventEncoder.PIECE_CHARS))) {
-                body.onWritable(() -> pump(encoder, body));
+                body.onWritable(() -> pump(exchange, encoder, values, body));
                 return;
             }
         }

@@ -10,11 +10,15 @@ import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.v2store.V2Event;
 import dev.quoin.api.v2store.V2Node;
 import dev.quoin.v2.http.Exchange;
+import dev.quoin.v2.store.KeyStore;
 import java.io.ByteArrayOutputStream;
 import java.lang.management.ManagementFactory;
+import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,7 +46,7 @@ class ReadResponseTest {
 
     @ParameterizedTest
     @CsvSource({"0", "1"})
-    void aLargeOneIsRefusedBeforeItIsEncoded(int children) {
+    void aLargeOneIsPutOffBeforeItIsEncoded(int children) {
         V2Event event = read(children, LARGE);
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         // The first call loads classes.
@@ -52,19 +56,43 @@ class ReadResponseTest {
         Response response = respond(event, SMALL_BUDGET);
 
         assertThat(threads.getCurrentThreadAllocatedBytes() - before).isBetween(1L, LARGE / 2L);
-        assertThat(response.status).isEqualTo(503);
+        assertThat(response.status).isZero();
     }
 
-    /** The listener would answer 429, after which v2 clients try no other member. */
     @ParameterizedTest
-    @CsvSource({"x, 30000, 200", "x, 40000, 503", "<, 10000, 503", "<, 65000, 503"})
-    void oneThatIsNotStreamedGets503WhileMemoryIsShort(String character, int count, int status) {
+    @CsvSource({"x, 20000, 200", "x, 40000, 0", "<, 10000, 0", "<, 65000, 0"})
+    void onlyALargeOneIsPutOffWhileOtherResponsesHoldTheMemory(String character, int count, int status) {
         V2Node node = new V2Node("/1/k", character.repeat(count), false, 0, 0, List.of(), 1, 1);
         MemoryBudget budget = new MemoryBudget(LARGE);
-        budget.account().open(Charge.Kind.REQUEST).add(LARGE / 4 * 3);
+        budget.account().open(Charge.Kind.RESPONSE).add(LARGE / 5 * 4);
 
         assertThat(respond(new V2Event("get", node, null, false, 1), budget).status)
                 .isEqualTo(status);
+    }
+
+    @Test
+    void aListingWhoseValuesFollowInBatchesIsTheSame() {
+        String value = "x".repeat(50_000);
+        Queue<List<String>> batches = new ArrayDeque<>(List.of(List.of(value), Collections.nCopies(4, value)));
+        KeyStore.Values values = new KeyStore.Values() {
+            @Override
+            public boolean hasNext() {
+                return !batches.isEmpty();
+            }
+
+            @Override
+            public CompletableFuture<List<String>> next() {
+                return CompletableFuture.completedFuture(batches.remove());
+            }
+        };
+        Response response = new Response(new MemoryBudget(LARGE));
+        HttpRequest request = new HttpRequest("GET", "/v2/keys/d", Map.of(), Map.of(), new byte[0], "client", "", "");
+
+        assertThat(KeysHandler.respond(new Exchange(request, response), new KeyStore.Result(read(5, 0), values), false))
+                .isTrue();
+
+        assertThat(response.ended).isTrue();
+        assertThat(response.body.toByteArray()).isEqualTo(EventEncoder.encode(read(5, 50_000)));
     }
 
     /** One key, or a directory of so many. */
@@ -81,7 +109,8 @@ class ReadResponseTest {
     private static Response respond(V2Event event, MemoryBudget budget) {
         Response response = new Response(budget);
         HttpRequest request = new HttpRequest("GET", "/v2/keys/d", Map.of(), Map.of(), new byte[0], "client", "", "");
-        KeysHandler.respond(new Exchange(request, response), event, false);
+        boolean sent = KeysHandler.respond(new Exchange(request, response), new KeyStore.Result(event, null), false);
+        assertThat(sent).isEqualTo(response.status != 0);
         return response;
     }
 

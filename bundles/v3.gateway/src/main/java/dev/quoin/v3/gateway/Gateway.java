@@ -92,11 +92,11 @@ final class Gateway {
             upgrade(request, responder, route, target);
             return;
         }
-        // The call charges the request itself from here on.
-        responder.memory().add(-(long) HttpResponder.REQUEST_COPIES * request.body().length);
         HttpUpload body = begin(request, responder, target);
         body.part(request.body(), () -> {});
         body.end();
+        // The call charges the request itself from here on.
+        responder.memory().add(-(long) HttpResponder.REQUEST_COPIES * request.body().length);
     }
 
     /** Serves a request whose body follows. */

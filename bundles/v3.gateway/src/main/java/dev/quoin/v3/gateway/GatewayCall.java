@@ -61,10 +61,10 @@ final class GatewayCall extends ClientCall.Listener<Message> implements HttpUplo
         this.metadata = metadata;
         this.output = output;
         Route route = context.route();
-        memory = new RequestMemory(context.memory());
+        memory = new RequestMemory(context.memory(), !route.streamsRequests());
         decoder = new RequestDecoder(route.request(), context.version().dialect(), context.messageBytesMax(), memory);
         responses = new ResponseFlow(
-                output, context.loop(), context.memory().child(Charge.Kind.REQUEST), route.streamsResponses());
+                output, context.loop(), context.memory().child(Charge.Kind.RESPONSE), route.streamsResponses());
         turn = () -> context.loop().execute(this::start);
     }
 
@@ -87,6 +87,12 @@ final class GatewayCall extends ClientCall.Listener<Message> implements HttpUplo
             fail(malformed(e));
         } catch (StatusException e) {
             fail(e.getStatus());
+        }
+        if (!ended
+                && !memory.reserveRest(
+                        context.messageBytesMax(), () -> context.loop().execute(this::onReady))) {
+            resumeReading = resume;
+            return false;
         }
         if (ended || !entered) {
             return true;
@@ -191,16 +197,13 @@ final class GatewayCall extends ClientCall.Listener<Message> implements HttpUplo
 
     @Override
     public void onMessage(Message response) {
-        Status status = responses.write(response, () -> {
+        responses.write(response, () -> {
             if (closedWith != null) {
                 finish(closedWith);
             } else {
                 call.request(1);
             }
         });
-        if (!status.isOk()) {
-            fail(status);
-        }
     }
 
     @Override

@@ -3,12 +3,9 @@ package dev.quoin.v3.gateway;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.quoin.api.memory.Charge;
-import dev.quoin.api.memory.MemoryBudget;
-import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.etcdserverpb.TxnResponse;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import dev.quoin.v3.gateway.json.MessagePrinter;
-import io.grpc.Status;
 import java.util.concurrent.Executor;
 
 /** Prints the responses of one call, one at a time and no faster than the client reads. Confined to its event loop. */
@@ -44,29 +41,19 @@ final class ResponseFlow {
         return busy;
     }
 
-    /** Writes a response and runs {@code written} when the client can take another; or says why it cannot. */
-    Status write(Message response, Runnable written) {
+    /** Writes a response and runs {@code written} when the client can take another. */
+    void write(Message response, Runnable written) {
         if (discarded) {
-            return Status.OK;
+            return;
         }
         int size = response.getSerializedSize();
         long bytes = size + PIECE_COPIES * Math.min(size, PIECE_BYTES_MAX) + MESSAGE_BYTES * listedMessages(response);
-        // The member charges a watch's response for us, and sends it only when there is room.
-        if (!(response instanceof WatchResponse) && !charge(bytes)) {
-            String dropped = stream || response instanceof RangeResponse ? "" : Charge.RESPONSE_DROPPED;
-            return Status.RESOURCE_EXHAUSTED.withDescription(memory.refusal(bytes) + dropped);
+        // The member sends a response only when there is room for this too, and keeps charging that of a watch.
+        if (!(response instanceof WatchResponse)) {
+            memory.add(bytes);
         }
         busy = true;
         next(new MessagePrinter(stream ? "{\"result\":" : "", response, stream ? "}" : ""), written);
-        return Status.OK;
-    }
-
-    private boolean charge(long bytes) {
-        if (bytes <= MemoryBudget.SMALL_BYTES || (stream && !memory.isOverdrawn())) {
-            memory.add(bytes);
-            return true;
-        }
-        return memory.tryAdd(bytes);
     }
 
     /** The messages in a response's lists, and in those of a transaction's responses. */

@@ -146,8 +146,8 @@ class JsonMappingTest {
                     .print(random(prototype.newBuilderForType(), random, 2));
             byte[] body = Fuzz.mutate(random, valid.getBytes(UTF_8));
             Dialect dialect = List.of(Dialect.values()).get(random.nextInt(Dialect.values().length));
-            RequestDecoder decoder =
-                    new RequestDecoder(prototype, dialect, MESSAGE_BYTES_MAX, new RequestMemory(Charge.uncounted()));
+            RequestDecoder decoder = new RequestDecoder(
+                    prototype, dialect, MESSAGE_BYTES_MAX, new RequestMemory(Charge.uncounted(), false));
             List<Message> read = new ArrayList<>();
             try {
                 decoder.decode(body, read::add);
@@ -179,7 +179,7 @@ class JsonMappingTest {
                         TxnRequest.getDefaultInstance(),
                         Dialect.PROTOJSON,
                         64 << 20,
-                        new RequestMemory(Charge.uncounted()))
+                        new RequestMemory(Charge.uncounted(), false))
                 .decode(body.getBytes(UTF_8), read::add);
         assertThat(((TxnRequest) read.get(0)).getSuccessCount()).isEqualTo(50_001);
         String both = "{\"success\":[{\"request_put\":{},\"request_range\":{}}]}";
@@ -196,10 +196,10 @@ class JsonMappingTest {
                 TxnRequest.getDefaultInstance(),
                 Dialect.JSONPB,
                 MESSAGE_BYTES_MAX,
-                new RequestMemory(budget.account().open(Charge.Kind.REQUEST)));
+                new RequestMemory(budget.account().open(Charge.Kind.REQUEST), true));
         assertThatThrownBy(() -> decoder.decode(body, request -> true))
                 .hasMessageStartingWith("RESOURCE_EXHAUSTED: etcdserver: too many requests");
-        assertThat(budget.used()).isBetween(600_000L, 1_400_000L);
+        assertThat(budget.used()).isBetween(600_000L, 2_000_000L);
     }
 
     @Test
@@ -209,15 +209,31 @@ class JsonMappingTest {
                 TxnRequest.getDefaultInstance(),
                 Dialect.JSONPB,
                 MESSAGE_BYTES_MAX,
-                new RequestMemory(new MemoryBudget(2_000_000).account().open(Charge.Kind.REQUEST)));
+                new RequestMemory(new MemoryBudget(2_000_000).account().open(Charge.Kind.REQUEST), true));
         assertThatThrownBy(() -> decoder.decode(part, request -> true))
                 .hasMessageStartingWith("RESOURCE_EXHAUSTED: etcdserver: too many requests");
+    }
+
+    @Test
+    void aTextThatIsNoLongerSmallWaitsForTheMemoryForItsRest() throws StatusException {
+        MemoryBudget budget = new MemoryBudget(100_000_000);
+        Charge others = budget.account().open(Charge.Kind.REQUEST);
+        others.add(70_000_000);
+        RequestMemory memory = new RequestMemory(budget.account().open(Charge.Kind.REQUEST), true);
+        List<String> resumed = new ArrayList<>();
+        memory.buffered(1_000);
+        assertThat(memory.reserveRest(2_000_000, () -> resumed.add("small"))).isTrue();
+        memory.buffered(60_000);
+        assertThat(memory.reserveRest(2_000_000, () -> resumed.add("large"))).isFalse();
+        others.close();
+        assertThat(resumed).containsExactly("large");
+        assertThat(budget.used()).isEqualTo(6_000_000);
     }
 
     private static List<Message> decode(String body, Message prototype, Dialect dialect, int partBytes)
             throws JsonException, StatusException {
         RequestDecoder decoder =
-                new RequestDecoder(prototype, dialect, MESSAGE_BYTES_MAX, new RequestMemory(Charge.uncounted()));
+                new RequestDecoder(prototype, dialect, MESSAGE_BYTES_MAX, new RequestMemory(Charge.uncounted(), false));
         byte[] bytes = body.getBytes(UTF_8);
         List<Message> requests = new ArrayList<>();
         for (int at = 0; at < bytes.length; at += partBytes) {

@@ -1,12 +1,10 @@
 package dev.quoin.v3.call;
 
-import dev.quoin.api.memory.Charge;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.Reply;
 import dev.quoin.calls.member.Statuses;
 import io.grpc.Status;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Moves pieces from the member to the connection: waits for memory, asks for one piece, writes it, and waits until
@@ -19,8 +17,6 @@ final class PieceFlow<T> implements Reply<T> {
     /** What a piece is taken to need until it has come: most have a quarter of this, and a large value comes whole. */
     private static final int PIECE_BYTES = 1 << 20;
 
-    private static final long WAIT_MILLIS_MAX = 30_000;
-
     /** Where the pieces go. */
     interface Sink<T> {
         /** Takes a piece, and returns its size. */
@@ -28,12 +24,21 @@ final class PieceFlow<T> implements Reply<T> {
 
         /** Writes while the call is ready; true where nothing is left of the pieces so far. */
         boolean write();
+
+        /** The most bytes that the next piece can have. */
+        default long bytesLeft() {
+            return Long.MAX_VALUE;
+        }
+
+        /** What all pieces are charged together, if the sink keeps them until the last has come; else 0. */
+        default long keptBytes() {
+            return 0;
+        }
     }
 
     private final Pieces<T> pieces;
     private final Sink<T> sink;
     private final ResponseCall<?, ?> call;
-    private EventLoop.@Nullable Timer timeout;
     private boolean writing;
     private boolean closed;
 
@@ -43,30 +48,18 @@ final class PieceFlow<T> implements Reply<T> {
         this.call = call;
     }
 
-    /** Asks for the next piece when there is memory for it. */
+    /** Asks for the next piece when there is memory for it. The call's deadline is the only limit of the wait. */
     void next() {
-        Charge memory = call.responseMemory();
-        memory.set(0);
-        Runnable ask = () -> call.loop.later(() -> call.guarded(this::ask));
-        if (memory.addOrWait(PIECE_BYTES, ask)) {
-            ask.run();
+        if (sink.keptBytes() == 0) {
+            call.whenCharged(Math.min(PIECE_BYTES, sink.bytesLeft()), this::ask);
+        } else if (call.responseMemory().bytes() < sink.keptBytes()) {
+            call.whenCharged(sink.keptBytes(), this::ask);
         } else {
-            timeout = call.loop.after(WAIT_MILLIS_MAX, () -> {
-                call.end(call.noMemory());
-                memory.close();
-            });
-        }
-    }
-
-    private void stopWaiting() {
-        if (timeout != null) {
-            timeout.cancel();
-            timeout = null;
+            ask();
         }
     }
 
     private void ask() {
-        stopWaiting();
         if (!closed) {
             pieces.next(this);
         }
@@ -76,7 +69,7 @@ final class PieceFlow<T> implements Reply<T> {
     public void done(T piece) {
         call.loop.later(() -> call.guarded(() -> {
             if (!closed) {
-                call.responseMemory().set(sink.add(piece));
+                call.responseMemory().set(Math.max(sink.add(piece), sink.keptBytes()));
                 writing = true;
                 ready();
             }
@@ -99,14 +92,13 @@ final class PieceFlow<T> implements Reply<T> {
         }
         if (pieces.finished()) {
             call.end(Status.OK);
-        } else if (call.isReady()) {
+        } else if (call.isReady() || sink.keptBytes() > 0) {
             writing = false;
             next();
         }
     }
 
     void close() {
-        stopWaiting();
         closed = true;
         pieces.close();
     }

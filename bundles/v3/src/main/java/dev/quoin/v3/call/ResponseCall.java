@@ -7,7 +7,6 @@ import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.Reply;
-import dev.quoin.calls.Refusals;
 import dev.quoin.calls.member.CallHeaders;
 import dev.quoin.calls.member.Statuses;
 import io.grpc.Context;
@@ -143,7 +142,7 @@ abstract class ResponseCall<Q, R> extends ServerCall.Listener<Q> {
         boolean over;
         synchronized (this) {
             if (response == null) {
-                response = memory.child(Charge.Kind.REQUEST);
+                response = memory.child(Charge.Kind.RESPONSE);
             }
             open = response;
             over = gone;
@@ -159,8 +158,19 @@ abstract class ResponseCall<Q, R> extends ServerCall.Listener<Q> {
         return Math.min(WHOLE_BYTES_MAX, memory.budget().limit() / 16);
     }
 
-    final Status noMemory() {
-        return Status.RESOURCE_EXHAUSTED.withDescription(Refusals.reason(memory, 0));
+    /** Opens a charge for a response that is built and waits for memory to be sent in. */
+    final Charge waitingMemory() {
+        return memory.child(Charge.Kind.WAITING);
+    }
+
+    /** Runs a step on the loop as soon as the response has so many bytes, unless the call ends first. */
+    final void whenCharged(long bytes, Runnable step) {
+        Charge open = responseMemory();
+        open.set(0);
+        Runnable later = () -> loop.later(() -> guarded(step));
+        if (open.addOrWait(bytes, later)) {
+            later.run();
+        }
     }
 
     final boolean ended() {
@@ -185,7 +195,9 @@ abstract class ResponseCall<Q, R> extends ServerCall.Listener<Q> {
             step.run();
         } catch (RuntimeException | OutOfMemoryError e) {
             LOG.atWarn().setCause(e).log("failed to send a response");
-            Status status = e instanceof OutOfMemoryError ? noMemory() : Status.INTERNAL.withDescription(e.toString());
+            Status status = e instanceof OutOfMemoryError
+                    ? Status.UNKNOWN.withDescription(memory.dropped())
+                    : Status.INTERNAL.withDescription(e.toString());
             MessageWriter.reset(call, status);
             onCancel();
         }

@@ -3,10 +3,12 @@ package dev.quoin.v3.call;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import dev.quoin.api.memory.Charge;
+import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.api.server.Member;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.Reply;
+import dev.quoin.calls.Refusals;
 import dev.quoin.calls.member.Statuses;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeResponse;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
@@ -58,7 +60,11 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
 
         @Override
         public boolean reserve(long bytes) {
-            return !prefersPieces(bytes) && responseMemory().trySet(bytes);
+            return !prefersPieces(bytes) && responseMemory().trySet(charge(bytes));
+        }
+
+        private long charge(long bytes) {
+            return MessageWriter.supported(call) ? bytes : WholeMessage.charge(bytes);
         }
 
         @Override
@@ -75,13 +81,20 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
         @Override
         public void doneInPieces(int bytes, Pieces<ByteString> pieces) {
             answered();
-            if (!MessageWriter.supported(call)) {
+            boolean whole = !MessageWriter.supported(call);
+            long kept = charge(Math.max(bytes, pieces.decodedBytes()));
+            if (whole && !responseMemory().couldHold(kept)) {
                 Reply.super.doneInPieces(bytes, pieces);
                 return;
             }
             loop.run(() -> guarded(() -> {
                 logged(null);
-                send(bytes, pieces);
+                if (ended()) {
+                    pieces.close();
+                } else {
+                    flow(pieces, whole ? new WholeMessage<>(call, bytes, kept) : sink(bytes))
+                            .next();
+                }
             }));
         }
 
@@ -99,63 +112,63 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
             if (ended()) {
                 return;
             }
-            if (response instanceof MessageLite message && message.getSerializedSize() > UNCOUNTED_BYTES_MAX) {
-                int bytes = message.getSerializedSize();
-                Charge memory = responseMemory();
-                if (MessageWriter.supported(call)) {
-                    if (bytes > wholeBytesMax() || !memory.trySet(bytes)) {
-                        sendOrRefuse(message);
-                        return;
-                    }
-                    // A whole response is copied into direct memory, which the caches of values share.
-                    if (bytes > PieceFlow.READY_BYTES
-                            && memory.budget().used() > memory.budget().limit() / 4) {
-                        sendInParts(message);
-                        return;
-                    }
-                }
-                // The endpoint charges it from here on.
-                memory.close();
+            if (!(response instanceof MessageLite message) || message.getSerializedSize() <= UNCOUNTED_BYTES_MAX) {
+                sendWhole(response);
+                return;
             }
+            int bytes = message.getSerializedSize();
+            Charge memory = responseMemory();
+            // The outcome of a write cannot be asked for again. The member has asked for the memory of any large one.
+            if (bytes <= MemoryBudget.SMALL_BYTES || mayWrite(message) || !memory.couldHold(charge(bytes))) {
+                memory.set(Math.max(memory.bytes(), charge(bytes)));
+            } else if (charge(bytes) > memory.bytes() && !memory.trySet(charge(bytes))) {
+                sendLater(response, message);
+                return;
+            }
+            sendCharged(response, message);
+        }
+
+        /** For a read that the member has answered without asking for memory: a list of leases, a role. */
+        private void sendLater(R response, MessageLite message) {
+            int bytes = message.getSerializedSize();
+            Charge waiting = waitingMemory();
+            if (!waiting.tryAdd(bytes)) {
+                end(Status.RESOURCE_EXHAUSTED.withDescription(Refusals.reason(waiting, 0)));
+                return;
+            }
+            whenCharged(charge(bytes), () -> {
+                waiting.close();
+                if (!ended()) {
+                    sendCharged(response, message);
+                }
+            });
+        }
+
+        private void sendCharged(R response, MessageLite message) {
+            int bytes = message.getSerializedSize();
+            MemoryBudget budget = responseMemory().budget();
+            // A whole response is copied into direct memory, which the caches of values share.
+            boolean inParts = bytes > wholeBytesMax()
+                    || (bytes > PieceFlow.READY_BYTES && budget.used() > budget.limit() / 4)
+                    || (bytes > MemoryBudget.SMALL_BYTES && budget.isShort());
+            if (inParts && MessageWriter.supported(call)) {
+                flow(new NoMorePieces(), sink(bytes)).done(message.toByteString());
+                return;
+            }
+            sendWhole(response);
+            // The endpoint or the gateway charges it from here on.
+            responseMemory().close();
+        }
+
+        private void sendWhole(R response) {
             call.sendHeaders(new Metadata());
             call.sendMessage(response);
             end(Status.OK);
         }
 
-        /**
-         * For what the member has built without asking for memory: a list of leases, a role, a previous value. The outcome of a
-         * write cannot be asked for again, so it is given up only when the budget is overdrawn.
-         */
-        private void sendOrRefuse(MessageLite message) {
-            Charge memory = responseMemory();
-            boolean mayWrite = message instanceof PutResponse
-                    || message instanceof DeleteRangeResponse
-                    || message instanceof TxnResponse;
-            if (memory.hasRoom() || (mayWrite && !memory.isOverdrawn())) {
-                sendInParts(message);
-            } else {
-                Status refusal = noMemory();
-                end(mayWrite ? refusal.withDescription(refusal.getDescription() + Charge.RESPONSE_DROPPED) : refusal);
-            }
-        }
-
-        private void sendInParts(MessageLite message) {
-            int bytes = message.getSerializedSize();
-            responseMemory().set(bytes);
-            flow(new NoMorePieces(), sink(bytes)).done(message.toByteString());
-        }
-
-        private void send(int bytes, Pieces<ByteString> pieces) {
-            if (ended()) {
-                pieces.close();
-                return;
-            }
-            flow(pieces, sink(bytes)).next();
-        }
-
         private PieceFlow.Sink<ByteString> sink(int bytes) {
             return new PieceFlow.Sink<>() {
-                /** Null before the first piece: a call that gets no turn is refused before its message has begun. */
+                /** Null before the first piece. */
                 private @Nullable MessageWriter writer;
 
                 @Override
@@ -166,6 +179,11 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
                     }
                     writer.add(piece);
                     return piece.size();
+                }
+
+                @Override
+                public long bytesLeft() {
+                    return bytes;
                 }
 
                 @Override
@@ -180,6 +198,12 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
                 RequestStats.ended(member, call, request, response, began);
             }
         }
+    }
+
+    private static boolean mayWrite(MessageLite response) {
+        return response instanceof PutResponse
+                || response instanceof DeleteRangeResponse
+                || response instanceof TxnResponse;
     }
 
     private static final class NoMorePieces implements Pieces<ByteString> {

@@ -147,7 +147,9 @@ final class Session {
             request.send(new Reply<>() {
                 @Override
                 public boolean reserve(long bytes) {
-                    return bytes <= MemoryBudget.SMALL_BYTES / 8 || read.trySet(Math.max(bytes, read.bytes()));
+                    return bytes <= MemoryBudget.SMALL_BYTES / 8
+                            || bytes <= read.bytes()
+                            || read.tryExtend(bytes - read.bytes());
                 }
 
                 @Override

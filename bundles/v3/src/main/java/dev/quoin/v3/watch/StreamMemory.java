@@ -30,7 +30,7 @@ final class StreamMemory {
         this.inProcess = inProcess;
         this.loop = loop;
         this.pending = pending;
-        this.events = call.child(Charge.Kind.REQUEST);
+        this.events = call.child(Charge.Kind.RESPONSE);
         this.watchers = call.child(Charge.Kind.LASTING);
     }
 

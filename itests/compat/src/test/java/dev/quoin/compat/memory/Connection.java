@@ -58,11 +58,17 @@ final class Connection implements AutoCloseable {
 
     /** Sends a request and reads nothing yet. */
     <Q, R> Call<R> call(MethodDescriptor<Q, R> method, Q request) {
+        Call<R> sent = open(method, request);
+        sent.call.halfClose();
+        return sent;
+    }
+
+    /** The same for a stream that stays open in both directions. */
+    <Q, R> Call<R> open(MethodDescriptor<Q, R> method, Q request) {
         ClientCall<Q, R> call = channel.newCall(method, CallOptions.DEFAULT);
         Call<R> listener = new Call<>(call);
         call.start(listener, new Metadata());
         call.sendMessage(request);
-        call.halfClose();
         return listener;
     }
 

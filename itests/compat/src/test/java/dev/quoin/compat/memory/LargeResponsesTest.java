@@ -158,12 +158,12 @@ class LargeResponsesTest {
             for (int i = 0; i < 19; i++) {
                 unread.add(deaf.call(MaintenanceGrpc.getSnapshotMethod(), snapshot));
             }
-            assertThat(unread.get(18).status().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+            unread.get(1).awaitAnswered();
             assertThat(client.maintenance()
                             .hashKV(HashKVRequest.getDefaultInstance())
                             .hasHeader())
                     .isTrue();
-            unread.subList(2, 18).forEach(Connection.Call::cancel);
+            unread.subList(2, 19).forEach(Connection.Call::cancel);
             // A round trip, after which the server has seen the cancellations.
             deaf.call(
                             KVGrpc.getRangeMethod(),

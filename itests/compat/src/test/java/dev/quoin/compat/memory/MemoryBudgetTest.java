@@ -23,7 +23,6 @@ import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import dev.quoin.rpc.grpc.etcdserverpb.LeaseGrpc;
-import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -66,7 +65,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MemoryBudgetTest {
     static final Map<String, String> SIZES = Map.of("QUOIN_HEAP", "229m", "QUOIN_DIRECT", "85m");
-    private static final String PROXY_SIZES = "-Xmx229m -XX:MaxDirectMemorySize=85m -Dquoin.direct-mib=85";
+    static final String PROXY_SIZES = "-Xmx229m -XX:MaxDirectMemorySize=85m -Dquoin.direct-mib=85";
     private static final Duration PATIENCE = Duration.ofMinutes(Seeds.full() ? 5 : 2);
     private static final int BIG_KEYS = 8;
     private static final Set<String> SAMPLE = Set.of(
@@ -414,9 +413,6 @@ class MemoryBudgetTest {
                             .setValue(ByteString.copyFrom(new byte[100_000]))
                             .build())
                     .hasHeader();
-        } catch (StatusRuntimeException e) {
-            assertThat(e.getStatus().getDescription()).startsWith("etcdserver: too many requests");
-            return false;
         }
     }
 

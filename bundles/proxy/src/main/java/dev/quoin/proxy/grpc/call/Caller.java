@@ -36,6 +36,10 @@ public record Caller(Identity identity, boolean requireLeader, String apiVersion
         return new Caller(identity, requireLeader, apiVersion, Context.ROOT);
     }
 
+    Caller within(Context other) {
+        return new Caller(identity, requireLeader, apiVersion, other);
+    }
+
     /** Starts a call to the cluster with this caller's headers. */
     public <Q, R> ClientCall<Q, R> start(
             Channel channel, MethodDescriptor<Q, R> method, CallOptions options, ClientCall.Listener<R> listener) {

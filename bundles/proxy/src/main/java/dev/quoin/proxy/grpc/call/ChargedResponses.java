@@ -2,7 +2,6 @@ package dev.quoin.proxy.grpc.call;
 
 import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
-import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -18,13 +17,31 @@ import io.grpc.Status;
 /**
  * Charges the cluster's responses to the memory budget while they arrive, and cancels a call whose response does not fit. The
  * charge ends when the response has been handed on: the endpoint then charges it until the client has read it.
+ *
+ * <p>A response counts once: it is on the heap once and in direct memory once, and the budget is a part of each.
  */
 public final class ChargedResponses implements ClientInterceptor {
     /** The memory of the client's call, for which a call to the cluster is made. */
     static final Context.Key<Charge> CLIENT = Context.key("quoin-client-memory");
 
-    /** A response is there as frames and as a message, then as a message and as frames for the client. */
-    private static final int COPIES = 2;
+    /** The memory for the response to a read, which {@link RepeatedReads} sends again if that is too little. */
+    static final Context.Key<Charge> READ = Context.key("quoin-read-memory");
+
+    /** While a single response is handed on: its memory. */
+    static final Context.Key<Charge> ARRIVED = Context.key("quoin-response-memory");
+
+    /** Why a read was canceled that will fit later. */
+    static final class NoRoom extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        /** What had arrived of the response. */
+        final long bytes;
+
+        NoRoom(long bytes) {
+            super("no memory for the response yet", null, false, false);
+            this.bytes = bytes;
+        }
+    }
 
     private final MemoryBudget budget;
 
@@ -32,17 +49,24 @@ public final class ChargedResponses implements ClientInterceptor {
         this.budget = budget;
     }
 
+    /** Opens a charge for a response, on the account of the client that it is for. */
+    static Charge open(MemoryBudget budget, Context context) {
+        Charge client = CLIENT.get(context);
+        return client == null ? budget.account().open(Charge.Kind.RESPONSE) : client.sibling(Charge.Kind.RESPONSE);
+    }
+
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-        Charge client = CLIENT.get();
-        Charge memory =
-                client == null ? budget.account().open(Charge.Kind.REQUEST) : client.sibling(Charge.Kind.REQUEST);
+        Charge ofRead = READ.get();
+        Charge memory = ofRead == null ? open(budget, Context.current()) : ofRead;
         Context.CancellableContext context = Context.current().withCancellation();
         Context previous = context.attach();
         try {
             return new Call<>(
-                    next.newCall(method, options.withStreamTracerFactory(new Arrivals(memory, context, method))),
-                    previous,
+                    next.newCall(
+                            method,
+                            options.withStreamTracerFactory(new Arrivals(memory, context, method, ofRead != null))),
+                    previous.withValue(READ, null),
                     memory,
                     context,
                     method.getType().serverSendsOneMessage());
@@ -56,47 +80,52 @@ public final class ChargedResponses implements ClientInterceptor {
         private final Charge memory;
         private final Context.CancellableContext context;
         private final MethodDescriptor<?, ?> method;
+        private final boolean repeatable;
 
-        Arrivals(Charge memory, Context.CancellableContext context, MethodDescriptor<?, ?> method) {
+        Arrivals(Charge memory, Context.CancellableContext context, MethodDescriptor<?, ?> method, boolean repeatable) {
             this.method = method;
             this.memory = memory;
             this.context = context;
+            this.repeatable = repeatable;
         }
 
         @Override
         public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
             return new ClientStreamTracer() {
+                private long arrived;
+
                 @Override
                 public void inboundWireSize(long bytes) {
-                    long more = COPIES * bytes;
-                    if (!context.isCancelled() && !charge(more)) {
-                        context.cancel(refusal(more).asRuntimeException());
+                    arrived += bytes;
+                    // A read that has waited is charged in advance.
+                    long more = repeatable ? arrived - memory.bytes() : bytes;
+                    if (more > 0 && !context.isCancelled() && !charge(more)) {
+                        context.cancel(failure(more).asRuntimeException());
                     }
                 }
             };
         }
 
-        /** A range can be read again. The outcome of a write, or a stream, is given up only when the budget is overdrawn. */
+        /** A read can be sent again. The outcome of a write, or a stream, is given up only when the budget is overdrawn. */
         private boolean charge(long more) {
             boolean small = memory.bytes() + more <= MemoryBudget.SMALL_BYTES / 4;
-            if (small || (!isRange() && memory.couldHold(more) && !memory.isOverdrawn())) {
+            if (small || (!repeatable && memory.couldHold(more) && !memory.isOverdrawn())) {
                 memory.add(more);
                 return true;
             }
             return memory.tryAdd(more);
         }
 
-        private Status refusal(long more) {
-            String reason = memory.refusal(more);
-            if (!method.getType().clientSendsOneMessage() && memory.couldHold(more)) {
-                return Status.UNAVAILABLE.withDescription(reason);
+        private Status failure(long more) {
+            boolean fitsLater = memory.couldHold(more);
+            if (repeatable && fitsLater) {
+                return Status.UNAVAILABLE.withCause(new NoRoom(memory.bytes() + more));
             }
-            boolean mayWrite = !isRange() && method.getType().serverSendsOneMessage();
-            return Status.RESOURCE_EXHAUSTED.withDescription(mayWrite ? reason + Charge.RESPONSE_DROPPED : reason);
-        }
-
-        private boolean isRange() {
-            return method.getFullMethodName().equals(KVGrpc.getRangeMethod().getFullMethodName());
+            if (!repeatable && method.getType().serverSendsOneMessage()) {
+                // It may be that of a write, which must be neither taken for refused nor repeated.
+                return Status.UNKNOWN.withDescription(memory.dropped());
+            }
+            return (fitsLater ? Status.UNAVAILABLE : Status.RESOURCE_EXHAUSTED).withDescription(memory.refusal(more));
         }
     }
 
@@ -137,7 +166,7 @@ public final class ChargedResponses implements ClientInterceptor {
                         @Override
                         public void onClose(Status status, Metadata trailers) {
                             try (memory) {
-                                caller.run(() -> super.onClose(status, trailers));
+                                caller.withValue(ARRIVED, memory).run(() -> super.onClose(status, trailers));
                             } finally {
                                 context.cancel(null);
                             }

@@ -59,7 +59,7 @@ public final class Forwarder<Q, R> implements ServerCallHandler<Q, R> {
         private final ServerCall<Q, R> front;
         private final ClientCall<Q, R> back;
         private final AtomicBoolean paused = new AtomicBoolean();
-        private final Charge unread = CallContext.memory().child(Charge.Kind.REQUEST);
+        private final Charge unread = CallContext.memory().child(Charge.Kind.RESPONSE);
         private volatile @Nullable Status refusal;
 
         Responses(ServerCall<Q, R> front, ClientCall<Q, R> back) {
@@ -76,8 +76,8 @@ public final class Forwarder<Q, R> implements ServerCallHandler<Q, R> {
         public void onMessage(R response) {
             front.sendMessage(response);
             boolean stream = !front.getMethodDescriptor().getType().serverSendsOneMessage();
-            if (stream && !front.isReady() && !unread.trySet(WINDOW_BYTES)) {
-                refusal = Status.RESOURCE_EXHAUSTED.withDescription(unread.refusal(0));
+            if (stream && !front.isReady() && !unread.tryExtend(WINDOW_BYTES - unread.bytes())) {
+                refusal = Status.UNAVAILABLE.withDescription(unread.refusal(0));
                 back.cancel("no memory for the responses", null);
                 return;
             }

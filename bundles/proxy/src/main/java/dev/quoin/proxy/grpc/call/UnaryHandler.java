@@ -56,14 +56,27 @@ public final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
         };
     }
 
-    /** A large response waits for room: many may come from a cache at once. */
+    /** A large response that is not charged yet waits for room: many may come from a cache at once. */
     private void respond(ServerCall<Q, R> call, R response, Charge memory) {
         int bytes = response instanceof MessageLite message ? message.getSerializedSize() : 0;
         if (bytes <= MemoryBudget.SMALL_BYTES || !memory.couldHold(bytes)) {
             send(call, response);
             return;
         }
-        Charge room = memory.child(Charge.Kind.REQUEST);
+        Charge arrived = ChargedResponses.ARRIVED.get();
+        if (arrived != null && arrived.bytes() >= bytes) {
+            // One at a time, since each is charged twice while it is copied for its client.
+            arrived.retain();
+            loop.execute(() -> {
+                try {
+                    send(call, response);
+                } finally {
+                    arrived.release();
+                }
+            });
+            return;
+        }
+        Charge room = memory.child(Charge.Kind.RESPONSE);
         Runnable send = () -> {
             try (room) {
                 send(call, response);

@@ -54,7 +54,7 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         this.proxy = proxy;
         this.call = call;
         this.caller = caller;
-        outbox = new Outbox(call, CallContext.memory().child(Charge.Kind.REQUEST));
+        outbox = new Outbox(call, CallContext.memory().child(Charge.Kind.RESPONSE));
         memory = CallContext.memory().child(Charge.Kind.LASTING);
     }
 

@@ -2,12 +2,12 @@ package dev.quoin.proxy.grpc.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.awaitility.Awaitility.await;
 
 import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -21,38 +21,48 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.io.InputStream;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Large responses that reach a proxy whose budget others hold. */
 class ChargedResponsesTest {
     private static final int LIMIT = 8 << 20;
 
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final MemoryBudget budget = new MemoryBudget(LIMIT);
-    private final Charge others = budget.account().open(Charge.Kind.REQUEST);
+    private final Charge others = budget.account().open(Charge.Kind.RESPONSE);
     private final Cluster cluster = new Cluster();
-    private final Backend backend = new RepeatedRanges(
-            Backend.over(ClientInterceptors.intercept(cluster, new ChargedResponses(budget))), timer);
+    private final Backend backend = new RepeatedReads(
+            Backend.over(ClientInterceptors.intercept(cluster, new ChargedResponses(budget))), budget, Runnable::run);
 
-    @AfterEach
-    void stop() {
-        timer.shutdownNow();
+    @Test
+    void aRangeWaitsForRoomAndIsThenReadAgain() {
+        others.add(LIMIT * 4 / 5);
+        CompletableFuture<?> range = range();
+        assertThat(range).isNotDone();
+        assertThat(budget.used()).isEqualTo(others.bytes());
+        others.close();
+        assertThat(range).isCompleted();
+        assertThat(cluster.calls).isEqualTo(2);
+        assertThat(budget.used()).isZero();
     }
 
     @Test
-    void aRangeIsReadAgainUntilThereIsRoom() {
-        others.add(LIMIT * 3 / 4);
-        cluster.afterCall = () -> {
-            if (cluster.calls == 2) {
-                others.close();
-            }
-        };
-        range().join();
-        assertThat(cluster.calls).isEqualTo(3);
-        await().until(() -> budget.used() == 0);
+    void aTransactionThatOnlyReadsWaitsUntilItsClientLeaves() {
+        others.add(LIMIT * 4 / 5);
+        Context.CancellableContext client = Context.ROOT.withCancellation();
+        CompletableFuture<?> txn =
+                backend.call(Caller.PROXY.within(client), KVGrpc.getTxnMethod(), TxnRequest.getDefaultInstance());
+        assertThat(txn).isNotDone();
+        client.cancel(null);
+        assertThat(failure(txn).getCode()).isEqualTo(Status.Code.CANCELLED);
+        others.close();
+        assertThat(budget.used()).isZero();
+        assertThat(cluster.calls).isOne();
+    }
+
+    @Test
+    void aRangeMayTakeMoreThanHalfOfTheBudget() {
+        cluster.responseBytes = LIMIT * 3 / 5;
+        assertThat(range()).isCompleted();
     }
 
     @Test
@@ -72,7 +82,11 @@ class ChargedResponsesTest {
     @Test
     void aWriteWhoseResponseIsDroppedIsNotRepeatedAndMayHaveTakenEffect() {
         others.add(2 * LIMIT);
-        assertThat(failure(put()).getDescription()).endsWith("a write may have taken effect");
+        Status status = failure(put());
+        assertThat(status.getCode()).isEqualTo(Status.Code.UNKNOWN);
+        assertThat(status.getDescription())
+                .endsWith("a write may have taken effect")
+                .doesNotContain("too many");
         assertThat(cluster.calls).isOne();
     }
 
@@ -92,7 +106,6 @@ class ChargedResponsesTest {
     private static final class Cluster extends Channel {
         long responseBytes = 500_000;
         int calls;
-        Runnable afterCall = () -> {};
 
         @Override
         public String authority() {
@@ -119,7 +132,6 @@ class ChargedResponsesTest {
                                                     .build(),
                                             new Metadata())
                                     .inboundWireSize(responseBytes));
-                    afterCall.run();
                     Status canceled = Contexts.statusFromCancelled(context);
                     if (canceled == null) {
                         listener.onMessage(method.parseResponse(InputStream.nullInputStream()));
