@@ -153,14 +153,14 @@ public final class CallMemory implements AutoCloseable {
         }
     }
 
-    /** A response is about to be copied into the transport's buffers. The service's thread. */
-    void sending(int bytes) {
+    /** What a response is charged to while it is copied into the transport's buffers. The service's thread. */
+    Charge sending() {
         Charge open = queued;
         if (open == null) {
             open = call.child(Charge.Kind.RESPONSE);
             queued = open;
         }
-        open.add(bytes);
+        return open;
     }
 
     /** The transport counts so many bytes of what the service has sent from now on. */

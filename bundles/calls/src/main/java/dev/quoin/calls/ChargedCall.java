@@ -38,12 +38,12 @@ final class ChargedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServe
             return;
         }
         int bytes = response instanceof MessageLite message ? message.getSerializedSize() : 0;
-        if (bytes > MemoryBudget.SMALL_BYTES && memory.call().isOverdrawn()) {
+        if (bytes > MemoryBudget.SMALL_BYTES && memory.sending().isOverdrawn()) {
             refuse();
             return;
         }
         if (bytes > UNCOUNTED_BYTES_MAX) {
-            memory.sending(bytes);
+            memory.sending().add(bytes);
         }
         super.sendMessage(response);
     }

@@ -101,7 +101,7 @@ public final class Charge implements AutoCloseable {
                 boolean fits = !ended
                         && (kind == Kind.REQUEST || kind == Kind.RESPONSE)
                         && couldHold(more)
-                        && !account.budget.isOverdrawn(this, more);
+                        && account.budget.fitsLimit(more);
                 if (fits) {
                     change(more);
                 }
@@ -171,7 +171,7 @@ public final class Charge implements AutoCloseable {
 
     /** Whether bytes that were counted without room have taken the budget past its limit. */
     public boolean isOverdrawn() {
-        return account.budget.isOverdrawn(this, 0);
+        return account.budget.isOverdrawn(this);
     }
 
     /** Counts the refusal of a request for which so many more bytes did not fit, and returns what its client is told. */

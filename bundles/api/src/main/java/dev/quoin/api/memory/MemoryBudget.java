@@ -97,10 +97,18 @@ public final class MemoryBudget {
         refusals.increment();
     }
 
-    /** Whether so many more bytes would be past the limit. */
-    boolean isOverdrawn(Charge charge, long more) {
-        long peers = all.peers();
-        return (charge.kind == Charge.Kind.PEER ? peers : all.active() - peers) + more > limit;
+    /** For responses it is direct memory that runs out, where a request is once and what lasts is not at all. */
+    boolean isOverdrawn(Charge charge) {
+        return switch (charge.kind) {
+            case PEER -> all.peers() > limit;
+            case RESPONSE -> all.responses() + all.requests() / 2 > limit;
+            case REQUEST, LASTING, WAITING -> !fitsLimit(0);
+        };
+    }
+
+    /** Whether clients may hold so many more bytes, whatever they are for. */
+    boolean fitsLimit(long more) {
+        return all.active() - all.peers() + more <= limit;
     }
 
     /** The most that a charge could hold if it were alone. */

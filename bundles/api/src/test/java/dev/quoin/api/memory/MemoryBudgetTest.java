@@ -149,6 +149,17 @@ class MemoryBudgetTest {
     }
 
     @Test
+    void aResponseThatWasAdmittedAboveItsCeilingIsNotOverdrawn() {
+        fill(Kind.LASTING, false, PERCENT);
+        fill(Kind.REQUEST, false, PERCENT);
+        Charge response = budget.account().open(Kind.RESPONSE);
+        assertThat(response.tryAdd(70 * PERCENT)).isTrue();
+        assertThat(response.isOverdrawn()).isFalse();
+        response.add(30 * PERCENT);
+        assertThat(response.isOverdrawn()).isTrue();
+    }
+
+    @Test
     void aRetainedChargeAndItsChildrenEndAtTheRelease() {
         Charge request = budget.account().open(Kind.REQUEST);
         request.add(10);
