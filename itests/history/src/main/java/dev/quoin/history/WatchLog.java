@@ -29,25 +29,60 @@ public final class WatchLog {
     private final Map<String, List<Gap>> gaps = new HashMap<>();
     private final Set<String> written = new HashSet<>();
 
+    /** The revision of each watcher's last progress notification. */
+    private final Map<String, Long> progress = new HashMap<>();
+
+    private Verdict ofProgress = new Verdict.Good();
+
     /** A watcher was told of a change. */
     public synchronized void saw(String watcher, Event event) {
+        owed(watcher, event.revision(), event.toString());
         written.clear();
         byWatcher.computeIfAbsent(watcher, name -> new ArrayList<>()).add(event);
     }
 
     /** A watcher was told that what comes after what it saw last, up to a revision, is compacted; it goes on after that. */
     public synchronized void skipped(String watcher, long last) {
+        owed(watcher, last, "its cancellation as compacted at " + last);
         byWatcher.computeIfAbsent(watcher, name -> new ArrayList<>());
         gaps.computeIfAbsent(watcher, name -> new ArrayList<>()).add(new Gap(last(watcher) + 1, last));
     }
 
-    /** The revision that a watcher saw or skipped last, or 0: it goes on after that when it is recreated. */
+    /** A watcher received a progress notification: it has had every event up to this revision, and resumes after it. */
+    public synchronized void progressed(String watcher, long revision) {
+        if (revision < last(watcher)) {
+            badProgress(watcher + " got progress " + revision + " after revision " + last(watcher));
+        }
+        byWatcher.computeIfAbsent(watcher, name -> new ArrayList<>());
+        progress.merge(watcher, revision, Math::max);
+    }
+
+    /** Whether no progress notification so far went back, or passed an event or a cancellation that followed it. */
+    public synchronized Verdict checkProgress() {
+        return ofProgress;
+    }
+
+    private void owed(String watcher, long revision, String what) {
+        long reported = progress.getOrDefault(watcher, 0L);
+        if (revision <= reported) {
+            badProgress(watcher + " got progress " + reported + " before " + what);
+        }
+    }
+
+    private void badProgress(String why) {
+        if (ofProgress instanceof Verdict.Good) {
+            ofProgress = new Verdict.Bad(why);
+        }
+    }
+
+    /** The last revision that a watcher saw, skipped or got as progress, or 0: it goes on after that when it is recreated. */
     public synchronized long last(String watcher) {
         List<Event> events = byWatcher.getOrDefault(watcher, List.of());
         List<Gap> skipped = gaps.getOrDefault(watcher, List.of());
-        return Math.max(
+        long reached = Math.max(
                 events.isEmpty() ? 0 : events.get(events.size() - 1).revision(),
                 skipped.isEmpty() ? 0 : skipped.get(skipped.size() - 1).last());
+        return Math.max(reached, progress.getOrDefault(watcher, 0L));
     }
 
     private boolean inGap(String watcher, long revision) {
@@ -61,6 +96,9 @@ public final class WatchLog {
      * of the store changed a watched key. What a watcher {@linkplain #skipped skipped} it need not have seen.
      */
     public synchronized Verdict check(long first, long last, boolean dense) {
+        if (ofProgress instanceof Verdict.Bad) {
+            return ofProgress;
+        }
         SortedMap<Long, List<Event>> truth = new TreeMap<>();
         for (var watcher : byWatcher.entrySet()) {
             long before = 0;
@@ -126,6 +164,16 @@ public final class WatchLog {
                 if (!skipped && !expected(call).equals(event)) {
                     return new Verdict.Bad("an acknowledged write is missing: " + call + ", its revision is " + event);
                 }
+            }
+        }
+        return new Verdict.Good();
+    }
+
+    /** Whether no watcher saw a write whose error said that it was not applied; needs unique values. */
+    public synchronized Verdict lacksRefusedWrites(History history) {
+        for (Call call : history.calls()) {
+            if (call.outcome() == Call.Outcome.FAILED && saw(call.operation())) {
+                return new Verdict.Bad("a refused write was applied: " + call);
             }
         }
         return new Verdict.Good();

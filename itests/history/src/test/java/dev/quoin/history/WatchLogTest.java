@@ -29,6 +29,46 @@ class WatchLogTest {
     }
 
     @Test
+    void acceptsProgressBetweenEventsAndResumesAfterIt() {
+        saw("a", 2).progressed("a", 4);
+        assertThat(log.last("a")).isEqualTo(4);
+        assertThat(saw("a", 5).check(2, 5, false)).isEqualTo(new Verdict.Good());
+    }
+
+    @Test
+    void refusesProgressThatPassesAnEvent() {
+        saw("a", 2).progressed("a", 3);
+        bad(saw("a", 3).check(2, 3, true), "got progress 3 before");
+    }
+
+    @Test
+    void refusesProgressThatPassesACancellation() {
+        saw("a", 2).progressed("a", 9);
+        log.skipped("a", 5);
+        bad(log.check(2, 9, false), "before its cancellation");
+    }
+
+    @Test
+    void refusesProgressAfterWhichAWatcherResumesPastAnEvent() {
+        saw("a", 2).progressed("a", 3);
+        bad(saw("a", 4).check(2, 4, true), "did not see revision 3");
+    }
+
+    @Test
+    void refusesProgressThatGoesBack() {
+        saw("a", 2, 3).progressed("a", 2);
+        bad(log.checkProgress(), "after revision 3");
+    }
+
+    @Test
+    void refusesAWriteThatWasAppliedThoughItsErrorSaidOtherwise() {
+        history.begin(1, new Put("k", "v2")).unknown();
+        history.begin(2, new Put("k", "v3")).failed();
+        assertThat(saw("a", 2).lacksRefusedWrites(history)).isEqualTo(new Verdict.Good());
+        bad(saw("a", 3).lacksRefusedWrites(history), "a refused write was applied");
+    }
+
+    @Test
     void acceptsEveryRevisionOnceAndInOrder() {
         saw("a", 2, 3, 4);
         saw("b", 2, 3, 4);

@@ -7,6 +7,7 @@ import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.history.Call;
 import dev.quoin.history.Operation;
+import dev.quoin.history.Refusals;
 import dev.quoin.history.Response;
 import dev.quoin.rpc.etcdserverpb.Compare;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
@@ -167,7 +168,7 @@ final class Client {
                         .build();
     }
 
-    /** The answer travels, too; a failure leaves open whether a write happened. */
+    /** The answer travels, too; a failure other than a refusal leaves open whether a write happened. */
     private <T> Reply<T> reply(Call begun, Function<T, Response> read) {
         return new Reply<>() {
             @Override
@@ -178,7 +179,11 @@ final class Client {
 
             @Override
             public void failed(MemberException failure) {
-                travel(() -> end(begun, begun::unknown));
+                boolean refused = Refusals.notApplied(failure.code().name(), failure.text());
+                if (refused && !(begun.operation() instanceof Operation.Get)) {
+                    world.tally().count(Fault.WRITE_REFUSED);
+                }
+                travel(() -> end(begun, refused ? begun::failed : begun::unknown));
             }
         };
     }

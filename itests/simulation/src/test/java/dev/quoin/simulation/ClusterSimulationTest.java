@@ -50,6 +50,7 @@ class ClusterSimulationTest {
         for (Long seed = seeds.poll(); seed != null && failures.isEmpty(); seed = seeds.poll()) {
             World world = new World(seed, new RaftCores());
             world.addV2Clients();
+            world.addLateWatcherAndLongLease();
             try {
                 world.run();
             } catch (Throwable e) {

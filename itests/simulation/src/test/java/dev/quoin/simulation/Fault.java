@@ -82,6 +82,12 @@ enum Fault {
     /** A member ended, and another one opened its directory in the same process, as when a bundle is updated. */
     UPDATED_IN_PLACE,
     COMPACTED,
+    /** A watcher was canceled as compacted while its request for progress was open. */
+    COMPACTED_BEFORE_PROGRESS,
+    /** A write got an error that says that it was not applied. */
+    WRITE_REFUSED,
+    /** A lease's checkpoint was cleared for a renewal. */
+    CHECKPOINTED_LEASE_RENEWED,
     /** A member started beside one of another level. */
     LEVELS_MIXED,
     LEVEL_RAISED,

@@ -44,6 +44,7 @@ final class FinalChecks {
         leasesGone();
         long revision = members().get(0).revision();
         require(Violation.WATCH, world.watched().check(2, revision, true));
+        require(Violation.REFUSED_WRITE, world.watched().lacksRefusedWrites(world.history()));
         require(Violation.REVISIONS, Revisions.check(world.history()));
         require(Violation.NOT_LINEARIZABLE, linearizability(revision));
         require(Violation.ACKNOWLEDGED_WRITE, world.watched().explains(world.history()));

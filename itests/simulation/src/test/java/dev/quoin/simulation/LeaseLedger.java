@@ -4,13 +4,15 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.EntryType;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
+import dev.quoin.rpc.etcdserverpb.LeaseCheckpoint;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
  * What the owners of leases were promised. A lease must not end before its time: counted from the moment at which its owner
- * asked for what was granted or renewed, and by the clock that ran fastest meanwhile, jumps and all.
+ * asked for what was granted or renewed, and by the clock that ran fastest meanwhile, jumps and all. Nor may the log hold
+ * a checkpoint that leaves it less: any crash would make a new leader start from there.
  */
 final class LeaseLedger {
 
@@ -21,6 +23,9 @@ final class LeaseLedger {
 
     private final World world;
     private final Map<Long, Promise> promises = new HashMap<>();
+
+    /** The seconds of each lease's last committed checkpoint, unless that is cleared. */
+    private final Map<Long, Long> checkpoints = new HashMap<>();
 
     LeaseLedger(World world) {
         this.world = world;
@@ -35,6 +40,7 @@ final class LeaseLedger {
     void renewed(long id, long ttlSeconds, long sinceNanos) {
         if (promises.containsKey(id)) {
             promised(id, ttlSeconds, sinceNanos);
+            requireCheckpointKeepsPromise(id);
         }
     }
 
@@ -61,12 +67,41 @@ final class LeaseLedger {
             if (request.hasLeaseRevoke()) {
                 ended(request.getLeaseRevoke().getID());
             }
+            request.getLeaseCheckpoint().getCheckpointsList().forEach(this::checkpointed);
         } catch (InvalidProtocolBufferException e) {
             return; // a member's attributes or the cluster's version, which have a form of their own
         }
     }
 
+    private void checkpointed(LeaseCheckpoint checkpoint) {
+        if (checkpoint.getRemainingTTL() > 0) {
+            checkpoints.put(checkpoint.getID(), checkpoint.getRemainingTTL());
+            requireCheckpointKeepsPromise(checkpoint.getID());
+        } else if (checkpoints.remove(checkpoint.getID()) != null) {
+            world.tally().count(Fault.CHECKPOINTED_LEASE_RENEWED);
+        }
+    }
+
+    /** Each leader counts down from its predecessor's checkpoint, so what their clocks gained adds up. */
+    private void requireCheckpointKeepsPromise(long id) {
+        Promise promise = promises.get(id);
+        Long seconds = checkpoints.get(id);
+        if (promise == null || seconds == null) {
+            return;
+        }
+        long now = world.scheduler().now();
+        long elapsed = now - promise.sinceNanos();
+        long gained = world.machines().stream()
+                .mapToLong(machine -> Math.max(0, machine.clock().passed(promise.sinceNanos(), now) - elapsed))
+                .sum();
+        if (elapsed + gained + TimeUnit.SECONDS.toNanos(seconds) + ROUNDING_NANOS < promise.ttlNanos()) {
+            throw Violation.RENEWAL_LOST.found(
+                    "lease " + id + " of " + promise + " has a checkpoint of " + seconds + " s\n" + world);
+        }
+    }
+
     private void ended(long id) {
+        checkpoints.remove(id);
         Promise promise = promises.remove(id);
         if (promise == null) {
             return;

@@ -91,6 +91,7 @@ record Settings(
         flags.put("snapshot$_$catchup$_$entries", catchUpEntries);
         flags.put("strict$_$reconfig$_$check", strictReconfiguration);
         flags.put("pre$_$vote", Boolean.toString(preVote));
+        flags.put("experimental$_$enable$_$lease$_$checkpoint", true);
         flags.put("bcrypt$_$cost", 4L);
         flags.put("max$_$snapshots", 2);
         flags.put("max$_$wals", 2);

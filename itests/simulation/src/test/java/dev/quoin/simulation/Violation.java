@@ -34,6 +34,12 @@ enum Violation {
     REVISIONS,
     /** A watcher missed, repeated or reordered a revision, or sees another than others. */
     WATCH,
+    /** A progress notification passed an event or a cancellation that its watcher was owed. */
+    PROGRESS,
+    /** A write was applied though its error said that it was not. */
+    REFUSED_WRITE,
+    /** A lease's checkpoint would give it less time after a crash than its last renewal promised. */
+    RENEWAL_LOST,
     /** An acknowledged write is missing, or happened twice. */
     ACKNOWLEDGED_WRITE,
     /** A lease ended before the time that its owner was promised. */

@@ -13,10 +13,14 @@ import dev.quoin.rpc.mvccpb.Event;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** Watches all keys from the first revision on; where its member goes away it goes on at another, where it left off. */
+/**
+ * Watches all keys from the first revision on; where its member goes away it goes on at another, where it left off. As
+ * Kubernetes does, it asks for progress all the time.
+ */
 final class Watcher {
 
     private static final int LOOK_MILLIS = 200;
+    private static final long WHOLE_STREAM = -1;
 
     private final World world;
     private final String name;
@@ -45,16 +49,28 @@ final class Watcher {
         if (present == null || !present.alive() || random.nextInt(40) == 0) {
             leave();
             attach(world.anyInService(random));
-        } else if (full) {
+        } else {
+            boolean resumes = full;
             full = false;
             WatchStream open = stream;
             world.scheduler().at(world.scheduler().now(), present, () -> {
                 if (open != null && open == stream) {
-                    open.resume();
+                    open.requestProgress(WHOLE_STREAM);
+                    if (resumes) {
+                        open.resume();
+                    }
                 }
             });
         }
         world.scheduler().afterMillis(1 + random.nextInt(LOOK_MILLIS), this::look);
+    }
+
+    /** Each revision has an event, so progress beyond the last one has passed an event or a cancellation. */
+    private void progressed(long revision) {
+        long last = Math.max(1, world.watched().last(name));
+        if (revision != last) {
+            throw Violation.PROGRESS.found(name + " got progress " + revision + " after revision " + last);
+        }
     }
 
     private void leave() {
@@ -95,6 +111,7 @@ final class Watcher {
             ByteString all = ByteString.copyFrom(new byte[] {0});
             long from = Math.max(2, world.watched().last(name) + 1);
             opened.create(new WatchSpec(0, all, ByteString.EMPTY, from, false, false, false));
+            opened.requestProgress(WHOLE_STREAM);
         } catch (MemberException e) {
             process = null; // it does not serve; another one will
         } catch (DuplicateWatchIdException | EmptyWatchRangeException e) {
@@ -110,10 +127,15 @@ final class Watcher {
     private final class Listener implements WatchListener {
 
         private @Nullable WatchStream mine;
+        private boolean canceled;
 
         @Override
         public boolean offer(long watchId, WatchEvents events) {
-            if (mine != stream) {
+            if (mine != stream || canceled) {
+                return true;
+            }
+            if (events.events().isEmpty()) {
+                progressed(events.revision());
                 return true;
             }
             if (random.nextInt(50) == 0) {
@@ -143,6 +165,7 @@ final class Watcher {
             if (compactRevision <= world.watched().last(name) + 1) {
                 throw Violation.WATCH.found(name + " was not behind the compaction at " + compactRevision);
             }
+            canceled = true;
             world.watched().skipped(name, compactRevision);
             process = null; // goes on elsewhere
         }

@@ -79,6 +79,17 @@ final class World {
         }
     }
 
+    /**
+     * Adds a watcher from compacted revisions and, in one world of four, a lease with checkpoints, whose clock jumps cut the other
+     * leases short. Before {@link #run}.
+     */
+    void addLateWatcherAndLongLease() {
+        new LateWatcher(this, new Random(random.nextLong())).start();
+        if (random.nextInt(4) == 0) {
+            new LongLeaseHolder(this, new Random(random.nextLong())).start();
+        }
+    }
+
     /** Trouble for a while, then peace, in which everything must become whole again. */
     void run() throws Exception {
         List<Machine> initialMembers = machines.subList(0, settings.initialMembers());

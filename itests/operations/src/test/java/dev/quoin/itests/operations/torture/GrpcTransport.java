@@ -59,6 +59,11 @@ final class GrpcTransport implements Transport {
             }
 
             @Override
+            public void sendBehind(Q request) throws InterruptedException {
+                send(request);
+            }
+
+            @Override
             public R receive() throws InterruptedException {
                 try {
                     R response = call.read();

@@ -25,17 +25,18 @@ import java.util.stream.Stream;
 
 /** The JSON gateway. Each request of a stream is an HTTP request of its own. */
 final class JsonTransport implements Transport {
-    private static final Map<String, String> PATHS = Map.of(
-            "Range", "kv/range",
-            "Put", "kv/put",
-            "DeleteRange", "kv/deleterange",
-            "Txn", "kv/txn",
-            "Watch", "watch",
-            "LeaseGrant", "lease/grant",
-            "LeaseRevoke", "lease/revoke",
-            "LeaseKeepAlive", "lease/keepalive",
-            "Lock", "lock/lock",
-            "Authenticate", "auth/authenticate");
+    private static final Map<String, String> PATHS = Map.ofEntries(
+            Map.entry("Range", "kv/range"),
+            Map.entry("Put", "kv/put"),
+            Map.entry("DeleteRange", "kv/deleterange"),
+            Map.entry("Txn", "kv/txn"),
+            Map.entry("Watch", "watch"),
+            Map.entry("LeaseGrant", "lease/grant"),
+            Map.entry("LeaseRevoke", "lease/revoke"),
+            Map.entry("LeaseKeepAlive", "lease/keepalive"),
+            Map.entry("LeaseTimeToLive", "lease/timetolive"),
+            Map.entry("Lock", "lock/lock"),
+            Map.entry("Authenticate", "auth/authenticate"));
 
     private final Node node;
     private final HttpClient http;

@@ -86,6 +86,7 @@ final class KeySpace {
 
     /** The writers have ended, and each watcher has seen {@link #lastWrite}. */
     void check() {
+        watched.lacksRefusedWrites(history).require();
         Linearizability.check(history).require();
         Revisions.check(history).require();
         watched.check(2, lastWrite(), dense).require();

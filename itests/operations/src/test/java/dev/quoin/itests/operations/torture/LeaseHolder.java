@@ -1,8 +1,9 @@
 package dev.quoin.itests.operations.torture;
 
 import java.time.Instant;
+import java.util.OptionalLong;
 
-/** Keeps one lease alive through one member. */
+/** Keeps one lease alive through one member. After each interruption, the lease must have the time that its last renewal promised. */
 final class LeaseHolder extends Client {
     private static final long PAUSE_MILLIS = 600;
 
@@ -24,6 +25,8 @@ final class LeaseHolder extends Client {
         if (lease == 0) {
             lease = store.grant();
             renewed = asked;
+        } else {
+            requirePromisedTime();
         }
         store.keepAlive(lease, () -> {
             renewed = asked;
@@ -34,6 +37,16 @@ final class LeaseHolder extends Client {
         lease = 0;
         if (Instant.now().isBefore(renewed.plusSeconds(Store.TTL_SECONDS))) {
             throw new AssertionError("the lease expired although it was renewed at " + renewed);
+        }
+    }
+
+    private void requirePromisedTime() throws Retry, InterruptedException {
+        OptionalLong left = store.secondsLeft(lease);
+        // The answer is rounded down.
+        if (left.isPresent()
+                && Instant.now().plusSeconds(left.getAsLong() + 1).isBefore(renewed.plusSeconds(Store.TTL_SECONDS))) {
+            throw new AssertionError(
+                    "the lease has " + left.getAsLong() + " s left although it was renewed at " + renewed);
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.quoin.itests.operations.torture;
 
 import com.google.protobuf.Message;
+import dev.quoin.history.Refusals;
 import dev.quoin.rpc.etcdserverpb.AuthenticateRequest;
 import dev.quoin.rpc.grpc.etcdserverpb.AuthGrpc;
 import io.grpc.MethodDescriptor;
@@ -68,15 +69,16 @@ final class Session {
     Retry retry(StatusRuntimeException error) {
         Status status = error.getStatus();
         String text = String.valueOf(status.getDescription());
+        boolean refused = Refusals.notApplied(status.getCode().name(), text);
         if (TOKEN_REJECTED.matcher(text).find()
                 || (token.isEmpty() && TOKEN_MISSING.matcher(text).find())) {
             token = "";
-            return new Retry(text, true);
+            return new Retry(text, !refused);
         }
         if (!isTransient(status)) {
             throw error;
         }
-        return Retry.after(error);
+        return refused ? new Retry(text, false) : Retry.after(error);
     }
 
     static boolean isTransient(Status status) {

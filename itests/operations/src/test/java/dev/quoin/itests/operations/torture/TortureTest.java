@@ -104,6 +104,7 @@ final class TortureTest {
             administrator.enableAuth();
             injector.inject(crash, first);
             workload.startGoClients();
+            workload.startCompactors();
 
             workload.awaitProgress();
 

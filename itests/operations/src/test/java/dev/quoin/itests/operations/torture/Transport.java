@@ -20,6 +20,9 @@ interface Transport extends AutoCloseable {
     interface Duplex<Q, R> extends AutoCloseable {
         void send(Q request) throws InterruptedException;
 
+        /** Sends a further request without waiting for an answer to the last one, where the transport can. */
+        default void sendBehind(Q request) throws InterruptedException {}
+
         R receive() throws InterruptedException;
 
         @Override

@@ -8,6 +8,7 @@ import dev.quoin.history.WatchLog;
 import java.net.http.HttpResponse;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The v2 keys API. A lease is a key with a TTL, and a lock a key that is created only if it is absent. */
@@ -74,7 +75,7 @@ final class V2Store implements Store {
     }
 
     @Override
-    public long watch(long revision, Consumer<WatchLog.Event> events) throws Retry, InterruptedException {
+    public long watch(long revision, Consumer<WatchLog.Event> events, LongConsumer progress) throws Retry, InterruptedException {
         var response = http.await("keys/" + DATA + "?wait=true&recursive=true&waitIndex=" + revision);
         if (!succeeded(response)) {
             long forgotten = index(response) - HISTORY_EVENTS;

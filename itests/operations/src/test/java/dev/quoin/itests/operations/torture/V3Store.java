@@ -11,11 +11,13 @@ import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseRevokeRequest;
+import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
+import dev.quoin.rpc.etcdserverpb.WatchProgressRequest;
 import dev.quoin.rpc.etcdserverpb.WatchRequest;
 import dev.quoin.rpc.etcdserverpb.WatchResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
@@ -26,11 +28,17 @@ import dev.quoin.rpc.mvccpb.Event;
 import dev.quoin.rpc.v3lockpb.LockRequest;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /** The v3 API, over gRPC or the JSON gateway. */
 final class V3Store implements Store {
     private static final ByteString ALL = ByteString.copyFrom(new byte[] {0});
+
+    private static final WatchRequest PROGRESS = WatchRequest.newBuilder()
+            .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+            .build();
 
     /** A lock's lease is not renewed, but revoked. */
     private static final int LOCK_TTL_SECONDS = 600;
@@ -97,7 +105,7 @@ final class V3Store implements Store {
     }
 
     @Override
-    public long watch(long revision, Consumer<WatchLog.Event> events) throws Retry, InterruptedException {
+    public long watch(long revision, Consumer<WatchLog.Event> events, LongConsumer progress) throws Retry, InterruptedException {
         try (var stream = session.open(WatchGrpc.getWatchMethod())) {
             stream.send(WatchRequest.newBuilder()
                     .setCreateRequest(WatchCreateRequest.newBuilder()
@@ -105,9 +113,18 @@ final class V3Store implements Store {
                             .setRangeEnd(ALL)
                             .setStartRevision(revision))
                     .build());
+            stream.sendBehind(PROGRESS);
             WatchResponse response = stream.receive();
             for (; !response.getCanceled(); response = stream.receive()) {
                 response.getEventsList().forEach(event -> events.accept(event(event)));
+                if (response.getEventsCount() > 0) {
+                    stream.sendBehind(PROGRESS);
+                } else if (!response.getCreated()) {
+                    progress.accept(response.getHeader().getRevision());
+                }
+            }
+            if (response.getCompactRevision() > 0) {
+                return response.getCompactRevision() - 1;
             }
             throw Status.CANCELLED
                     .withDescription("the watch was canceled: " + response.getCancelReason())
@@ -150,6 +167,14 @@ final class V3Store implements Store {
         } catch (StatusRuntimeException e) {
             throw session.retry(e);
         }
+    }
+
+    @Override
+    public OptionalLong secondsLeft(long lease) throws Retry, InterruptedException {
+        LeaseTimeToLiveRequest request =
+                LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
+        return OptionalLong.of(
+                session.call(LeaseGrpc.getLeaseTimeToLiveMethod(), request).getTTL());
     }
 
     /** Each attempt has a new lease: an abandoned Lock call deletes its lease's key at some later time, as in etcd. */

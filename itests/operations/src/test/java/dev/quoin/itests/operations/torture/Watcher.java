@@ -16,12 +16,22 @@ abstract class Watcher extends Client {
         return new Watcher(store + " watcher on " + node, keys) {
             @Override
             void step() throws Retry, InterruptedException {
-                long forgotten = store.watch(nextRevision(), this::saw);
+                long forgotten = store.watch(nextRevision(), this::saw, revision -> {
+                    keys.watched().progressed(name(), revision);
+                    keys.watched().checkProgress().require();
+                });
                 if (forgotten > 0) {
+                    if (store instanceof V3Store) {
+                        throw new AssertionError("canceled as compacted, though it had seen all that was compacted");
+                    }
                     keys.watched().skipped(name(), forgotten);
                 }
             }
         };
+    }
+
+    final KeySpace keys() {
+        return keys;
     }
 
     final long nextRevision() {

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.awaitility.core.ConditionTimeoutException;
@@ -78,6 +79,16 @@ final class Workload implements AutoCloseable {
             start(new GoWatcher(node, v3, connections.session(node, "root")));
             start(new GoLeaseHolder(node, connections.store(Protocol.GRPC, node), outages));
         }
+    }
+
+    /** After the last watcher has been started: each begins at the first revision. */
+    void startCompactors() {
+        List<Watcher> watchers = clients(Watcher.class).stream()
+                .filter(watcher -> watcher.keys().equals(v3))
+                .toList();
+        LongSupplier seenByAll =
+                () -> watchers.stream().mapToLong(Watcher::nextRevision).min().orElseThrow() - 1;
+        nodes.forEach(node -> start(new Compactor(connections.session(node, "root"), node, seenByAll)));
     }
 
     private void start(Client client) {
