@@ -160,7 +160,7 @@ final class MachineStore implements ActiveBackend {
         return durable;
     }
 
-    private static final class OpenStore implements StateStore {
+    private final class OpenStore implements StateStore {
 
         private final KeptStore kept;
         private final boolean filed;
@@ -254,6 +254,11 @@ final class MachineStore implements ActiveBackend {
         @Override
         public void defragment(long nanosLeft, LongConsumer progress) {
             // There is nothing to give back.
+        }
+
+        @Override
+        public boolean durable() {
+            return durable;
         }
 
         @Override
