@@ -65,7 +65,7 @@ final class BackgroundTasks implements AutoCloseable {
                         requests.primacy,
                         requests.proposals,
                         requests.reads,
-                        options.cluster().leaseCheckpoint() ? requests.leaseCheckpoints : null,
+                        requests.leaseCheckpoints,
                         () -> requests.guard.revocationEntry(Caller.LOCAL),
                         dependencies.meters()));
         ticker.every(

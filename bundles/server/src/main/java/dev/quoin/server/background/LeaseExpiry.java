@@ -11,7 +11,6 @@ import dev.quoin.server.request.Proposals;
 import dev.quoin.server.request.ReadIndexes;
 import java.util.List;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,20 +27,17 @@ public final class LeaseExpiry implements Runnable {
     private final LessorTerm primacy;
     private final Proposals proposals;
     private final ReadIndexes reads;
-    private final @Nullable LeaseCheckpoints checkpoints;
+    private final LeaseCheckpoints checkpoints;
     private final Counter expired;
     private final Supplier<InternalRaftRequest.Builder> rootEntry;
 
-    /**
-     * @param checkpoints null where the remaining time of long leases is not checkpointed
-     * @param rootEntry starts an entry that may delete any key while authentication is enabled
-     */
+    /** @param rootEntry starts an entry that may delete any key while authentication is enabled */
     public LeaseExpiry(
             Supplier<Lessor> lessor,
             LessorTerm primacy,
             Proposals proposals,
             ReadIndexes reads,
-            @Nullable LeaseCheckpoints checkpoints,
+            LeaseCheckpoints checkpoints,
             Supplier<InternalRaftRequest.Builder> rootEntry,
             Meters meters) {
         this.rootEntry = rootEntry;
@@ -60,9 +56,7 @@ public final class LeaseExpiry implements Runnable {
         if (term == LessorTerm.NONE) {
             return;
         }
-        if (checkpoints != null) {
-            checkpoints.proposeDue(term);
-        }
+        checkpoints.proposeDue(term);
         List<Long> over = lessor.get().expired(REVOKED_AT_ONCE_MAX);
         if (over.isEmpty()) {
             return;

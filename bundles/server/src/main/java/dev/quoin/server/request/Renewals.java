@@ -54,7 +54,7 @@ public final class Renewals {
         };
         return () -> reads.whenLinearizable(failure -> {
             if (failure == null && ttl > 0) {
-                checkpoints.clear(term, id, answer);
+                checkpoints.clear(term, id, ttl, answer);
             } else {
                 answer.accept(failure);
             }

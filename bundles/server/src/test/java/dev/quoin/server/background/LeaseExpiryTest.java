@@ -52,7 +52,7 @@ class LeaseExpiryTest {
         lessor.promote(0);
         primacy.gained(TERM);
         expiry =
-                new LeaseExpiry(() -> lessor, primacy, proposals, reads, null, InternalRaftRequest::newBuilder, meters);
+                new LeaseExpiry(() -> lessor, primacy, proposals, reads, new LeaseCheckpoints(() -> lessor, proposals, false), InternalRaftRequest::newBuilder, meters);
         scripted.raft.state = new SoftState(ScriptedLoop.ID, RaftRole.LEADER);
         scripted.leads(ScriptedLoop.ID);
     }
@@ -200,7 +200,7 @@ class LeaseExpiryTest {
                 primacy,
                 proposals,
                 reads,
-                new LeaseCheckpoints(() -> lessor, proposals),
+                new LeaseCheckpoints(() -> lessor, proposals, true),
                 InternalRaftRequest::newBuilder,
                 meters);
         grant(7, DAY_SECONDS);

@@ -232,7 +232,7 @@ class PeerHandlersTest {
                         () -> state.keyValues.lessor(),
                         primacy,
                         reads,
-                        new LeaseCheckpoints(() -> state.keyValues.lessor(), proposing.proposals)),
+                        new LeaseCheckpoints(() -> state.keyValues.lessor(), proposing.proposals, false)),
                 reads,
                 new Workers(executors),
                 level,

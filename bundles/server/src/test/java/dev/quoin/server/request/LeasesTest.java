@@ -67,7 +67,7 @@ class LeasesTest {
                                 () -> state.keyValues.lessor(),
                                 new LessorTerm(),
                                 reads,
-                                new LeaseCheckpoints(() -> state.keyValues.lessor(), proposing.proposals))),
+                                new LeaseCheckpoints(() -> state.keyValues.lessor(), proposing.proposals, false))),
                 new Guard(() -> false, CompatibilityLevel.V3_4, caller -> Identity.NONE, caller -> REVOKER),
                 new Headers(3, ScriptedLoop.ID, () -> 2),
                 new QuotaCheck(

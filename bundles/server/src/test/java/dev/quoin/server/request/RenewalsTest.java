@@ -33,9 +33,8 @@ class RenewalsTest {
             scripted.loop, new AppliedIndex(1), new RequestIds(ScriptedLoop.ID, 0), clock, 7_000, new CountedMeters());
     private final LessorTerm primacy = new LessorTerm();
     private final List<String> answers = new ArrayList<>();
-    private final Proposals proposals = new Proposing(
-                    scripted, new FakeMembers().voters(1, 2).version("3.4.0").membership, clock, new CountedMeters())
-            .proposals;
+    private final FakeMembers members = new FakeMembers().voters(1, 2).version("3.4.0");
+    private final Proposals proposals = new Proposing(scripted, members.membership, clock, new CountedMeters()).proposals;
     private LeaseCheckpoints checkpoints;
     private KeyValueState state;
     private Renewals renewals;
@@ -46,7 +45,7 @@ class RenewalsTest {
         state.keyValues.lessor().promote(0);
         primacy.gained(2);
         state.keyValues.lessor().grant(state.store.begin(), LEASE, 10);
-        checkpoints = new LeaseCheckpoints(() -> state.keyValues.lessor(), proposals);
+        checkpoints = new LeaseCheckpoints(() -> state.keyValues.lessor(), proposals, true);
         renewals = new Renewals(() -> state.keyValues.lessor(), primacy, reads, checkpoints);
         scripted.raft.state = new SoftState(ScriptedLoop.ID, RaftRole.LEADER);
         scripted.leads(ScriptedLoop.ID);
@@ -141,12 +140,37 @@ class RenewalsTest {
     @Test
     void clearsACheckpointThatIsProposedButNotAppliedYet() throws Exception {
         state.keyValues.lessor().grant(state.store.begin(), 8, 900);
+        renew(8);
+        confirm();
+        proposals.answer(scripted.proposed().get(0).getHeader().getID(), Outcome.NOTHING);
         clock.pass(Duration.ofSeconds(300));
         checkpoints.proposeDue(2);
         renew(8);
         confirm();
-        assertThat(proposedSeconds()).containsExactly(600L, 0L);
+        assertThat(proposedSeconds()).containsExactly(0L, 600L, 0L);
+        assertThat(answers).hasSize(1);
+    }
+
+    @Test
+    void clearsALongLeaseOnceInATermSinceAnotherMemberMayKnowACheckpoint() throws Exception {
+        state.keyValues.lessor().grant(state.store.begin(), 8, 900);
+        renew(8);
+        confirm();
         assertThat(answers).isEmpty();
+        proposals.answer(scripted.proposed().get(0).getHeader().getID(), Outcome.NOTHING);
+        renew(8);
+        confirm();
+        assertThat(answers).containsExactly("900 s", "900 s");
+        assertThat(proposedSeconds()).containsExactly(0L);
+    }
+
+    @Test
+    void renewsALongLeaseInAClusterWhoseVersionHasNoCheckpoints() throws Exception {
+        members.version("3.3.0");
+        state.keyValues.lessor().grant(state.store.begin(), 8, 900);
+        renew(8);
+        confirm();
+        assertThat(answers).containsExactly("900 s");
     }
 
     @Test
