@@ -167,7 +167,8 @@ final class RequestPath {
                 new FilterSettings(store),
                 new KeyValues(store, proposals, reads, guard, headers, txns, room, workers, slow));
         CaughtUp caughtUp = new CaughtUp(loop, state.applied(), ticker);
-        leaseCheckpoints = new LeaseCheckpoints(() -> store.get().lessor(), proposals, options.cluster().leaseCheckpoint());
+        leaseCheckpoints = new LeaseCheckpoints(
+                () -> store.get().lessor(), proposals, options.cluster().leaseCheckpoint());
         Renewals renewals = new Renewals(() -> store.get().lessor(), primacy, reads, leaseCheckpoints);
         LeaseCalls calls = new LeaseCalls(() -> store.get().lessor(), leader, renewals);
         leases = new AuthorizedLeases(

@@ -58,23 +58,27 @@ final class LongLeaseHolder {
         LeaseGrantRequest request =
                 LeaseGrantRequest.newBuilder().setID(ID).setTTL(TTL_SECONDS).build();
         long since = world.scheduler().now();
-        ask(world.anyInService(random), member -> member.leases().grant(Caller.LOCAL, request, reply(response -> {
-            granted = true;
-            if (!world.peace()) {
-                world.leases().promised(ID, response.getTTL(), since);
-            }
-        })));
+        ask(
+                world.anyInService(random),
+                member -> member.leases().grant(Caller.LOCAL, request, reply(response -> {
+                    granted = true;
+                    if (!world.peace()) {
+                        world.leases().promised(ID, response.getTTL(), since);
+                    }
+                })));
     }
 
     private void renew() {
         LeaseKeepAliveRequest request =
                 LeaseKeepAliveRequest.newBuilder().setID(ID).build();
         long since = world.scheduler().now();
-        ask(world.anyInService(random), member -> member.leases().keepAlive(Caller.LOCAL, request, reply(response -> {
-            if (response.getTTL() > 0) {
-                world.leases().renewed(ID, response.getTTL(), since);
-            }
-        })));
+        ask(
+                world.anyInService(random),
+                member -> member.leases().keepAlive(Caller.LOCAL, request, reply(response -> {
+                    if (response.getTTL() > 0) {
+                        world.leases().renewed(ID, response.getTTL(), since);
+                    }
+                })));
     }
 
     private void revoke(Machine leader) {

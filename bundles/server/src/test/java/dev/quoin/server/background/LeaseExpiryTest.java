@@ -51,8 +51,14 @@ class LeaseExpiryTest {
         lessor = state.keyValues.lessor();
         lessor.promote(0);
         primacy.gained(TERM);
-        expiry =
-                new LeaseExpiry(() -> lessor, primacy, proposals, reads, new LeaseCheckpoints(() -> lessor, proposals, false), InternalRaftRequest::newBuilder, meters);
+        expiry = new LeaseExpiry(
+                () -> lessor,
+                primacy,
+                proposals,
+                reads,
+                new LeaseCheckpoints(() -> lessor, proposals, false),
+                InternalRaftRequest::newBuilder,
+                meters);
         scripted.raft.state = new SoftState(ScriptedLoop.ID, RaftRole.LEADER);
         scripted.leads(ScriptedLoop.ID);
     }

@@ -34,7 +34,8 @@ class RenewalsTest {
     private final LessorTerm primacy = new LessorTerm();
     private final List<String> answers = new ArrayList<>();
     private final FakeMembers members = new FakeMembers().voters(1, 2).version("3.4.0");
-    private final Proposals proposals = new Proposing(scripted, members.membership, clock, new CountedMeters()).proposals;
+    private final Proposals proposals =
+            new Proposing(scripted, members.membership, clock, new CountedMeters()).proposals;
     private LeaseCheckpoints checkpoints;
     private KeyValueState state;
     private Renewals renewals;

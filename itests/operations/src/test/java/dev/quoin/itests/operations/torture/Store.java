@@ -29,7 +29,8 @@ interface Store {
      *
      * @return the last revision that the member no longer has, if the watcher fell that far behind; else 0
      */
-    long watch(long revision, Consumer<WatchLog.Event> events, LongConsumer progress) throws Retry, InterruptedException;
+    long watch(long revision, Consumer<WatchLog.Event> events, LongConsumer progress)
+            throws Retry, InterruptedException;
 
     /** Creates a lease, or a v2 key with a TTL; returns its id. */
     long grant() throws Retry, InterruptedException;

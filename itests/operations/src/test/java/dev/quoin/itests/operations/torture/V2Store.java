@@ -75,7 +75,8 @@ final class V2Store implements Store {
     }
 
     @Override
-    public long watch(long revision, Consumer<WatchLog.Event> events, LongConsumer progress) throws Retry, InterruptedException {
+    public long watch(long revision, Consumer<WatchLog.Event> events, LongConsumer progress)
+            throws Retry, InterruptedException {
         var response = http.await("keys/" + DATA + "?wait=true&recursive=true&waitIndex=" + revision);
         if (!succeeded(response)) {
             long forgotten = index(response) - HISTORY_EVENTS;

@@ -105,7 +105,8 @@ final class V3Store implements Store {
     }
 
     @Override
-    public long watch(long revision, Consumer<WatchLog.Event> events, LongConsumer progress) throws Retry, InterruptedException {
+    public long watch(long revision, Consumer<WatchLog.Event> events, LongConsumer progress)
+            throws Retry, InterruptedException {
         try (var stream = session.open(WatchGrpc.getWatchMethod())) {
             stream.send(WatchRequest.newBuilder()
                     .setCreateRequest(WatchCreateRequest.newBuilder()
