@@ -8,29 +8,24 @@ import io.grpc.StatusRuntimeException;
 import java.util.function.LongSupplier;
 
 /**
- * Compacts what all watchers have seen, through one member. It then watches from before that there, and asks for progress at
+ * Compacts what no client needs any more, through one member. It then watches from before that there, and asks for progress at
  * once: the cancellation must come first.
  */
 final class Compactor extends Client {
     private static final long PAUSE_MILLIS = 1_000;
 
     private final Session session;
-    private final LongSupplier seenByAll;
+    private final LongSupplier compactable;
 
-    Compactor(Session session, Node node, LongSupplier seenByAll) {
+    Compactor(Session session, Node node, LongSupplier compactable) {
         super("compactor on " + node);
         this.session = session;
-        this.seenByAll = seenByAll;
+        this.compactable = compactable;
     }
 
     @Override
     void step() throws Retry, InterruptedException {
-        Thread.sleep(PAUSE_MILLIS);
-        long revision = seenByAll.getAsLong();
-        if (revision <= 2) {
-            return;
-        }
-        compact(revision);
+        compact(compactable.getAsLong());
         WatchLog log = new WatchLog();
         long forgotten = new V3Store(session)
                 .watch(
@@ -42,6 +37,7 @@ final class Compactor extends Client {
         log.skipped(name(), forgotten);
         log.checkProgress().require();
         succeeded();
+        Thread.sleep(PAUSE_MILLIS);
     }
 
     private void compact(long revision) throws Retry, InterruptedException {

@@ -104,9 +104,8 @@ final class TortureTest {
             administrator.enableAuth();
             injector.inject(crash, first);
             workload.startGoClients();
-            workload.startCompactors();
 
-            workload.awaitProgress();
+            workload.compactUpTo(workload.awaitProgress());
 
             while (journal.faults() < plan.faultsMin(schedule) || Instant.now().isBefore(end)) {
                 Fault fault = schedule.next();
@@ -121,8 +120,9 @@ final class TortureTest {
                 long term = term();
                 long timeOuts = GoProcess.timeOuts();
                 injector.inject(fault, node);
-                workload.awaitProgress();
+                long passed = workload.awaitProgress();
                 lock.release();
+                workload.compactUpTo(passed);
                 if (fault.kind() == Fault.Kind.UPDATE && GoProcess.timeOuts() > timeOuts) {
                     assertThat(term())
                             .as("only an election excuses an etcdctl that ends in an update")

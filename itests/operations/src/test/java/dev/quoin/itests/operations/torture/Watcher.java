@@ -30,10 +30,6 @@ abstract class Watcher extends Client {
         };
     }
 
-    final KeySpace keys() {
-        return keys;
-    }
-
     final long nextRevision() {
         return keys.watched().last(name()) + 1;
     }

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.awaitility.core.ConditionTimeoutException;
@@ -26,6 +26,7 @@ final class Workload implements AutoCloseable {
     private final Findings findings;
     private final KeySpace v3 = new KeySpace(true);
     private final KeySpace v2 = new KeySpace(false);
+    private final AtomicLong compactable = new AtomicLong();
     private final Outages outages = new Outages();
     private final Map<Client, Thread> threads = new LinkedHashMap<>();
 
@@ -81,14 +82,11 @@ final class Workload implements AutoCloseable {
         }
     }
 
-    /** After the last watcher has been started: each begins at the first revision. */
-    void startCompactors() {
-        List<Watcher> watchers = clients(Watcher.class).stream()
-                .filter(watcher -> watcher.keys().equals(v3))
-                .toList();
-        LongSupplier seenByAll =
-                () -> watchers.stream().mapToLong(Watcher::nextRevision).min().orElseThrow() - 1;
-        nodes.forEach(node -> start(new Compactor(connections.session(node, "root"), node, seenByAll)));
+    /** Lets the history up to a revision be compacted, which no watcher and no waiter for a lock may need any more. */
+    void compactUpTo(long revision) {
+        if (compactable.getAndSet(revision) == 0) {
+            nodes.forEach(node -> start(new Compactor(connections.session(node, "root"), node, compactable::get)));
+        }
     }
 
     private void start(Client client) {
@@ -115,14 +113,16 @@ final class Workload implements AutoCloseable {
         findings.requireNone();
     }
 
-    /** Waits until every single client has succeeded again. */
-    void awaitProgress() {
+    /** Waits until every single client has succeeded again; returns a revision that all of them have left behind. */
+    long awaitProgress() {
+        long before = v3.lastWrite();
         Map<Client, BooleanSupplier> progress = new HashMap<>();
         threads.keySet().forEach(client -> progress.put(client, client.progress()));
         await(
                 "make no progress",
                 clients(Client.class),
                 client -> Objects.requireNonNull(progress.get(client)).getAsBoolean());
+        return before;
     }
 
     /** Waits until some more writes are acknowledged. */
