@@ -9,7 +9,8 @@ import { usagePanel } from "./usage.js";
 async function databaseSize() {
   const [status, samples] = await Promise.all([own("status"), metrics()]);
   const [bytes, quota] = [status.size, total(samples, "etcd_server_quota_backend_bytes")];
-  const text = `${size(bytes)} in total, ${size(status.sizeInUse)} in use`;
+  const stored = total(samples, "quoin_backend_disk_bytes");
+  const text = `${size(bytes)} in total, ${size(status.sizeInUse)} in use${stored > 0 ? `, ${size(stored)} on disk` : ""}`;
   return quota > 0 ? progress(`${text}, quota ${size(quota)}`, bytes, quota) : muted(text);
 }
 

@@ -17,6 +17,7 @@ import dev.quoin.env.LocalDisk;
 import dev.quoin.env.fixture.ForwardingDisk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,12 +29,12 @@ class NearlyFullDiskTest extends ThreeEngines {
     private static final int MIB = 1 << 20;
     private static final int REVISIONS = 64;
 
-    private volatile long usable;
+    private final AtomicLong usable = new AtomicLong();
     private final ActiveStore active = active(
             new ForwardingDisk(new LocalDisk()) {
                 @Override
                 public long usableBytes(Path path) {
-                    return usable;
+                    return usable.get();
                 }
             },
             "");
@@ -58,15 +59,15 @@ class NearlyFullDiskTest extends ThreeEngines {
 
     @Test
     void needsLittleMoreThanTheCopy() throws Exception {
-        usable = 4 * MIB + MIB / 2;
-        xodus.trouble = () -> usable = usable - 4 * MIB / REVISIONS;
+        usable.set(4 * MIB + MIB / 2);
+        xodus.trouble = () -> usable.addAndGet(-4 * MIB / REVISIONS);
         store.defragment(Long.MAX_VALUE, pairs -> {});
         Transactions.awaitFiles(root, "active", "xodus-2");
     }
 
     @Test
     void isRefusedIfTheRecordsAloneDoNotFit() {
-        usable = 3 * MIB;
+        usable.set(3 * MIB);
         assertThatThrownBy(() -> store.defragment(Long.MAX_VALUE, pairs -> {}))
                 .isInstanceOf(MoveRefusedException.class)
                 .hasMessageContaining("needs at least 5 MiB, but the disk has only 3 MiB");
@@ -74,7 +75,7 @@ class NearlyFullDiskTest extends ThreeEngines {
 
     @Test
     void needsNoRoomForWhatAPendingCompactionDeletes() throws Exception {
-        usable = MIB;
+        usable.set(MIB);
         StoreTxn txn = store.begin();
         txn.put(Bucket.META, "scheduledCompactRev".getBytes(UTF_8), revision(REVISIONS));
         txn.end();
@@ -91,15 +92,15 @@ class NearlyFullDiskTest extends ThreeEngines {
 
     @Test
     void aCopyThatOutgrowsTheDiskEndsBeforeItIsFull() throws Exception {
-        usable = 5 * MIB;
-        xodus.trouble = () -> usable = usable - 8 * MIB / REVISIONS;
+        usable.set(5 * MIB);
+        xodus.trouble = () -> usable.addAndGet(-8 * MIB / REVISIONS);
         assertFailsAlone();
-        assertThat(usable).isPositive();
+        assertThat(usable).hasPositiveValue();
     }
 
     @Test
     void aCopyThatCanNeitherBeWrittenNorClosedIsRemoved() throws Exception {
-        usable = 5 * MIB;
+        usable.set(5 * MIB);
         xodus.closeFails = true;
         xodus.trouble = () -> {
             throw new NoSpaceException("no space left", new IOException());

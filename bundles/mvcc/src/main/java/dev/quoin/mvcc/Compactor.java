@@ -127,7 +127,8 @@ final class Compactor {
         }
         txn.end();
         meters.compactionPauseMillis.observe(millisSince(begun));
-        // One batch of the store for each, as in etcd: deletions leave its queue to the writes, a B-tree copies a bounded number
+        // One batch of the store for each, as in etcd: deletions leave its queue to the writes, a B-tree copies a
+        // bounded number
         // of pages, and the size in use has fallen when a physical compaction is answered.
         store.commit(Durability.BUFFERED);
     }

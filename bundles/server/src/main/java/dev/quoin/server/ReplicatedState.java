@@ -104,8 +104,7 @@ record ReplicatedState(
                 alarms);
         HeapLimit heap = new HeapLimit(dependencies, Runtime.getRuntime().maxMemory());
         heap.observe(meters);
-        return new Quota(
-                bytes, () -> membership.appliesFrom(CompatibilityLevel.V3_5), () -> store().totalSize(), heap);
+        return new Quota(bytes, () -> membership.appliesFrom(CompatibilityLevel.V3_5), () -> store().totalSize(), heap);
     }
 
     /**

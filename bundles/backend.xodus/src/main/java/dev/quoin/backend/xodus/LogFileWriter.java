@@ -4,6 +4,7 @@ import dev.quoin.api.backend.DirectoryLock;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.StandardOpenOption;
@@ -27,6 +28,10 @@ class LogFileWriter extends AbstractDataWriter {
     private final FileDataReader reader;
     private @Nullable DirectoryLock lock;
     private @Nullable RandomAccessFile file;
+
+    /** For fdatasync(2) of {@link #file}, as etcd uses it. This kind of channel is not closed by an interrupt. */
+    private @Nullable AsynchronousFileChannel dataSyncs;
+
     private @Nullable Block block;
     private @Nullable IOException failedSync;
     private boolean unsynced;
@@ -60,7 +65,12 @@ class LogFileWriter extends AbstractDataWriter {
 
     /** The sync itself; a test lets it fail. */
     void sync(RandomAccessFile open) throws IOException {
-        open.getFD().sync();
+        AsynchronousFileChannel channel = dataSyncs;
+        if (open == file && channel != null) {
+            channel.force(false);
+        } else {
+            open.getFD().sync();
+        }
     }
 
     private ExodusException failure(String what, IOException e) {
@@ -96,10 +106,12 @@ class LogFileWriter extends AbstractDataWriter {
     @Override
     protected void closeImpl() {
         RandomAccessFile open = file;
+        AsynchronousFileChannel channel = dataSyncs;
         file = null;
+        dataSyncs = null;
         block = null;
         unsynced = false;
-        try {
+        try (channel) {
             if (open != null) {
                 open.close();
             }
@@ -116,6 +128,7 @@ class LogFileWriter extends AbstractDataWriter {
             RandomAccessFile open = new RandomAccessFile(opened, "rw");
             file = open;
             block = opened;
+            dataSyncs = AsynchronousFileChannel.open(opened.toPath(), StandardOpenOption.WRITE);
             if (open.length() != length) {
                 open.setLength(length);
                 sync(open);

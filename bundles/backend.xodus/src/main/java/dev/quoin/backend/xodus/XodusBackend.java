@@ -33,6 +33,7 @@ import jetbrains.exodus.env.Environments;
 import jetbrains.exodus.env.Store;
 import jetbrains.exodus.env.StoreConfig;
 import jetbrains.exodus.env.Transaction;
+import jetbrains.exodus.io.DataReader;
 import jetbrains.exodus.io.FileDataReader;
 import jetbrains.exodus.log.LogConfig;
 import jetbrains.exodus.management.StatisticsItem;
@@ -259,7 +260,8 @@ final class XodusBackend implements Backend {
         try {
             environment.close();
         } catch (RuntimeException e) {
-            abandon(environment, writer, null);
+            // Open files would keep their space on the disk after they are deleted.
+            abandon(environment, writer, environment.getLog().getConfig().getReader());
             if (!failed) {
                 throw failure("cannot close " + directory, e);
             }
@@ -271,16 +273,13 @@ final class XodusBackend implements Backend {
     }
 
     /** Lets go of what can be let go of after a failure. */
-    private static void abandon(
-            @Nullable EnvironmentImpl environment, LogFileWriter writer, @Nullable FileDataReader reader) {
+    private static void abandon(@Nullable EnvironmentImpl environment, LogFileWriter writer, DataReader reader) {
         if (environment != null) {
             environment.suspendGC();
         }
         writer.close();
         writer.release();
-        if (reader != null) {
-            reader.close();
-        }
+        reader.close();
     }
 
     static BackendException failure(String what, RuntimeException e) {

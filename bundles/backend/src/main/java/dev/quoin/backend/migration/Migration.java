@@ -248,7 +248,8 @@ public final class Migration implements StoreMove {
             return;
         }
         dependencies.freeSpace().require(target, target, dependencies.store());
-        DefragmentationLog lines = DefragmentationLog.begin(dependencies.directory().path(""), writer.sizes());
+        DefragmentationLog lines =
+                DefragmentationLog.begin(dependencies.directory().path(""), writer.sizes());
         moveToNextDirectory();
         lines.finish(writer.sizes());
     }

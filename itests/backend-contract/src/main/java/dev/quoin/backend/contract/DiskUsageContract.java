@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendFactory;
-import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.StateStore;
@@ -68,26 +67,6 @@ public abstract class DiskUsageContract {
     @Tag("long")
     void staysWithinTheBoundWithLargeValues() throws BackendException {
         rewrite(200 * MIB, 1_500_000, 10);
-    }
-
-    @Test
-    void copiesLittleWhileASnapshotKeepsItFromFreeingAnything() throws BackendException {
-        try (StateStore store = open(96 * MIB, 4_000);
-                BackendSnapshot pinned = store.pin()) {
-            long before = bytesOnDisk(root.toFile());
-            for (int key = 0; key < newest.length; key++) {
-                if (key % 1_000 < 450) {
-                    outdated.add(newest[key]);
-                }
-            }
-            compact(store);
-            for (int i = 0; i < 50; i++) {
-                write(store, 0);
-                store.commit(Durability.BUFFERED);
-            }
-            assertThat(bytesOnDisk(root.toFile()) - before).isLessThan(42 * MIB);
-            assertThat(pinned.count(Bucket.KEY)).isEqualTo(newest.length);
-        }
     }
 
     /** Writes three times the live data to keys at random, and compacts whenever the history is so many per cent of it. */

@@ -65,6 +65,26 @@ public abstract class FaultyDiskContract {
         }
     }
 
+    @Test
+    void defragmentationOnAFullDiskFailsAloneAndLeavesNothing() throws BackendException {
+        try (StateStore store = StoreFixture.open(factory, root, 100)) {
+            for (long n = 1; n <= 1_000; n++) {
+                StoreFixture.write(store, n);
+            }
+            store.commit(Durability.SYNCED);
+            for (int writes = 0; writes < 4; writes++) {
+                faults.fullAfter(writes);
+                assertThatThrownBy(() -> store.defragment(Long.MAX_VALUE, pairs -> {}))
+                        .isInstanceOf(NoSpaceException.class);
+                assertThat(root.resolve("backend").toFile().list()).containsExactlyInAnyOrder("active", "faulty-1");
+            }
+            faults.heal();
+            StoreFixture.write(store, 1_001);
+            store.defragment(Long.MAX_VALUE, pairs -> {});
+            assertThat(StoreFixture.check(store)).isEqualTo(1_001);
+        }
+    }
+
     private static void writeForEver(StateStore store) throws BackendException {
         long n = 1_000;
         while (true) {

@@ -14,6 +14,7 @@ import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.etcdserverpb.StatusRequest;
+import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -62,6 +63,56 @@ class StorageLimitsTest {
 
             put(client, value);
         }
+    }
+
+    @Test
+    void rewritingAtNineTenthsOfTheQuotaRaisesNoAlarmAndTheSizesOutlastAKill() throws Exception {
+        Path data = directory.resolve("data");
+        int keys = 90;
+        ByteString value = random(100_000);
+        String quota = "--quota-backend-bytes=" + 100 * value.size();
+        StatusResponse before;
+        try (Server server = Server.start(Server.Kind.QUOIN, data, quota);
+                Client client = new Client(server)) {
+            for (int i = 1; i <= 4 * keys; i++) {
+                PutRequest put = PutRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("k" + i % keys))
+                        .setValue(value)
+                        .build();
+                long revision = client.keyValues().put(put).getHeader().getRevision();
+                if (i % 5 == 0) {
+                    client.keyValues()
+                            .compact(CompactionRequest.newBuilder()
+                                    .setRevision(revision)
+                                    .setPhysical(true)
+                                    .build());
+                }
+            }
+            before = client.maintenance().status(StatusRequest.getDefaultInstance());
+            assertThat(before.getErrorsList()).isEmpty();
+            assertThat(before.getDbSizeInUse() / value.size()).isEqualTo(keys);
+            assertThat(before.getDbSize() / value.size()).isEqualTo(keys + 5);
+            assertThat(metric(server, "etcd_mvcc_db_total_size_in_bytes")).isEqualTo(before.getDbSize());
+            assertThat(metric(server, "etcd_mvcc_db_total_size_in_use_in_bytes"))
+                    .isEqualTo(before.getDbSizeInUse());
+            assertThat(metric(server, "quoin_backend_disk_bytes")).isGreaterThan(before.getDbSize());
+            server.process().destroyForcibly().waitFor();
+        }
+        try (Server server = Server.start(Server.Kind.QUOIN, data, quota);
+                Client client = new Client(server)) {
+            StatusResponse after = client.maintenance().status(StatusRequest.getDefaultInstance());
+            assertThat(after.getDbSize()).isEqualTo(before.getDbSize());
+            assertThat(after.getDbSizeInUse()).isEqualTo(before.getDbSizeInUse());
+        }
+    }
+
+    private static long metric(Server server, String name) {
+        return server.page("/metrics")
+                .lines()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToLong(line -> (long) Double.parseDouble(line.substring(name.length())))
+                .findFirst()
+                .orElseThrow();
     }
 
     @Test

@@ -1,0 +1,52 @@
+package dev.quoin.backend.xodus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quoin.api.backend.Backend;
+import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.backend.BackendSnapshot;
+import dev.quoin.api.backend.Bucket;
+import dev.quoin.api.backend.Durability;
+import dev.quoin.backend.contract.ContractBatch;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+class CleanerTest {
+    private static final int MIB = 1 << 20;
+    private static final int VALUE_BYTES = MIB / 16;
+    private static final int KEYS = 64 * MIB / VALUE_BYTES;
+
+    @Test
+    void copiesNothingWhileAnOldSnapshotIsOpenAndFreesTheSpaceAfterItWithoutAnotherCommit(@TempDir Path root)
+            throws BackendException {
+        try (Backend backend = XodusBackend.open(root, UnsyncedWriter::new)) {
+            try (BackendSnapshot pinned = backend.snapshot()) {
+                ContractBatch deletions = new ContractBatch();
+                for (int i = 0; i < KEYS; i++) {
+                    backend.apply(
+                            new ContractBatch().append(Bucket.KEY, key(i), new byte[VALUE_BYTES]), Durability.BUFFERED);
+                    if (i % 4 != 0) {
+                        deletions.delete(Bucket.KEY, key(i));
+                    }
+                }
+                long before = backend.sizeOnDisk();
+                backend.apply(deletions, Durability.BUFFERED);
+                for (int i = 0; i < 200; i++) {
+                    backend.apply(new ContractBatch().put(Bucket.META, key(0), key(i)), Durability.BUFFERED);
+                }
+                assertThat(backend.sizeOnDisk() - before).isLessThan(MIB);
+                assertThat(pinned.count(Bucket.KEY)).isZero();
+            }
+            await().forever().until(() -> backend.sizeOnDisk() < 48 * MIB);
+        }
+    }
+
+    private static byte[] key(int number) {
+        return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
+    }
+}
