@@ -157,8 +157,7 @@ final class ActiveStore implements ActiveBackend {
         return startNext(snapDirectory, files);
     }
 
-    private synchronized StateStore startNext(Path snapDirectory, @Nullable CopiedFiles files)
-            throws BackendException {
+    private synchronized StateStore startNext(Path snapDirectory, @Nullable CopiedFiles files) throws BackendException {
         if (next != null) {
             throw new BackendException("the store is already being replaced");
         }

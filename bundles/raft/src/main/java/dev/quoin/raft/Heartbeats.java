@@ -20,11 +20,14 @@ final class Heartbeats {
     }
 
     void handle(Message heartbeat) {
-        // A leader that does not know yet what was lost here takes it for acknowledged. What there is came from this
-        // leader,
-        // or was committed before: any other leader has first to hear how far this log reaches.
-        long commit =
-                node.lostEntries.lasts() ? Math.min(heartbeat.commit(), node.log.lastIndex()) : heartbeat.commit();
+        long commit = heartbeat.commit();
+        if (node.lostEntries.lasts()) {
+            // The leader may still take the lost entries for acknowledged. Only an entry of its own term shows that
+            // this log
+            // matches its log.
+            commit = Math.min(commit, node.log.lastIndex());
+            commit = node.log.matches(commit, heartbeat.term()) ? commit : node.log.committed();
+        }
         node.log.commitTo(commit);
         node.send(node.message(MessageType.HEARTBEAT_RESP, heartbeat.from()).context(heartbeat.context()));
     }

@@ -103,6 +103,15 @@ class LostEntriesTest {
         assertThat(raft.committed()).isEqualTo(5);
     }
 
+    /** An older copy of the log may end in entries that were replaced later. */
+    @Test
+    void aHeartbeatCommitsNoEntryOfAnEarlierLeader() {
+        SnapshotMetadata base = new SnapshotMetadata(THREE, 4, 3);
+        Raft raft = start(new HardState(5, 0, 4), base, List.of(entry(3, 5)), false, ACKNOWLEDGED);
+        raft.step(heartbeat(9));
+        assertThat(raft.committed()).isEqualTo(4);
+    }
+
     @Test
     void isOverOnceTheEntriesAreBackAndDurable() {
         Raft raft = lacksAcknowledged(false);

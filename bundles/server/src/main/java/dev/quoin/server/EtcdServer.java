@@ -25,7 +25,6 @@ import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.Booted;
 import dev.quoin.server.bootstrap.Bootstrap;
 import dev.quoin.server.bootstrap.KeptIndex;
-import dev.quoin.server.bootstrap.LostEntriesMarker;
 import dev.quoin.server.config.LevelSettings;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
@@ -153,8 +152,8 @@ final class EtcdServer implements AutoCloseable {
                 state::keyValues, headers, () -> state.membership().appliesFrom(CompatibilityLevel.V3_7));
         PeerAccess access = peers.access();
         requests = new RequestPath(options, level, dependencies, state, loop(), headers, txns, quota, slow, access);
-        Integrity.State checked =
-                new Integrity.State(state::store, state::keyValues, state.membership(), state.hashes());
+        Integrity.State checked = new Integrity.State(
+                state::store, state::keyValues, state.membership(), state.hashes(), booted.stateFile());
         Integrity.Paths paths = new Integrity.Paths(
                 loop(), requests.proposals, requests.reads, requests.workers, access.requests(), requests.conditions);
         integrity = new Integrity(options, level, dependencies, checked, headers, paths, this::fence);
@@ -163,8 +162,8 @@ final class EtcdServer implements AutoCloseable {
         applier = applier(dependencies, booted, txns, slow, access.transport());
         disk = dependencies.disk();
         integrity.resumeFence();
-        LostEntriesMarker lost = new LostEntriesMarker(options.directory(), dependencies.disk());
-        refill = new LogRefill(lost, booted.acknowledged(), loop(), requests.workers, dependencies.meters());
+        refill = new LogRefill(
+                booted.stateFile(), booted.acknowledged(), loop(), requests.workers, dependencies.meters());
         background = new BackgroundTasks(options, dependencies, state, consensus, requests);
         new MemberMeters(dependencies.meters()).register(this, quota);
         new MemberMeters(dependencies.meters()).register(options.cluster().gates(), level);

@@ -58,7 +58,7 @@ final class DamagedCheckpointTest {
         try (DiskFile file = disk.open(BEFORE_FIRST_SNAPSHOT)) {
             file.write(ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest()), file.size());
         }
-        disk.delete(SNAP.resolve("upgraded"));
+        disk.delete(SNAP.resolve("state"));
         for (int start = 0; start < 2; start++) {
             assertThat(firstValue()).isEqualTo(FIRST);
         }

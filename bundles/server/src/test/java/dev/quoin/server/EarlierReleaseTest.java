@@ -33,7 +33,7 @@ class EarlierReleaseTest {
     void theUpdateOfAnEarlierReleaseIsKeptAndLeavesTheLog() throws Exception {
         logAnUpdate();
         // The earlier release leaves the same log, without this file.
-        disk.delete(SNAP.resolve("upgraded"));
+        disk.delete(SNAP.resolve("state"));
         try (WiredMember member = start()) {
             assertThat(member.member.state.tree().hasExpiring()).isTrue();
             await().atMost(Duration.ofSeconds(60))

@@ -7,8 +7,8 @@ import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.Crash;
 import dev.quoin.env.fixture.CrashableDisk;
 import dev.quoin.itests.support.Await;
-import dev.quoin.server.bootstrap.LostEntriesMarker;
 import dev.quoin.server.config.DataDirectory;
+import dev.quoin.server.config.StateFile;
 import dev.quoin.server.fixture.KeptBackend;
 import dev.quoin.server.fixture.LogRecord;
 import dev.quoin.server.fixture.WiredPeers;
@@ -125,7 +125,9 @@ final class RefilledLogTest {
     }
 
     private LogPosition lostUpTo() throws IOException {
-        return new LostEntriesMarker(DataDirectory.of(Path.of("/" + name), ""), disk).end();
+        return new StateFile(DataDirectory.of(Path.of("/" + name), ""), disk)
+                .read()
+                .lostEntries();
     }
 
     private void put(String prefix) throws Exception {

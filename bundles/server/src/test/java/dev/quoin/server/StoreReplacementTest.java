@@ -79,6 +79,14 @@ final class StoreReplacementTest {
     }
 
     @Test
+    void theDirectoryOfANewerReleaseIsRefusedAndLeftAsItIs() throws Exception {
+        disk.overwrite(SNAP.resolve("state"), 0, "quoin-state 2".getBytes(StandardCharsets.UTF_8));
+        whole.failing(new DamagedStoreException("of a newer format"));
+        assertThatThrownBy(() -> OpenedDirectory.open(disk, whole, SETTINGS)).hasMessageContaining("has version 2");
+        assertThatThrownBy(() -> whole.open(SNAP)).as("not replaced").isInstanceOf(DamagedStoreException.class);
+    }
+
+    @Test
     void aDamagedStoreStaysWhereItsCheckpointIsDamagedToo() throws Exception {
         new Checkpoints(DIRECTORY, disk, new BboltImages(disk))
                 .write(0, whole.open(SNAP).pin());

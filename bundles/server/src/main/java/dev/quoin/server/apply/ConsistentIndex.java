@@ -55,6 +55,14 @@ public final class ConsistentIndex {
         return stored == null ? 0 : ByteBuffer.wrap(stored).getLong();
     }
 
+    /** The term of the entry at a store's index; 0 below level 3.5. */
+    public static long term(StateStore store) throws BackendException {
+        byte[] stored = store.get(Bucket.META, TERM_KEY);
+        return stored == null || stored.length != Long.BYTES
+                ? 0
+                : ByteBuffer.wrap(stored).getLong();
+    }
+
     /** Sets the index alone, for a store that only becomes a snapshot. */
     static void write(StoreTxn txn, long index) {
         txn.put(Bucket.META, INDEX_KEY, bytes(index));

@@ -4,8 +4,13 @@ import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
+import dev.quoin.api.raft.Entry;
+import dev.quoin.api.raft.EntryType;
+import dev.quoin.rpc.etcdserverpb.Request;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -26,6 +31,25 @@ public record V2Position(long treeIndex, long lastClientWrite) {
                 .filter(stored -> stored.length == BYTES)
                 .map(ByteBuffer::wrap)
                 .map(stored -> new V2Position(stored.getLong(), stored.getLong()));
+    }
+
+    /** For a store without a position: the last entry up to an index by which a client may have changed the tree, or 0. */
+    public static long lastClientWrite(List<Entry> entries, long index) throws IOException {
+        long last = 0;
+        for (Entry entry : entries) {
+            if (entry.index() <= index
+                    && entry.type() == EntryType.NORMAL
+                    && entry.size() > 0
+                    && EntryCodec.isV2(entry.data())) {
+                Request request = Request.parseFrom(entry.data());
+                if (!request.getPath().isEmpty()
+                        && !request.getMethod().equals("QGET")
+                        && !V2Operations.isInternal(request)) {
+                    last = entry.index();
+                }
+            }
+        }
+        return last;
     }
 
     void write(StoreTxn txn) {

@@ -3,7 +3,8 @@ package dev.quoin.server.background;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.raft.LogPosition;
 import dev.quoin.api.raft.Raft;
-import dev.quoin.server.bootstrap.LostEntriesMarker;
+import dev.quoin.server.config.MemberState;
+import dev.quoin.server.config.StateFile;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.request.Workers;
 import java.io.IOException;
@@ -12,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes away the note about lost entries once the log reaches as far again, durably; {@link Raft#owesEntries()} knows. Run
+ * Clears {@link MemberState#lostEntries} once the log reaches as far again, durably; {@link Raft#owesEntries()} knows. Run
  * from time to time; any thread.
  */
 public final class LogRefill implements Runnable {
@@ -22,7 +23,7 @@ public final class LogRefill implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogRefill.class);
 
-    private final LostEntriesMarker note;
+    private final StateFile stateFile;
     private final RaftLoop loop;
     private final Workers workers;
     private final LogPosition acknowledged;
@@ -31,8 +32,8 @@ public final class LogRefill implements Runnable {
     /**
      * @param acknowledged what was lost reaches up to here; {@link LogPosition#START} where nothing was
      */
-    public LogRefill(LostEntriesMarker note, LogPosition acknowledged, RaftLoop loop, Workers workers, Meters meters) {
-        this.note = note;
+    public LogRefill(StateFile stateFile, LogPosition acknowledged, RaftLoop loop, Workers workers, Meters meters) {
+        this.stateFile = stateFile;
         this.loop = loop;
         this.workers = workers;
         this.acknowledged = acknowledged;
@@ -47,7 +48,7 @@ public final class LogRefill implements Runnable {
     public String missing() {
         return owing
                 ? "entries up to " + acknowledged.index()
-                        + " were acknowledged and lost by a damaged log; the leader sends" + " them again"
+                        + " were acknowledged or applied, and are missing from the WAL; the leader sends them again"
                 : "";
     }
 
@@ -64,7 +65,7 @@ public final class LogRefill implements Runnable {
 
     private void settle() {
         try {
-            note.clear();
+            stateFile.update(MemberState::withoutLostEntries);
             if (owing) {
                 LOG.info(
                         "the log has all entries again up to {}; this member votes and campaigns as before",
@@ -72,7 +73,7 @@ public final class LogRefill implements Runnable {
                 owing = false;
             }
         } catch (IOException e) {
-            LOG.atError().setCause(e).log("failed to take away the note about lost entries; it is tried again");
+            LOG.atError().setCause(e).log("failed to clear the lost entries in the state file; will retry");
         }
     }
 }

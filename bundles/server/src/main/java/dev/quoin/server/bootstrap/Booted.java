@@ -10,6 +10,8 @@ import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.config.MemberState;
+import dev.quoin.server.config.StateFile;
 import dev.quoin.server.membership.EtcdRelease;
 import dev.quoin.server.membership.InvalidDowngradeException;
 import dev.quoin.server.membership.Version;
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param snapshot where the replay begins
  * @param tree the v2 tree at that point
  * @param acknowledged what this member acknowledged and has lost since reaches up to here
- * @param earlierReleaseUntil see {@link EarlierRelease}
+ * @param earlierReleaseUntil see {@link MemberState}
  * @param remote the cluster that is being joined, else null
  */
 public record Booted(
@@ -41,6 +43,7 @@ public record Booted(
         V2Store tree,
         LogPosition acknowledged,
         long earlierReleaseUntil,
+        StateFile stateFile,
         @Nullable RemoteCluster remote) {
 
     /** Whether the cluster is being bootstrapped. */

@@ -12,6 +12,7 @@ import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.config.StateFile;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MemberIds;
 import dev.quoin.server.snapshot.Checkpoints;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,8 +44,9 @@ public final class Bootstrap {
     private final Checkpoints checkpoints;
     private final StoragePlanner planner;
     private final StoreReplacement replacement;
+    private final LogRepair repair;
     private final StoredLog storedLog;
-    private final EarlierRelease earlier;
+    private final StateFile stateFile;
 
     /** @param closing whether to stop waiting for discovery */
     public Bootstrap(
@@ -60,26 +63,27 @@ public final class Bootstrap {
                 dependencies.snapshots(),
                 dependencies.images(),
                 dependencies.backend());
-        this.replacement = new StoreReplacement(directory, dependencies, checkpoints);
-        this.earlier = new EarlierRelease(dependencies.disk(), directory.snap());
-        this.storedLog = new StoredLog(options, dependencies, source, earlier);
+        this.stateFile = new StateFile(directory, dependencies.disk());
+        this.replacement = new StoreReplacement(directory, dependencies, checkpoints, stateFile);
+        this.repair = new LogRepair(dependencies, directory, checkpoints, stateFile);
+        this.storedLog = new StoredLog(options, dependencies, source, stateFile, repair);
     }
 
     /** Opens the directory. Takes as long as opening the store and reading the log takes. */
     public Booted boot() throws IOException, BootException {
         dependencies.logs().checkUnused(directory.wal());
+        // Refuses the directory of a newer release before anything is changed.
+        stateFile.read();
         if (!dependencies.logs().exists(directory.wal())) {
             return found();
         }
         source.warnIfIgnored();
-        if (earlier.hasBackend() && !directory.hasEtcdDatabase(dependencies.disk())) {
-            dependencies.disk().delete(directory.etcdDatabase());
-        }
         createDirectories();
-        if (!earlier.isRecorded()) {
+        if (stateFile.predatesVerifiedCheckpoints()) {
             checkpoints.removeOutdatedDigests();
         }
-        earlier.endAt(Long.MAX_VALUE);
+        // Before a backend is created, which would look like that of an earlier release.
+        stateFile.update(UnaryOperator.identity());
         return restart(false);
     }
 
@@ -141,7 +145,7 @@ public final class Bootstrap {
             throws IOException {
         WriteAheadLog log = dependencies.logs().create(directory.wal(), InitialCluster.metadata(memberId, clusterId));
         try {
-            earlier.endAt(0);
+            stateFile.update(state -> state.withEarlierReleaseUpTo(0));
             V2Store tree = dependencies.v2stores().create();
             StateStore store = dependencies.backend().open(directory.snap());
             LOG.atInfo()
@@ -160,6 +164,7 @@ public final class Bootstrap {
                     tree,
                     LogPosition.START,
                     0,
+                    stateFile,
                     joined);
         } catch (IOException | RuntimeException | LinkageError e) {
             log.close();
@@ -216,7 +221,7 @@ public final class Bootstrap {
                                 + " snapshot, or, in a cluster, run etcdutl rebuild on this member",
                         e);
             }
-            new LogRepair(dependencies, directory, checkpoints).repair(e, store);
+            repair.repair(e, store);
             return storedLog.open(planner.newestSnapshot(), store);
         }
     }

@@ -2,28 +2,29 @@ package dev.quoin.server.bootstrap;
 
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.backend.BackendSnapshot;
-import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.env.ByteSource;
 import dev.quoin.api.raft.ConfState;
 import dev.quoin.api.raft.Entry;
+import dev.quoin.api.raft.HardState;
 import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.wal.DamagedLogException;
+import dev.quoin.api.wal.LogContent;
 import dev.quoin.api.wal.SalvagedLog;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WalException;
+import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.rpc.etcdserverpb.Metadata;
 import dev.quoin.server.apply.ConsistentIndex;
-import dev.quoin.server.apply.V2Position;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.MemberDependencies;
+import dev.quoin.server.config.MemberState;
+import dev.quoin.server.config.StateFile;
 import dev.quoin.server.snapshot.Checkpoints;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Where the effects of all entries that cannot be read are in the backend, durably, nothing is lost by it. Where some are
  * not, what this member may have acknowledged is gone here, and the log begins empty behind the snapshot: the other members
- * have it, and {@link LostEntriesMarker} keeps this one from electing anybody who has not, until it got everything again. The
+ * have it, and {@link MemberState#lostEntries} keeps this one from electing a member that has not, until it got everything again. The
  * damaged log is kept. A member that has no others refuses: only a person can make up for the loss.
  *
  * <p>Nothing of the lost entries is guessed. That no change of membership is among them shows in the configuration that the
@@ -43,7 +44,6 @@ import org.slf4j.LoggerFactory;
 final class LogRepair {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogRepair.class);
-    private static final byte[] TERM = "term".getBytes(StandardCharsets.UTF_8);
     private static final String HELP =
             "; copying the log's file back from a backup, or, in a cluster, removing this member"
                     + " and adding it again with an empty --data-dir, or, with a single member, restoring a snapshot into a new"
@@ -52,13 +52,13 @@ final class LogRepair {
     private final MemberDependencies dependencies;
     private final DataDirectory directory;
     private final Checkpoints checkpoints;
-    private final LostEntriesMarker lostEntries;
+    private final StateFile stateFile;
 
-    LogRepair(MemberDependencies dependencies, DataDirectory directory, Checkpoints checkpoints) {
+    LogRepair(MemberDependencies dependencies, DataDirectory directory, Checkpoints checkpoints, StateFile stateFile) {
         this.dependencies = dependencies;
         this.directory = directory;
         this.checkpoints = checkpoints;
-        this.lostEntries = new LostEntriesMarker(directory, dependencies.disk());
+        this.stateFile = stateFile;
     }
 
     /** Repairs the log, or throws what tells why not. */
@@ -80,19 +80,23 @@ final class LogRepair {
                     + ", does not fit the log from " + point.index() + " to "
                     + found.end().index() + HELP);
         }
-        RepairedMembership members = RepairedMembership.of(store, point, found.entries(), index, dependencies.rafts());
+        V2Store tree = start.isPresent()
+                ? dependencies.v2stores().recover(start.get().data())
+                : dependencies.v2stores().create();
+        ConfState members;
+        try {
+            members = RepairedMembership.advance(tree, point, found.entries(), store, dependencies.rafts());
+        } catch (BootException e) {
+            throw new BootException("the log is damaged and cannot be repaired: " + e.getMessage() + HELP, e);
+        }
         boolean losesEntries = index < found.wholeFrom() - 1;
-        if (losesEntries && !hasOthers(found, members.confState())) {
+        if (losesEntries && !hasOthers(found, members)) {
             throw new BootException(damage.getMessage() + "; entries up to " + (found.wholeFrom() - 1) + " of "
                     + found.end().index() + " are lost or in doubt, the backend holds only those up to " + index
                     + ", and there is no other member to have them" + HELP);
         }
         SnapshotMark mark = new SnapshotMark(index, term(store, point, found, index), null);
-        V2Store tree = start.isPresent()
-                ? dependencies.v2stores().recover(start.get().data())
-                : dependencies.v2stores().create();
-        members.overlay(tree, point.index(), V2Position.read(store));
-        keep(store, new SnapshotMetadata(members.confState(), index, mark.term()), tree.snapshot());
+        keep(store, new SnapshotMetadata(members, index, mark.term()), tree.snapshot());
         if (losesEntries) {
             restartWithLostEntries(from, mark, found);
         } else {
@@ -105,10 +109,51 @@ final class LogRepair {
         }
     }
 
-    /** The note comes first: without it a log that ends too early must never be opened. */
+    /**
+     * Moves an intact log that ends before the backend's index up to that index, as a snapshot from a leader does. For a member
+     * that has no leader to get the missing entries from: it would skip as many new entries as applied already.
+     *
+     * @param tree the v2 tree at {@code point}, which becomes that of the returned snapshot
+     */
+    SnapshotMetadata advanceToBackend(
+            WriteAheadLog log, SnapshotMetadata point, LogContent content, V2Store tree, StateStore store)
+            throws IOException, BootException {
+        long index = ConsistentIndex.read(store);
+        ConfState members;
+        try {
+            members = RepairedMembership.advance(tree, point, content.entries(), store, dependencies.rafts());
+        } catch (BootException e) {
+            throw behindBackend(index, String.valueOf(e.getMessage()));
+        }
+        long term = Math.max(content.hardState().term(), ConsistentIndex.term(store));
+        SnapshotMetadata snapshot = new SnapshotMetadata(members, index, term);
+        keep(store, snapshot, tree.snapshot());
+        log.saveMark(new SnapshotMark(index, term, null));
+        log.save(committing(snapshot, content.hardState()), List.of());
+        log.sync();
+        LOG.atWarn()
+                .addKeyValue("index", index)
+                .addKeyValue("commit-index-from-wal", content.hardState().commit())
+                .log("the WAL is behind the backend; it continues from a snapshot of the backend");
+        return snapshot;
+    }
+
+    /** The hard state after {@link #advanceToBackend}. */
+    static HardState committing(SnapshotMetadata snapshot, HardState before) {
+        return new HardState(snapshot.term(), snapshot.term() == before.term() ? before.vote() : 0, snapshot.index());
+    }
+
+    BootException behindBackend(long index, String obstacle) {
+        return new BootException("the WAL in " + directory.wal() + " is behind the backend, which is at index " + index
+                + ", as in a copy of a running member, and " + obstacle
+                + ". Copy the newer WAL back, or keep the v3 data"
+                + " with 'etcdutl snapshot restore " + directory.root() + " --skip-hash-check --data-dir NEW'");
+    }
+
+    /** The state file comes first: without it a log that ends too early must never be opened. */
     private void restartWithLostEntries(SnapshotMark from, SnapshotMark snapshot, SalvagedLog found)
             throws IOException {
-        lostEntries.add(found.end());
+        stateFile.update(state -> state.withLostEntries(found.end()));
         dependencies.logs().beginBehind(directory.wal(), from, snapshot);
         LOG.atError()
                 .addKeyValue("index", snapshot.index())
@@ -157,20 +202,12 @@ final class LogRepair {
                 break;
             }
         }
-        byte[] stored = store.get(Bucket.META, TERM);
-        long kept = stored == null || stored.length != Long.BYTES
-                ? 0
-                : ByteBuffer.wrap(stored).getLong();
+        long kept = ConsistentIndex.term(store);
         if (below == above || (below <= kept && kept <= above)) {
             return below == above ? below : kept;
         }
         throw new BootException(
                 "the term of the lost entry " + index + " is unknown: between " + below + " and " + above + HELP);
-    }
-
-    /** For messages. */
-    static BootException refused(String what) {
-        return new BootException("the log is damaged and cannot be repaired: " + what + HELP);
     }
 
     /** A configuration without regard to order. */

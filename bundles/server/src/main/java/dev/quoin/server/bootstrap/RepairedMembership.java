@@ -11,6 +11,7 @@ import dev.quoin.api.raft.Rafts;
 import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.v2store.V2Exception;
 import dev.quoin.api.v2store.V2Store;
+import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.apply.V2Position;
 import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MemberIds;
@@ -35,7 +36,29 @@ record RepairedMembership(List<ClusterMember> members, List<Long> removed, Strin
     private static final String V2_KEYS = "/1";
     private static final byte[] FIRST = {};
 
-    static RepairedMembership of(StateStore store, SnapshotMetadata point, List<Entry> entries, long index, Rafts rafts)
+    /**
+     * Brings the v2 tree of a snapshot to the store's index, and returns the configuration there.
+     *
+     * @param entries those after the snapshot that can be read
+     * @throws BootException with the obstacle, where the missing entries may hold what the store does not, such as v2 keys
+     */
+    static ConfState advance(V2Store tree, SnapshotMetadata point, List<Entry> entries, StateStore store, Rafts rafts)
+            throws IOException, BootException {
+        long index = ConsistentIndex.read(store);
+        RepairedMembership members = of(store, point, entries, index, rafts);
+        // A store that was imported from a database has no position.
+        Optional<V2Position> position = V2Position.read(store);
+        long lastWrite =
+                position.isPresent() ? position.get().lastClientWrite() : V2Position.lastClientWrite(entries, index);
+        if (!children(tree).isEmpty() || lastWrite > point.index()) {
+            throw new BootException("there are keys of the v2 API, and one of them may be among the lost entries");
+        }
+        members.overlay(tree, position);
+        return members.confState();
+    }
+
+    private static RepairedMembership of(
+            StateStore store, SnapshotMetadata point, List<Entry> entries, long index, Rafts rafts)
             throws IOException, BootException {
         List<Long> removed = new ArrayList<>();
         List<ClusterMember> members = new ArrayList<>();
@@ -57,7 +80,7 @@ record RepairedMembership(List<ClusterMember> members, List<Long> removed, Strin
         ConfState kept = LogRepair.configuration(ids(members, false), ids(members, true));
         ConfState logged = logged(point.confState(), entries, index, rafts);
         if (!kept.equals(logged) || point.confState().isJoint()) {
-            throw LogRepair.refused("a change of membership may be among the lost entries; the log has " + logged
+            throw new BootException("a change of membership may be among the lost entries; the log has " + logged
                     + ", the backend " + kept);
         }
         byte[] version = store.get(Bucket.CLUSTER, "clusterVersion".getBytes(StandardCharsets.UTF_8));
@@ -66,7 +89,7 @@ record RepairedMembership(List<ClusterMember> members, List<Long> removed, Strin
     }
 
     /** What the snapshot's configuration and the changes that can be read come to. */
-    private static ConfState logged(ConfState start, List<Entry> entries, long index, Rafts rafts) {
+    static ConfState logged(ConfState start, List<Entry> entries, long index, Rafts rafts) {
         TreeSet<Long> voters = new TreeSet<>(start.voters());
         TreeSet<Long> learners = new TreeSet<>(start.learners());
         for (Entry entry : entries) {
@@ -92,14 +115,9 @@ record RepairedMembership(List<ClusterMember> members, List<Long> removed, Strin
     }
 
     /**
-     * Brings the tree of an older snapshot to this membership, and to the index that it has on the other members. Keys of the v2
-     * API are in no backend, so a tree that may have had some is refused.
+     * Brings the tree of an older snapshot to this membership, and to the index that it has on the other members.
      */
-    void overlay(V2Store tree, long snapshotIndex, Optional<V2Position> position) throws IOException, BootException {
-        if (!children(tree).isEmpty()
-                || position.map(V2Position::lastClientWrite).orElse(0L) > snapshotIndex) {
-            throw LogRepair.refused("there are keys of the v2 API, and one of them may be among the lost entries");
-        }
+    private void overlay(V2Store tree, Optional<V2Position> position) throws IOException, BootException {
         Membership before = new Membership(() -> tree);
         try {
             for (ClusterMember member : members) {
@@ -124,14 +142,15 @@ record RepairedMembership(List<ClusterMember> members, List<Long> removed, Strin
             if (!version.isEmpty()) {
                 setIfChanged(tree, Membership.versionPath(), version);
             }
+            long treeIndex = position.map(V2Position::treeIndex).orElse(0L);
             // The lost entries may have changed a value several times, and each change counted.
-            ClusterMember any = members.get(0);
-            String anyPath = "/0/members/" + MemberIds.hex(any.id()) + "/raftAttributes";
-            while (tree.index() < position.map(V2Position::treeIndex).orElse(0L)) {
+            while (!members.isEmpty() && tree.index() < treeIndex) {
+                ClusterMember any = members.get(0);
+                String anyPath = "/0/members/" + MemberIds.hex(any.id()) + "/raftAttributes";
                 tree.set(anyPath, false, MembershipJson.raftAttributes(any), 0, false);
             }
             if (position.isPresent() && tree.index() != position.get().treeIndex()) {
-                throw LogRepair.refused("the v2 tree cannot be brought to the index that it had");
+                throw new BootException("the v2 tree cannot be brought to the index that it had");
             }
         } catch (V2Exception e) {
             throw new IOException("the v2 tree does not take the membership: " + e.getMessage(), e);

@@ -90,7 +90,7 @@ public final class StoragePlanner {
     }
 
     /** Usually the snapshot of the newest mark exists, and the log need not be read for older marks. */
-    Optional<StoredSnapshot> newestSnapshot() throws IOException {
+    public Optional<StoredSnapshot> newestSnapshot() throws IOException {
         Optional<SnapshotMark> mark = logs.newestMark(directory.wal());
         if (mark.isEmpty() || mark.get().index() == 0) {
             return Optional.empty();
@@ -186,7 +186,7 @@ public final class StoragePlanner {
     }
 
     /** Compares all buckets that a database image holds. */
-    static boolean samePairs(BackendSnapshot one, BackendSnapshot other) throws IOException {
+    public static boolean samePairs(BackendSnapshot one, BackendSnapshot other) throws IOException {
         for (Bucket bucket : Bucket.values()) {
             if (!bucket.inImages()) {
                 continue;

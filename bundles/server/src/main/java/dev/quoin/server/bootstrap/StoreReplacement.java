@@ -12,7 +12,7 @@ import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.bootstrap.StoragePlan.Source;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.MemberDependencies;
-import dev.quoin.server.integrity.FenceMarker;
+import dev.quoin.server.config.StateFile;
 import dev.quoin.server.policy.AbsentAuthStore;
 import dev.quoin.server.snapshot.Checkpoints;
 import dev.quoin.server.snapshot.ImageImport;
@@ -40,8 +40,11 @@ final class StoreReplacement {
     private final Disk disk;
     private final Checkpoints checkpoints;
     private final ReceivedDatabases received;
+    private final StateFile stateFile;
 
-    StoreReplacement(DataDirectory directory, MemberDependencies dependencies, Checkpoints checkpoints) {
+    StoreReplacement(
+            DataDirectory directory, MemberDependencies dependencies, Checkpoints checkpoints, StateFile stateFile) {
+        this.stateFile = stateFile;
         this.directory = directory;
         this.dependencies = dependencies;
         this.disk = dependencies.disk();
@@ -106,7 +109,7 @@ final class StoreReplacement {
             if (reached < plan.index()) {
                 throw new DamagedImageException(behind);
             }
-            new AppliedCommit(directory, disk).rebuiltTo(reached);
+            stateFile.update(state -> state.withRebuiltTo(reached));
         } else if (plan.source() == Source.ETCD_DATABASE) {
             if (dependencies.auth() == null) {
                 AbsentAuthStore.refuseEnabled(image);
@@ -205,7 +208,7 @@ final class StoreReplacement {
         }
         if (plan.source() == Source.FETCHED_DATABASE) {
             // The file goes last: while it exists, a start repeats all this. Other checkpoints may hold the corruption.
-            new FenceMarker(directory, disk).lift();
+            stateFile.update(state -> state.withFence(""));
             checkpoints.deleteBefore(EVERY_INDEX);
             rename(plan.file(), directory.checkpoint(start));
             LOG.info("the backend was rebuilt from another member's database; this member is no longer fenced");

@@ -4,6 +4,7 @@ import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.raft.BootstrapPeer;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.HardState;
+import dev.quoin.api.raft.LogPosition;
 import dev.quoin.api.raft.SnapshotMetadata;
 import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.api.v2store.V2Store;
@@ -11,9 +12,12 @@ import dev.quoin.api.wal.LogContent;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.rpc.etcdserverpb.Metadata;
+import dev.quoin.server.apply.ConsistentIndex;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.config.MemberState;
+import dev.quoin.server.config.StateFile;
 import dev.quoin.server.membership.MemberIds;
 import java.io.IOException;
 import java.util.List;
@@ -30,16 +34,21 @@ final class StoredLog {
     private final DataDirectory directory;
     private final MemberDependencies dependencies;
     private final ClusterSource source;
-    private final LostEntriesMarker lostEntries;
-    private final EarlierRelease earlier;
+    private final StateFile stateFile;
+    private final LogRepair repair;
 
-    StoredLog(MemberOptions options, MemberDependencies dependencies, ClusterSource source, EarlierRelease earlier) {
+    StoredLog(
+            MemberOptions options,
+            MemberDependencies dependencies,
+            ClusterSource source,
+            StateFile stateFile,
+            LogRepair repair) {
         this.options = options;
         this.directory = options.directory();
         this.dependencies = dependencies;
         this.source = source;
-        this.lostEntries = new LostEntriesMarker(directory, dependencies.disk());
-        this.earlier = earlier;
+        this.stateFile = stateFile;
+        this.repair = repair;
     }
 
     /** @param start where the replay into the store begins; empty for the first entry */
@@ -59,24 +68,37 @@ final class StoredLog {
         }
     }
 
-    private Booted read(WriteAheadLog log, boolean hasSnapshot, SnapshotMetadata point, V2Store tree, StateStore store)
+    private Booted read(WriteAheadLog log, boolean hasSnapshot, SnapshotMetadata from, V2Store tree, StateStore store)
             throws IOException, BootException {
         LogContent content = log.takeContent();
         Metadata metadata = Metadata.parseFrom(content.metadata());
         boolean begun = hasSnapshot || !content.hardState().isEmpty();
         List<BootstrapPeer> initialPeers = begun ? List.of() : unfinished(metadata);
         List<Entry> entries = initialPeers.isEmpty() ? content.entries() : List.of();
-        HardState hardState = new AppliedCommit(directory, dependencies.disk())
-                .raised(content.hardState(), point.index(), entries, store);
+        SnapshotMetadata point = from;
+        long applied = ConsistentIndex.read(store);
+        if (!initialPeers.isEmpty() && applied > initialPeers.size()) {
+            throw repair.behindBackend(applied, "the WAL is empty");
+        }
+        LogPosition end = end(point, entries);
+        HardState hardState = AppliedCommit.raised(content.hardState(), end.index(), applied, rebuiltTo(applied));
         if (hardState.commit() > content.hardState().commit()) {
             // Raft will not say it again, and a snapshot's mark counts only behind a state that commits it.
             log.save(hardState, List.of());
         }
-        if (options.cluster().forceNewCluster()) {
+        boolean force = options.cluster().forceNewCluster();
+        if (begun
+                && (force ? applied > hardState.commit() : applied > end.index() && alone(metadata, point, entries))) {
+            point = repair.advanceToBackend(log, point, content, tree, store);
+            hardState = LogRepair.committing(point, hardState);
+            entries = List.of();
+            end = end(point, entries);
+        }
+        if (force) {
             ForcedCluster forced = ForcedCluster.of(
                     metadata.getNodeID(), point.confState(), hardState, entries, dependencies.rafts(), log);
-            // Nobody is left who could send what is missing.
-            lostEntries.clear();
+            // No leader is left that could send the lost entries.
+            stateFile.update(MemberState::withoutLostEntries);
             entries = forced.entries();
             hardState = forced.hardState();
         } else if (ForcedCluster.members(point.confState(), entries, dependencies.rafts())
@@ -90,6 +112,13 @@ final class StoredLog {
                 .addKeyValue("commit-index", hardState.commit())
                 .addKeyValue("entries", entries.size())
                 .log("restarting local member");
+        long commit = hardState.commit();
+        MemberState state = stateFile.update(before -> before.withEarlierReleaseUpTo(commit));
+        if (begun && applied > end.index()) {
+            // Applied entries were committed, and the leader may hold them for acknowledged. Each start derives this
+            // anew.
+            state = state.withLostEntries(new LogPosition(Math.max(end.term(), ConsistentIndex.term(store)), applied));
+        }
         return new Booted(
                 metadata.getNodeID(),
                 metadata.getClusterID(),
@@ -100,9 +129,32 @@ final class StoredLog {
                 log,
                 store,
                 tree,
-                lostEntries.end(),
-                earlier.endAt(hardState.commit()),
+                state.lostEntries(),
+                state.earlierReleaseUntil(),
+                stateFile,
                 null);
+    }
+
+    private static LogPosition end(SnapshotMetadata point, List<Entry> entries) {
+        if (entries.isEmpty()) {
+            return new LogPosition(point.term(), point.index());
+        }
+        Entry last = entries.get(entries.size() - 1);
+        return new LogPosition(last.term(), last.index());
+    }
+
+    /** Where the state file was damaged, all that has been applied may be another member's. */
+    private long rebuiltTo(long applied) throws IOException {
+        return stateFile
+                .update(state -> state.rebuiltTo() == Long.MAX_VALUE ? state.withRebuiltTo(applied) : state)
+                .rebuiltTo();
+    }
+
+    /** Whether this member is the only voter at the end of its log. */
+    private boolean alone(Metadata metadata, SnapshotMetadata point, List<Entry> entries) {
+        return RepairedMembership.logged(point.confState(), entries, Long.MAX_VALUE, dependencies.rafts())
+                .voters()
+                .equals(List.of(metadata.getNodeID()));
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.quoin.server.integrity;
 
 import dev.quoin.api.metrics.Meters;
+import dev.quoin.server.config.StateFile;
 import dev.quoin.server.membership.Conditions;
 import dev.quoin.server.membership.Conditions.Condition;
 import dev.quoin.server.request.Workers;
@@ -19,7 +20,7 @@ public final class Fencing {
     private static final Logger LOG = LoggerFactory.getLogger(Fencing.class);
     private static final String HELP = "; repair it with bin/etcdutl rebuild --data-dir DIR";
 
-    private final FenceMarker note;
+    private final StateFile stateFile;
     private final Workers workers;
     private final Conditions conditions;
     private final boolean enabled;
@@ -32,12 +33,12 @@ public final class Fencing {
     private volatile @Nullable String damage;
 
     /**
-     * @param note outlives this process
+     * @param stateFile outlives this process
      * @param enabled false lets the member serve whatever is found, or was found by an earlier process
      * @param keepAway keeps this member from answering and leading; run again from time to time
      */
     public Fencing(
-            FenceMarker note,
+            StateFile stateFile,
             Workers workers,
             Meters meters,
             Conditions conditions,
@@ -45,7 +46,7 @@ public final class Fencing {
             Runnable keepAway) {
         this.conditions = conditions;
         this.enabled = enabled;
-        this.note = note;
+        this.stateFile = stateFile;
         this.workers = workers;
         this.keepAway = keepAway;
         meters.gauge(
@@ -56,7 +57,8 @@ public final class Fencing {
 
     /** Goes on as fenced where an earlier process was. Before anything is served. */
     public void resume() throws IOException {
-        note.reason().ifPresent(before -> {
+        String before = stateFile.read().fence();
+        if (!before.isEmpty()) {
             conditions.set(Condition.CORRUPT, true);
             if (!enabled) {
                 LOG.atError()
@@ -68,7 +70,7 @@ public final class Fencing {
             reason = before;
             LOG.atError().addKeyValue("reason", before).log("this member is fenced from an earlier run" + HELP);
             keepAway.run();
-        });
+        }
     }
 
     /** Whether this member is fenced. */
@@ -126,10 +128,10 @@ public final class Fencing {
 
     private void writeDown(String why) {
         try {
-            note.raise(why);
+            stateFile.update(state -> state.withFence(why));
             noted = true;
         } catch (IOException e) {
-            LOG.atError().setCause(e).log("failed to write the fence marker; will retry");
+            LOG.atError().setCause(e).log("failed to record the fence in the state file; will retry");
         } finally {
             noting.set(false);
         }

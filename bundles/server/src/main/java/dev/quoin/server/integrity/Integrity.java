@@ -12,6 +12,7 @@ import dev.quoin.server.apply.AppliedHashes;
 import dev.quoin.server.apply.Headers;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
+import dev.quoin.server.config.StateFile;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.loop.Ticker;
 import dev.quoin.server.membership.Conditions;
@@ -45,7 +46,11 @@ public final class Integrity {
 
     /** What is checked. */
     public record State(
-            Supplier<StateStore> store, Supplier<MvccStore> keyValues, Membership membership, AppliedHashes hashes) {}
+            Supplier<StateStore> store,
+            Supplier<MvccStore> keyValues,
+            Membership membership,
+            AppliedHashes hashes,
+            StateFile file) {}
 
     /** How requests get to the log and to the disk. */
     public record Paths(
@@ -87,7 +92,7 @@ public final class Integrity {
                 differs -> raiseCorrupt(namesMembers ? differs : 0));
         compactions = new CompactionHashCheck(state.keyValues(), hashes, loop, namesMembers, this::raiseCorrupt);
         fencing = new Fencing(
-                new FenceMarker(options.directory(), dependencies.disk()),
+                state.file(),
                 workers,
                 dependencies.meters(),
                 paths.conditions(),

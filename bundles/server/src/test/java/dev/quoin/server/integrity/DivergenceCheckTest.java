@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.api.mvcc.KvHash;
 import dev.quoin.env.fixture.CrashableDisk;
 import dev.quoin.server.config.DataDirectory;
+import dev.quoin.server.config.StateFile;
 import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.FakePeers;
@@ -148,7 +149,7 @@ class DivergenceCheckTest {
 
     private Fencing fencing() {
         return new Fencing(
-                new FenceMarker(DIRECTORY, disk), workers, meters, members.conditions(peers), true, () -> fences++);
+                new StateFile(DIRECTORY, disk), workers, meters, members.conditions(peers), true, () -> fences++);
     }
 
     private DivergenceCheck judgement() {

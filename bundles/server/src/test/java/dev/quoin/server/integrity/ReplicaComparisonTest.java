@@ -7,6 +7,7 @@ import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.env.fixture.CrashableDisk;
 import dev.quoin.server.apply.AppliedHashes;
 import dev.quoin.server.config.DataDirectory;
+import dev.quoin.server.config.StateFile;
 import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.FakePeers;
@@ -47,7 +48,7 @@ class ReplicaComparisonTest {
         hashes = new AppliedHashes(() -> own.keyValues);
         others = new AppliedHashes(() -> other.keyValues);
         Workers workers = new Workers(new ManualExecutors(clock));
-        FenceMarker note = new FenceMarker(DataDirectory.of(Path.of("/m"), ""), new CrashableDisk());
+        StateFile note = new StateFile(DataDirectory.of(Path.of("/m"), ""), new CrashableDisk());
         Fencing fencing = new Fencing(note, workers, meters, members.conditions(peers), true, () -> {});
         PeerHashes histories = new PeerHashes(1, members.membership, new MemberInquiry(peers, 0xabc, SECOND));
         DivergenceCheck judgement = new DivergenceCheck(() -> own.keyValues, histories, workers, clock, fencing);

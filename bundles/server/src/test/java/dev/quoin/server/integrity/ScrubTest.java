@@ -8,6 +8,7 @@ import dev.quoin.api.backend.StoreTxn;
 import dev.quoin.env.fixture.CrashableDisk;
 import dev.quoin.server.config.DataDirectory;
 import dev.quoin.server.config.ScrubSettings;
+import dev.quoin.server.config.StateFile;
 import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FakeMembers;
 import dev.quoin.server.fixture.FakePeers;
@@ -56,7 +57,7 @@ class ScrubTest {
         peers.answers("http://p:2", 200, "");
         peers.answers("http://p:3", 200, "");
         Conditions conditions = new FakeMembers().voters(1, 2, 3).conditions(peers);
-        fencing = new Fencing(new FenceMarker(directory, disk), workers, meters, conditions, true, () -> {});
+        fencing = new Fencing(new StateFile(directory, disk), workers, meters, conditions, true, () -> {});
         scrub = new Scrub(
                 new Scrub.Stored(() -> state.store, () -> state.keyValues),
                 scripted.loop,

@@ -56,6 +56,18 @@ class ReleasedDataTest {
     }
 
     @Test
+    void replacesTheMarkerFilesOfFormat2ByTheStateFile() throws Exception {
+        String root = "--user=root:plum";
+        run("tar", "-xzf", RELEASED.resolve("format2-upgraded.tar.gz").toString());
+        try (Server member = start(Distribution.program("etcd"), Map.of())) {
+            assertThat(member.print(root, "endpoint", "hashkv")).contains(", 383490250");
+            assertThat(member.print(root, "put", "new", "value")).isEqualTo("OK\n");
+        }
+        assertThat(directory.resolve("m/member/snap/upgraded")).doesNotExist();
+        assertThat(directory.resolve("m/member/snap/state")).content().contains("\nearlier-release-until 0\n");
+    }
+
+    @Test
     void servesOnAnEngineBundleOfTheRelease() throws Exception {
         run("cp", "-r", Distribution.program("etcd").getParent().getParent().toString(), "home");
         run("rm", "-rf", "home/shared");

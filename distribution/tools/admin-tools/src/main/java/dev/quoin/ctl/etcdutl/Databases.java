@@ -1,22 +1,16 @@
 package dev.quoin.ctl.etcdutl;
 
 import dev.quoin.api.backend.BackendSnapshot;
-import dev.quoin.api.backend.BackendSnapshot.Cursor;
-import dev.quoin.api.backend.Bucket;
-import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.env.Disk;
-import dev.quoin.api.snapshot.DamagedImageException;
-import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.StoredImage;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.OfflineMember;
+import dev.quoin.server.bootstrap.StoragePlan;
+import dev.quoin.server.bootstrap.StoragePlanner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +21,7 @@ final class Databases {
     private Databases() {}
 
     static boolean isQuoin(OfflineMember member) {
-        return member.disk().exists(member.snapDirectory().resolve("backend").resolve("active"));
+        return member.disk().exists(member.files().backend().resolve("active"));
     }
 
     static Path etcdFile(OfflineMember member) {
@@ -49,76 +43,25 @@ final class Databases {
                     ? StoredState.ofCheckpoint(member.images(), file)
                     : new StoredState(member.images().read(file), null);
         }
-        StoppedMember.requireStopped(member);
-        requireImported(member);
-        Path snap = member.snapDirectory();
-        if (member.backend().durable(snap)) {
-            return StoredState.ofStore(member.backend(), snap, Optional.empty());
-        }
+        StoragePlan plan = StoredState.plan(member, false);
         String advice = "; for the latest data, start the member and use 'etcdctl snapshot save'";
-        String checkpoint = newestCheckpoint(member)
-                .orElseThrow(() -> new CommandException("the backend is in memory and has no checkpoint" + advice));
-        warnings.accept("Warning: the backend is in memory, so this is its last checkpoint, " + checkpoint + advice);
-        return StoredState.ofCheckpoint(member.images(), snap.resolve(checkpoint));
-    }
-
-    /** A first start that ended before its import leaves an empty backend or an old checkpoint, which must not be taken for the data. */
-    static void requireImported(OfflineMember member) throws IOException, CommandException {
-        Path database = etcdFile(member);
-        if (isQuoin(member) && member.disk().exists(database) && Files.size(database) > 0 && awaitsImport(member)) {
-            throw new CommandException(
-                    database + " has not been imported yet; nothing was changed. Start the member once"
-                            + " to import it, or, to stay with etcd, delete "
-                            + member.snapDirectory().resolve("backend"));
+        if (plan.source() == StoragePlan.Source.LOG) {
+            throw new CommandException("the backend is in memory and has no checkpoint" + advice);
         }
+        if (plan.source() == StoragePlan.Source.CHECKPOINT) {
+            warnings.accept("Warning: the backend is in memory, so this is its last checkpoint, "
+                    + plan.file().getFileName() + advice);
+        }
+        return StoredState.of(member, plan);
     }
 
-    private static boolean awaitsImport(OfflineMember member) throws IOException {
-        Path snap = member.snapDirectory();
-        if (member.backend().durable(snap)) {
-            try (StateStore store = member.backend().open(snap)) {
-                return StoredState.index(store) == 0;
+    /** Reads a file back before it replaces the data that it was written from. */
+    static void verify(OfflineMember member, Path file, BackendSnapshot source) throws IOException {
+        try (BackendSnapshot written = member.images().readVerified(file)) {
+            if (!StoragePlanner.samePairs(source, written)) {
+                throw new IOException(file + " differs from what was written; nothing was changed. Check the disk");
             }
         }
-        Optional<String> checkpoint = newestCheckpoint(member);
-        if (checkpoint.isEmpty()) {
-            return true;
-        }
-        // The checkpoint may be from before etcd last ran here. An interrupted write-back leaves the same data in both.
-        DatabaseImages images = member.images();
-        try (BackendSnapshot own = images.readVerified(snap.resolve(checkpoint.get()));
-                BackendSnapshot etcd = images.read(etcdFile(member))) {
-            long ahead = StoredState.index(etcd) - StoredState.index(own);
-            return ahead > 0 || (ahead == 0 && !samePairs(etcd, own));
-        } catch (DamagedImageException e) {
-            // The member says what it needs.
-            return true;
-        }
-    }
-
-    private static Optional<String> newestCheckpoint(OfflineMember member) throws IOException {
-        return member.disk().list(member.snapDirectory()).stream()
-                .filter(StoredState::isCheckpoint)
-                .max(Comparator.naturalOrder());
-    }
-
-    private static boolean samePairs(BackendSnapshot one, BackendSnapshot other) throws IOException {
-        for (Bucket bucket : Bucket.values()) {
-            try (Cursor left = one.scan(bucket, new byte[0], null);
-                    Cursor right = other.scan(bucket, new byte[0], null)) {
-                while (left.next()) {
-                    if (!right.next()
-                            || !Arrays.equals(left.key(), right.key())
-                            || !Arrays.equals(left.value(), right.value())) {
-                        return false;
-                    }
-                }
-                if (right.next()) {
-                    return false;
-                }
-            }
-        }
-        return true;
     }
 
     /** The buckets that a copy would lack. */
@@ -141,6 +84,7 @@ final class Databases {
         try {
             edited.write(
                     member, part, StoredState.isCheckpoint(file.getFileName().toString()), progress);
+            verify(member, part, edited);
             disk.rename(part, file);
         } finally {
             disk.delete(part);

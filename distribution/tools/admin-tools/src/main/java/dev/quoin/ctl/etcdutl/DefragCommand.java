@@ -42,13 +42,12 @@ final class DefragCommand extends OfflineCommand {
             rewriteFile(member, progress);
             return;
         }
-        StoppedMember.requireStopped(member);
-        Databases.requireImported(member);
-        if (!member.backend().durable(member.snapDirectory())) {
+        StateStore store = StoredState.plan(member, false).store();
+        if (store == null) {
             notes.accept("The backend is in memory: there is nothing to defragment.");
             return;
         }
-        try (StateStore store = member.backend().open(member.snapDirectory())) {
+        try (store) {
             store.defragment(Long.MAX_VALUE, progress.step("Records copied:", 0));
         }
     }

@@ -10,9 +10,9 @@ import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.OfflineMember;
+import dev.quoin.server.bootstrap.StoragePlan;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -34,30 +34,24 @@ final class StoppedMember implements AutoCloseable {
     static StoppedMember open(OfflineMember member) throws IOException, CommandException {
         requireLog(member);
         requireStopped(member);
-        Databases.requireImported(member);
-        Path snap = member.snapDirectory();
-        List<SnapshotMark> marks = member.logs().marks(member.walDirectory());
-        boolean quoin = Databases.isQuoin(member);
-        boolean inMemory = quoin && !member.backend().durable(snap);
-        Optional<StoredSnapshot> start = inMemory
-                ? StoredState.newestWithCheckpoint(member.disk(), member.snapshots(), snap, marks)
-                : member.snapshots().newestStored(snap, marks);
-        WriteAheadLog log = member.logs().open(member.walDirectory(), mark(start));
+        Optional<StoredSnapshot> start;
+        StoredState state;
+        if (Databases.isQuoin(member)) {
+            StoragePlan plan = StoredState.plan(member, true);
+            start = plan.start();
+            state = StoredState.of(member, plan);
+        } else {
+            start = member.planner().newestSnapshot();
+            // etcd 2 has no database, and write-back writes none where the WAL is complete.
+            boolean none = !member.disk().exists(Databases.etcdFile(member));
+            state = new StoredState(none ? null : member.images().read(Databases.etcdFile(member)), null);
+        }
         try {
-            StoredState state;
-            if (inMemory) {
-                state = StoredState.ofCheckpoint(member.disk(), member.images(), snap, start);
-            } else if (quoin) {
-                state = StoredState.ofStore(member.backend(), snap, start);
-            } else {
-                // etcd 2 has no database, and write-back writes none where the WAL is complete.
-                boolean none = !member.disk().exists(Databases.etcdFile(member));
-                state = new StoredState(none ? null : member.images().read(Databases.etcdFile(member)), null);
+            return new StoppedMember(member, start, member.logs().open(member.walDirectory(), mark(start)), state);
+        } catch (IOException | RuntimeException e) {
+            try (state) {
+                throw e;
             }
-            return new StoppedMember(member, start, log, state);
-        } catch (IOException | CommandException | RuntimeException e) {
-            log.close();
-            throw e;
         }
     }
 
@@ -121,7 +115,7 @@ final class StoppedMember implements AutoCloseable {
     }
 
     private void writeCheckpoint(EditedDatabase edited, Progress progress) throws IOException, CommandException {
-        Path checkpoint = StoredState.checkpoint(member.snapDirectory(), snapshot);
+        Path checkpoint = member.files().checkpoint(mark(snapshot).index());
         Databases.replace(member, checkpoint, state.database(), edited, progress);
     }
 

@@ -1,24 +1,18 @@
 package dev.quoin.ctl.etcdutl;
 
-import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.backend.BackendSnapshot;
-import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StateStore;
-import dev.quoin.api.env.Disk;
 import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.api.snapshot.DatabaseImages;
-import dev.quoin.api.snapshot.SnapshotFiles;
-import dev.quoin.api.snapshot.StoredSnapshot;
-import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.ctl.CommandException;
+import dev.quoin.ctl.offline.OfflineMember;
+import dev.quoin.server.apply.ConsistentIndex;
+import dev.quoin.server.bootstrap.BootException;
+import dev.quoin.server.bootstrap.StoragePlan;
+import dev.quoin.server.bootstrap.StoragePlan.Source;
+import dev.quoin.server.bootstrap.StoragePlanner;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,43 +24,49 @@ import org.jspecify.annotations.Nullable;
 record StoredState(
         @Nullable BackendSnapshot database, @Nullable StateStore store) implements AutoCloseable {
 
-    private static final String CHECKPOINT = ".checkpoint";
-    private static final int INDEX_DIGITS = 16;
-    private static final byte[] INDEX_KEY = "consistent_index".getBytes(StandardCharsets.UTF_8);
-
-    /** A note that an import leaves until it has ended. */
-    private static final byte[] IMPORTING = "importing".getBytes(StandardCharsets.UTF_8);
-
-    /** From a backend on disk, which must not be behind the newest snapshot. */
-    static StoredState ofStore(ActiveBackend backend, Path snap, Optional<StoredSnapshot> newest)
-            throws IOException, CommandException {
-        StateStore store = backend.open(snap);
-        boolean good = false;
+    /**
+     * The plan for a stopped Quoin member. One that would replace a backend on disk is refused: only the member does that.
+     *
+     * @param withLog see {@link StoragePlanner#planOffline}
+     */
+    static StoragePlan plan(OfflineMember member, boolean withLog) throws IOException, CommandException {
+        StoppedMember.requireStopped(member);
+        // Refuses the directory of a newer release.
+        member.stateFile().read();
+        StoragePlan plan;
         try {
-            if (store.get(Bucket.LOCAL, IMPORTING) != null) {
-                throw new CommandException("the backend is incomplete: start the member once to finish its import");
-            }
-            long index = index(store);
-            long needed = newest.map(StoredSnapshot::index).orElse(0L);
-            if (index < needed) {
-                throw new CommandException("the backend ends at index " + index + ", before the newest snapshot at "
-                        + needed + ": start the member once to rebuild it");
-            }
-            StoredState state = new StoredState(store.pin(), store);
-            good = true;
-            return state;
-        } finally {
-            if (!good) {
-                store.close();
-            }
+            plan = member.planner().planOffline(withLog);
+        } catch (BootException e) {
+            throw new CommandException(String.valueOf(e.getMessage()), e);
         }
+        if (plan.source() == Source.ETCD_DATABASE) {
+            throw new CommandException(plan.file() + " has not been imported yet; nothing was changed. Start the member"
+                    + " once to import it, or, to stay with etcd, delete "
+                    + member.files().backend());
+        }
+        if (plan.source() == Source.RECEIVED_SNAPSHOT
+                || (plan.source() != Source.BACKEND && member.backend().durable(member.snapDirectory()))) {
+            throw new CommandException(plan.reason() + ": start the member once to rebuild it from " + plan.file()
+                    + "; nothing was changed");
+        }
+        return plan;
     }
 
-    /** From what a backend in memory leaves on disk: the checkpoint of a snapshot, or the log alone. */
-    static StoredState ofCheckpoint(Disk disk, DatabaseImages images, Path snap, Optional<StoredSnapshot> start)
-            throws IOException, CommandException {
-        Path file = checkpoint(snap, start);
-        return start.isEmpty() && !disk.exists(file) ? new StoredState(null, null) : ofCheckpoint(images, file);
+    /** Opens the source of a {@link #plan}, and takes over its store. */
+    static StoredState of(OfflineMember member, StoragePlan plan) throws IOException, CommandException {
+        StateStore store = plan.store();
+        if (store == null) {
+            return plan.source() == Source.LOG
+                    ? new StoredState(null, null)
+                    : ofCheckpoint(member.images(), plan.file());
+        }
+        try {
+            return new StoredState(store.pin(), store);
+        } catch (IOException | RuntimeException e) {
+            try (store) {
+                throw e;
+            }
+        }
     }
 
     static StoredState ofCheckpoint(DatabaseImages images, Path file) throws IOException, CommandException {
@@ -82,48 +82,9 @@ record StoredState(
         return name.matches("[0-9a-f]{16}\\.checkpoint");
     }
 
-    /** The checkpoint of a snapshot; without one, that of index 0, to which the whole log is applied. */
-    static Path checkpoint(Path snap, Optional<StoredSnapshot> start) {
-        return snap.resolve(
-                String.format("%016x", start.map(StoredSnapshot::index).orElse(0L)) + CHECKPOINT);
-    }
-
-    /** The newest snapshot that has a checkpoint; none where the log holds the whole history. */
-    static Optional<StoredSnapshot> newestWithCheckpoint(
-            Disk disk, SnapshotFiles snapshots, Path snap, List<SnapshotMark> marks)
-            throws IOException, CommandException {
-        Set<Long> indexes = new HashSet<>();
-        for (String name : disk.list(snap)) {
-            if (isCheckpoint(name)) {
-                indexes.add(Long.parseUnsignedLong(name.substring(0, INDEX_DIGITS), 16));
-            }
-        }
-        Optional<StoredSnapshot> newest = snapshots.newestStored(
-                snap,
-                marks.stream().filter(mark -> indexes.contains(mark.index())).toList());
-        if (newest.isEmpty() && !SnapshotMark.wholeHistory(marks)) {
-            throw new CommandException(
-                    "there is no checkpoint and the WAL is incomplete; nothing was changed. Restore a snapshot"
-                            + " or, in a cluster, replace this member with a new etcd member");
-        }
-        return newest;
-    }
-
     /** Index of the last entry whose effect is in the database; 0 where there is none. */
     long index() throws IOException {
-        return database == null ? 0 : index(database);
-    }
-
-    static long index(BackendSnapshot database) throws IOException {
-        return index(database.get(Bucket.META, INDEX_KEY));
-    }
-
-    static long index(StateStore store) throws IOException {
-        return index(store.get(Bucket.META, INDEX_KEY));
-    }
-
-    private static long index(byte @Nullable [] stored) {
-        return stored == null ? 0 : ByteBuffer.wrap(stored).getLong();
+        return database == null ? 0 : ConsistentIndex.read(database);
     }
 
     @Override

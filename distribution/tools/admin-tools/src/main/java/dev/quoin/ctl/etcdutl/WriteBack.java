@@ -1,13 +1,11 @@
 package dev.quoin.ctl.etcdutl;
 
-import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
-import dev.quoin.api.raft.SnapshotMetadata;
+import dev.quoin.api.raft.LogPosition;
 import dev.quoin.api.snapshot.DatabaseImage;
 import dev.quoin.api.snapshot.DatabaseImages;
-import dev.quoin.api.snapshot.SnapshotFiles;
 import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.api.wal.LogContent;
@@ -16,17 +14,18 @@ import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.ctl.CommandException;
 import dev.quoin.ctl.offline.OfflineMember;
+import dev.quoin.server.bootstrap.StoragePlan;
+import dev.quoin.server.config.MemberState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a Quoin member's directory etcd's again.
  *
- * <p>The order: the database is written under another name and synced, {@code .snap} files that it is behind are set aside,
+ * <p>The order: the database is written under another name, synced and read back, {@code .snap} files that it is behind are set aside,
  * it gets its name, and only when all that is durable go the marker, the backend and the checkpoints. Interrupted before
  * the marker goes, the directory is still Quoin's and the command begins again; after it, the directory is etcd's, and the
  * command takes the rest away. The log is open, and so locked, from begin to end.
@@ -39,18 +38,13 @@ final class WriteBack {
     private static final String BACKEND = "backend";
     private static final String MARKER = "active";
 
-    /** The note of a member whose log lacks what it has acknowledged. */
-    private static final String OWED = "owed";
-
     private static final ClusterVersion WITHOUT_V2 = new ClusterVersion(3, 7);
 
     private final Disk disk;
     private final OfflineMember member;
     private final WriteAheadLogs logs;
-    private final SnapshotFiles snapshots;
     private final DatabaseImages images;
     private final V2Stores trees;
-    private final ActiveBackend backend;
     private final Path snap;
     private final Path wal;
     private final @Nullable ClusterVersion target;
@@ -60,10 +54,8 @@ final class WriteBack {
         this.member = member;
         this.disk = member.disk();
         this.logs = member.logs();
-        this.snapshots = member.snapshots();
         this.images = member.images();
         this.trees = member.v2Stores();
-        this.backend = member.backend();
         this.snap = member.snapDirectory();
         this.wal = member.walDirectory();
         this.target = target;
@@ -71,36 +63,40 @@ final class WriteBack {
 
     /** Does it; what was done, for the user. */
     String run() throws IOException, CommandException {
-        if (!logs.exists(wal)) {
-            throw new CommandException("no WAL found in " + wal + ": check --data-dir and --wal-dir");
-        }
-        if (!disk.exists(snap.resolve(BACKEND).resolve(MARKER))) {
+        StoppedMember.requireLog(member);
+        StoppedMember.requireStopped(member);
+        MemberState remembered = member.stateFile().read();
+        if (!Databases.isQuoin(member)) {
             return finishEarlierRun();
         }
-        if (disk.exists(snap.resolve(OWED))) {
+        if (!remembered.lostEntries().equals(LogPosition.START)) {
             throw new CommandException("this member has lost acknowledged entries, and etcd would vote without"
                     + " them; nothing was changed. Run the member in its cluster until /readyz is ok, then stop it"
                     + " and try again");
         }
-        StoppedMember.requireStopped(member);
-        Databases.requireImported(member);
-        List<SnapshotMark> marks = logs.marks(wal);
-        boolean onDisk = backend.durable(snap);
-        Optional<StoredSnapshot> start = onDisk
-                ? snapshots.newestStored(snap, marks)
-                : StoredState.newestWithCheckpoint(disk, snapshots, snap, marks);
-        try (WriteAheadLog log = logs.open(wal, mark(start))) {
+        StoragePlan plan = StoredState.plan(member, true);
+        StoredState state = StoredState.of(member, plan);
+        WriteAheadLog log;
+        try {
+            log = logs.open(wal, StoppedMember.mark(plan.start()));
+        } catch (IOException | RuntimeException e) {
+            try (state) {
+                throw e;
+            }
+        }
+        try (log) {
             String done;
-            try (StoredState state = onDisk
-                    ? StoredState.ofStore(backend, snap, start)
-                    : StoredState.ofCheckpoint(disk, images, snap, start)) {
-                done = writeBack(state, start, log.takeContent());
+            try (state) {
+                done = writeBack(state, plan.start(), log.takeContent());
             }
             // Without the marker the directory is etcd's: a run that ends here is finished by the next one.
             disk.delete(snap.resolve(BACKEND).resolve(MARKER));
             disk.syncDirectory(snap.resolve(BACKEND));
             removeLeftovers();
-            return done;
+            return remembered.fence().isEmpty()
+                    ? done
+                    : done + " Warning: this member is fenced (" + remembered.fence()
+                            + "), and etcd will serve its data.";
         }
     }
 
@@ -122,11 +118,6 @@ final class WriteBack {
                 ? "No database is needed: etcd rebuilds it from the WAL" + then
                 : "Wrote " + snap.resolve(DATABASE) + ", " + bytes + " bytes, applied up to index " + state.index()
                         + then;
-    }
-
-    private static SnapshotMark mark(Optional<StoredSnapshot> start) {
-        SnapshotMetadata at = start.map(StoredSnapshot::metadata).orElse(SnapshotMetadata.EMPTY);
-        return new SnapshotMark(at.index(), at.term(), null);
     }
 
     private ClusterVersion version(StoredState state, Optional<StoredSnapshot> start, LogContent content)
@@ -154,6 +145,7 @@ final class WriteBack {
                 image.writeTo(file.appender(), written -> {});
                 file.sync();
             }
+            Databases.verify(member, unfinished, database);
         }
         setAsideSnapshotsAfter(start.map(StoredSnapshot::index).orElse(0L));
         setAsideOtherDatabase(unfinished);
@@ -187,7 +179,9 @@ final class WriteBack {
     }
 
     private String finishEarlierRun() throws IOException, CommandException {
-        if (!disk.exists(snap.resolve(DATABASE)) && !SnapshotMark.wholeHistory(logs.marks(wal))) {
+        // An earlier run wrote no database only if there was no checkpoint, which may hold what no entry does.
+        if (!disk.exists(snap.resolve(DATABASE))
+                && (disk.exists(member.files().checkpoint(0)) || !SnapshotMark.wholeHistory(logs.marks(wal)))) {
             throw new CommandException("found neither a Quoin backend nor an etcd database in " + snap
                     + ": start the member once to rebuild its backend");
         }
@@ -197,7 +191,7 @@ final class WriteBack {
 
     private void removeLeftovers() throws IOException {
         disk.delete(snap.resolve(BACKEND));
-        member.forgetEarlierRelease();
+        member.stateFile().delete();
         for (String name : disk.list(snap)) {
             if (name.matches("[0-9a-f]{16}\\.checkpoint(\\.tmp)?") || name.equals(UNFINISHED)) {
                 disk.delete(snap.resolve(name));

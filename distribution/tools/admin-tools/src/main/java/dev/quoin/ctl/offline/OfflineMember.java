@@ -16,7 +16,9 @@ import dev.quoin.env.LocalDisk;
 import dev.quoin.env.SystemClock;
 import dev.quoin.rpc.etcdserverpb.Metadata;
 import dev.quoin.server.apply.V2Operations;
-import dev.quoin.server.bootstrap.EarlierRelease;
+import dev.quoin.server.bootstrap.StoragePlanner;
+import dev.quoin.server.config.DataDirectory;
+import dev.quoin.server.config.StateFile;
 import dev.quoin.snapshot.BboltImages;
 import dev.quoin.snapshot.DurableSnapshotFiles;
 import dev.quoin.v2store.ReplicatedTrees;
@@ -103,12 +105,21 @@ public final class OfflineMember {
 
     /** Applies the v2 requests for keys, users and roles among the entries, as the member did. */
     public void replay(V2Store tree, List<Entry> entries) throws IOException {
-        V2Operations.replay(tree, entries, new EarlierRelease(disk, snapDirectory()).lastEntry());
+        V2Operations.replay(tree, entries, stateFile().read().earlierReleaseUntil());
     }
 
-    /** Removes the record of which entries an earlier release applied, for a directory that goes back to etcd. */
-    public void forgetEarlierRelease() throws IOException {
-        new EarlierRelease(disk, snapDirectory()).forget();
+    /** The names of the member's files. */
+    public DataDirectory files() {
+        return new DataDirectory(dataDirectory, walDirectory, snapDirectory());
+    }
+
+    public StateFile stateFile() {
+        return new StateFile(files(), disk);
+    }
+
+    /** Decides which copy of the data is current, as at the member's start. */
+    public StoragePlanner planner() {
+        return new StoragePlanner(files(), disk, logs(), snapshots(), images(), backend());
     }
 
     /** The backend, on whichever installed engine the directory's marker names. */

@@ -11,10 +11,8 @@ import java.util.Optional;
 /** The directory of the member that is rebuilt, which may run meanwhile. */
 final class MemberDirectory {
 
-    private static final String WAITING = "rebuild.db";
     private static final String REFUSED = "rebuild.db.refused";
     private static final String PART = "rebuild.db.part";
-    private static final String FENCE = "fenced";
 
     private final Disk disk;
     private final OfflineMember offline;
@@ -47,8 +45,8 @@ final class MemberDirectory {
         return offline.running();
     }
 
-    boolean fenced() {
-        return disk.exists(snap.resolve(FENCE));
+    boolean fenced() throws IOException {
+        return !offline.stateFile().read().fence().isEmpty();
     }
 
     /** The index that a database must have reached. */
@@ -69,13 +67,13 @@ final class MemberDirectory {
 
     /** Hands a whole database over to the member, durably. */
     void commit() throws IOException {
-        disk.rename(snap.resolve(PART), snap.resolve(WAITING));
+        disk.rename(snap.resolve(PART), offline.files().fetchedDatabase());
         disk.syncDirectory(snap);
     }
 
     /** Whether the member has not taken the database yet. */
     boolean waits() {
-        return disk.exists(snap.resolve(WAITING));
+        return disk.exists(offline.files().fetchedDatabase());
     }
 
     /** Whether the member could not use the database. */

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quoin.ctl.offline.OfflineMember;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,14 +18,13 @@ class StoredStateTest {
     @Test
     void aCheckpointThatEtcdutlWroteIsRefusedOnceAValueHasChanged() throws Exception {
         OfflineMember member = OfflineMember.at(data, null);
-        Path snap = member.snapDirectory();
-        Path checkpoint = write(member, StoredState.checkpoint(snap, Optional.empty()));
-        try (StoredState state = StoredState.ofCheckpoint(member.disk(), member.images(), snap, Optional.empty())) {
+        Path checkpoint = write(member, member.files().checkpoint(0));
+        try (StoredState state = StoredState.ofCheckpoint(member.images(), checkpoint)) {
             assertThat(Schema.text(state.database(), "name")).isEqualTo("a value");
         }
         Files.writeString(
                 checkpoint, Files.readString(checkpoint, ISO_8859_1).replace("a value", "a valuE"), ISO_8859_1);
-        assertThatThrownBy(() -> StoredState.ofCheckpoint(member.disk(), member.images(), snap, Optional.empty()))
+        assertThatThrownBy(() -> StoredState.ofCheckpoint(member.images(), checkpoint))
                 .hasMessageContaining("does not match the SHA-256")
                 .hasMessageContaining("Start the member once");
         assertThatThrownBy(() -> Databases.open(checkpoint, warning -> {}))

@@ -14,6 +14,7 @@ import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.HardState;
+import dev.quoin.api.raft.LogPosition;
 import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.backend.directory.Marker;
 import dev.quoin.ctl.offline.OfflineMember;
@@ -147,6 +148,27 @@ class WriteBackTest {
         Path broken = Files.createFile(member.resolve("snap/0000000000000001.checkpoint.broken"));
         assertThat(run(member, disk)).isTrue();
         assertThat(broken).exists();
+    }
+
+    @Test
+    void aBackendWhoseMarkerIsLostIsNotTakenForALeftover() throws Exception {
+        Path member = root.resolve("member");
+        write(member);
+        Path checkpoint = member.resolve("snap/0000000000000000.checkpoint");
+        writeImage(checkpoint, 1, "in no entry");
+        Files.delete(member.resolve("snap/backend/active"));
+        assertThatThrownBy(() -> run(member, disk)).hasMessageContaining("start the member once");
+        assertThat(checkpoint).exists();
+    }
+
+    @Test
+    void lostEntriesAndANewerStateFileAreRefused() throws Exception {
+        Path member = root.resolve("member");
+        write(member);
+        new OfflineMember(disk, root, null).stateFile().update(state -> state.withLostEntries(new LogPosition(1, 2)));
+        assertThatThrownBy(() -> run(member, disk)).hasMessageContaining("has lost acknowledged entries");
+        Files.writeString(member.resolve("snap/state"), "quoin-state 2\n");
+        assertThatThrownBy(() -> run(member, disk)).hasMessageContaining("has version 2");
     }
 
     /** Whether it came to its end. */

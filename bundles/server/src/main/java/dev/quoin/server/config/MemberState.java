@@ -1,0 +1,47 @@
+package dev.quoin.server.config;
+
+import dev.quoin.api.raft.LogPosition;
+
+/**
+ * What a member must remember beside its log and its backend, because it outlasts the loss of either. {@link StateFile} keeps it.
+ *
+ * @param earlierReleaseUntil the last entry applied by a release that updated v2 directories at cluster version 3.5, where etcd
+ *     refuses to; 0 for none, {@link Long#MAX_VALUE} until the log has been read
+ * @param rebuiltTo the index of the last database fetched from another member; up to there the log may differ from what was
+ *     applied. {@link Long#MAX_VALUE} if unknown
+ * @param lostEntries the last entry that was acknowledged and then lost with a damaged log; {@link LogPosition#START} for none
+ * @param fence why the member's data is wrong; empty if it is not fenced
+ */
+public record MemberState(long earlierReleaseUntil, long rebuiltTo, LogPosition lostEntries, String fence) {
+
+    private static final int FENCE_CHARS_MAX = 1_000;
+
+    /** Makes the fence's reason one short line. */
+    public MemberState {
+        fence = fence.substring(0, Math.min(fence.length(), FENCE_CHARS_MAX))
+                .replaceAll("[\\p{Cntrl}\\p{Cs}]", " ")
+                .strip();
+    }
+
+    /** Lowers {@link #earlierReleaseUntil} to an index. */
+    public MemberState withEarlierReleaseUpTo(long index) {
+        return new MemberState(Math.min(earlierReleaseUntil, index), rebuiltTo, lostEntries, fence);
+    }
+
+    public MemberState withRebuiltTo(long index) {
+        return new MemberState(earlierReleaseUntil, index, lostEntries, fence);
+    }
+
+    /** Raises {@link #lostEntries} to a position. */
+    public MemberState withLostEntries(LogPosition end) {
+        return lostEntries.isAtLeast(end) ? this : new MemberState(earlierReleaseUntil, rebuiltTo, end, fence);
+    }
+
+    public MemberState withoutLostEntries() {
+        return new MemberState(earlierReleaseUntil, rebuiltTo, LogPosition.START, fence);
+    }
+
+    public MemberState withFence(String reason) {
+        return new MemberState(earlierReleaseUntil, rebuiltTo, lostEntries, reason);
+    }
+}

@@ -1,0 +1,199 @@
+package dev.quoin.server.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.quoin.api.env.Disk;
+import dev.quoin.api.env.DiskFile;
+import dev.quoin.api.raft.LogPosition;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * {@code member/snap/state}: the {@link MemberState}, with a version and a checksum, replaced atomically. The format is in the
+ * manual's {@code formats/data-directory.md}. A member has one instance; any thread that may block.
+ *
+ * <p>Releases before this file kept four marker files instead. {@link #read} merges those that exist, and {@link #update}
+ * completes the migration. {@code fenced} and {@code owed} are still written while their condition lasts, before the state
+ * file, so that such a release neither serves corrupt data nor votes without lost entries.
+ */
+public final class StateFile {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StateFile.class);
+    private static final int VERSION = 1;
+    private static final int BYTES_MAX = 8 << 10;
+    private static final String STATE = "state";
+    private static final String FENCED = "fenced";
+    private static final String OWED = "owed";
+    private static final String REBUILT = "rebuilt";
+    private static final String UPGRADED = "upgraded";
+    private static final Pattern HEAD = Pattern.compile("quoin-state (\\d{1,9})\n");
+    private static final Pattern FIELDS = Pattern.compile(
+            "quoin-state 1\nearlier-release-until (\\d+)\nrebuilt-to (\\d+)\nlost-entries (\\d+) (\\d+)\nfence ([^\n]*)\n");
+    private static final Pattern OWED_LINE =
+            Pattern.compile("acknowledged to index (\\d{1,18}) of term (\\d{1,18}), .*");
+
+    private final Disk disk;
+    private final DataDirectory directory;
+
+    public StateFile(DataDirectory directory, Disk disk) {
+        this.directory = directory;
+        this.disk = disk;
+    }
+
+    /** Whether the checkpoints may be those of a release that did not verify them. */
+    public boolean predatesVerifiedCheckpoints() {
+        return !disk.exists(path(STATE)) && !disk.exists(path(UPGRADED));
+    }
+
+    /**
+     * The state; changes nothing.
+     *
+     * @throws IOException also where a newer release has written the file
+     */
+    public synchronized MemberState read() throws IOException {
+        String text = text(STATE);
+        MemberState stored = text == null ? initial() : decode(text);
+        MemberState state = new MemberState(
+                number(UPGRADED, stored.earlierReleaseUntil(), 0),
+                number(REBUILT, stored.rebuiltTo(), Long.MAX_VALUE),
+                stored.lostEntries(),
+                stored.fence());
+        String fenced = text(FENCED);
+        if (fenced != null && state.fence().isEmpty()) {
+            MemberState marked = state.withFence(fenced);
+            state = marked.fence().isEmpty() ? state.withFence("no reason was recorded") : marked;
+        }
+        String owed = text(OWED);
+        Matcher lost = OWED_LINE.matcher(owed == null ? "" : owed.strip());
+        if (lost.matches()) {
+            return state.withLostEntries(new LogPosition(Long.parseLong(lost.group(2)), Long.parseLong(lost.group(1))));
+        }
+        if (owed != null && state.lostEntries().equals(LogPosition.START)) {
+            throw new IOException(path(OWED) + " is damaged, so it is unknown which entries this member has lost;"
+                    + " remove the member and add it again with an empty --data-dir");
+        }
+        return state;
+    }
+
+    /** Changes the state durably, and returns it. Writes only the files that change. */
+    public synchronized MemberState update(UnaryOperator<MemberState> change) throws IOException {
+        MemberState state = change.apply(read());
+        LogPosition lost = state.lostEntries();
+        set(FENCED, state.fence().isEmpty() ? null : state.fence() + "\n");
+        set(
+                OWED,
+                lost.equals(LogPosition.START)
+                        ? null
+                        : "acknowledged to index " + lost.index() + " of term " + lost.term()
+                                + ", but lost by a damaged log; the leader sends it again\n");
+        set(STATE, encode(state));
+        set(UPGRADED, null);
+        set(REBUILT, null);
+        // Also where nothing changed: an earlier update may have failed between its rename and its sync.
+        disk.syncDirectory(directory.snap());
+        return state;
+    }
+
+    /** For a directory that goes back to etcd. A fence stays in its marker file, in case Quoin takes the data over again. */
+    public synchronized void delete() throws IOException {
+        for (String name : List.of(STATE, STATE + ".tmp", UPGRADED, REBUILT)) {
+            set(name, null);
+        }
+    }
+
+    /** A backend without any record of the state is that of a release before {@code upgraded}. */
+    private MemberState initial() throws IOException {
+        boolean earlier = disk.exists(directory.backend()) && !directory.hasEtcdDatabase(disk);
+        return new MemberState(earlier ? Long.MAX_VALUE : 0, 0, LogPosition.START, "");
+    }
+
+    private static String encode(MemberState state) {
+        return withChecksum("quoin-state " + VERSION
+                + "\nearlier-release-until " + state.earlierReleaseUntil()
+                + "\nrebuilt-to " + state.rebuiltTo()
+                + "\nlost-entries " + state.lostEntries().index() + " "
+                + state.lostEntries().term()
+                + "\nfence " + state.fence() + "\n");
+    }
+
+    private static String withChecksum(String fields) {
+        CRC32C crc = new CRC32C();
+        crc.update(fields.getBytes(UTF_8));
+        return fields + "crc32c " + HexFormat.of().toHexDigits((int) crc.getValue()) + "\n";
+    }
+
+    private MemberState decode(String text) throws IOException {
+        Matcher head = HEAD.matcher(text);
+        if (head.lookingAt() && Integer.parseInt(head.group(1)) > VERSION) {
+            throw new IOException(path(STATE) + " has version " + head.group(1) + ", and this release of Quoin reads"
+                    + " version " + VERSION + "; nothing was changed. Use the newer release that wrote it");
+        }
+        Matcher fields = FIELDS.matcher(text);
+        if (!fields.lookingAt() || !text.equals(withChecksum(fields.group()))) {
+            // The marker files still hold the two conditions under which the member must not serve or vote.
+            LOG.atWarn().addKeyValue("path", path(STATE)).log("the state file is damaged; using safe defaults");
+            return new MemberState(0, Long.MAX_VALUE, LogPosition.START, "");
+        }
+        return new MemberState(
+                Long.parseLong(fields.group(1)),
+                Long.parseLong(fields.group(2)),
+                new LogPosition(Long.parseLong(fields.group(4)), Long.parseLong(fields.group(3))),
+                fields.group(5));
+    }
+
+    private long number(String marker, long ifAbsent, long ifDamaged) throws IOException {
+        String text = text(marker);
+        if (text == null) {
+            return ifAbsent;
+        }
+        return text.strip().matches("\\d{1,18}|" + Long.MAX_VALUE) ? Long.parseLong(text.strip()) : ifDamaged;
+    }
+
+    /** Null for a missing file. {@link Disk#exists} would report an I/O error in the same way. */
+    private @Nullable String text(String name) throws IOException {
+        try (DiskFile file = disk.openReadOnly(path(name))) {
+            ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.size(), BYTES_MAX));
+            while (bytes.hasRemaining() && file.read(bytes, bytes.position()) > 0) {
+                // A read may return less than was asked for.
+            }
+            return new String(bytes.array(), 0, bytes.position(), UTF_8);
+        } catch (NoSuchFileException e) {
+            return null;
+        }
+    }
+
+    /** Replaces a file atomically and durably; null deletes it. */
+    private void set(String name, @Nullable String content) throws IOException {
+        if (Objects.equals(content, text(name))) {
+            return;
+        }
+        if (content == null) {
+            disk.delete(path(name));
+        } else {
+            Path unfinished = path(name + ".tmp");
+            disk.delete(unfinished);
+            try (DiskFile file = disk.create(unfinished)) {
+                file.write(ByteBuffer.wrap(content.getBytes(UTF_8)), 0);
+                file.sync();
+            }
+            disk.rename(unfinished, path(name));
+        }
+        disk.syncDirectory(directory.snap());
+    }
+
+    private Path path(String name) {
+        return directory.snap().resolve(name);
+    }
+}

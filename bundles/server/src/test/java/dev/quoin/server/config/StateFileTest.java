@@ -1,0 +1,161 @@
+package dev.quoin.server.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quoin.api.env.DiskFile;
+import dev.quoin.api.raft.LogPosition;
+import dev.quoin.env.fixture.Crash;
+import dev.quoin.env.fixture.CrashableDisk;
+import dev.quoin.env.fixture.FaultyDisk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Random;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class StateFileTest {
+
+    private static final DataDirectory DIRECTORY = DataDirectory.of(Path.of("/a"), "");
+    private static final Path STATE = DIRECTORY.snap().resolve("state");
+    private static final LogPosition LOST = new LogPosition(5, 4711);
+    private static final MemberState TROUBLED = new MemberState(17, 90, LOST, "the hash differs");
+    private static final MemberState HEALTHY = new MemberState(17, 90, LogPosition.START, "");
+    private static final String OWED =
+            "acknowledged to index 4711 of term 5, but lost by a damaged log; the leader sends it again\n";
+    private static final int OPERATIONS_MAX = 100;
+
+    private final CrashableDisk disk = new CrashableDisk();
+    private final StateFile file = new StateFile(DIRECTORY, disk);
+
+    @BeforeEach
+    void createDirectories() throws IOException {
+        disk.createDirectories(DIRECTORY.backend());
+        for (Path folder = DIRECTORY.snap(); folder != null; folder = folder.getParent()) {
+            disk.syncDirectory(folder);
+        }
+    }
+
+    @Test
+    void hasTheDocumentedFormat() throws Exception {
+        file.update(state -> TROUBLED);
+        assertThat(text("state")).isEqualTo("""
+                quoin-state 1
+                earlier-release-until 17
+                rebuilt-to 90
+                lost-entries 4711 5
+                fence the hash differs
+                crc32c 4a036022
+                """);
+    }
+
+    @Test
+    void releasesWithoutAStateFileSeeTheFenceAndTheLostEntriesWhileTheyLast() throws Exception {
+        file.update(state -> TROUBLED);
+        assertThat(text("fenced")).isEqualTo("the hash differs\n");
+        assertThat(text("owed")).isEqualTo(OWED);
+        file.update(state -> state.withFence("").withoutLostEntries());
+        assertThat(disk.list(DIRECTORY.snap())).containsExactly("backend", "state");
+        assertThat(file.read()).isEqualTo(HEALTHY);
+    }
+
+    @Test
+    void aFenceThatSuchAReleaseRaisedAfterARollbackHolds() throws Exception {
+        file.update(state -> HEALTHY);
+        write("fenced", "");
+        assertThat(file.read().fence()).isNotEmpty();
+    }
+
+    @Test
+    void aCrashAtAnyStepOfTheMigrationLosesNothing() throws Exception {
+        write("upgraded", "17\n");
+        write("rebuilt", "90\n");
+        write("owed", OWED);
+        write("fenced", "the hash differs\n");
+        crashAtEachStep(UnaryOperator.identity(), after -> {
+            StateFile again = new StateFile(DIRECTORY, after);
+            assertThat(again.predatesVerifiedCheckpoints()).isFalse();
+            assertThat(again.update(UnaryOperator.identity())).isEqualTo(TROUBLED);
+            assertThat(after.list(DIRECTORY.snap())).containsExactly("backend", "fenced", "owed", "state");
+        });
+    }
+
+    @Test
+    void aCrashAtAnyStepOfAnUpdateShowsNoConditionThatEarlierReleasesMiss() throws Exception {
+        file.update(state -> HEALTHY);
+        crashAtEachStep(state -> state.withLostEntries(LOST), after -> {
+            boolean marked = after.exists(DIRECTORY.snap().resolve("owed"));
+            assertThat(new StateFile(DIRECTORY, after).read())
+                    .isEqualTo(marked ? HEALTHY.withLostEntries(LOST) : HEALTHY);
+        });
+    }
+
+    @Test
+    void aBackendWithoutAnyRecordIsThatOfTheFirstReleases() throws Exception {
+        assertThat(file.predatesVerifiedCheckpoints()).isTrue();
+        assertThat(file.read().earlierReleaseUntil()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void aNewerVersionIsRefusedAndLeftAsItIs() throws Exception {
+        write("state", "quoin-state 2\nanything\n");
+        assertThatThrownBy(() -> file.update(state -> HEALTHY))
+                .hasMessageContaining("has version 2")
+                .hasMessageContaining("Use the newer release");
+        assertThat(text("state")).isEqualTo("quoin-state 2\nanything\n");
+    }
+
+    @Test
+    void damageNeitherStopsTheMemberNorLiftsACondition() throws Exception {
+        file.update(state -> TROUBLED);
+        for (int at = 0; at < disk.bytes(STATE).length; at++) {
+            disk.flipBit(STATE, at, 0);
+            assertThat(file.read()).isEqualTo(new MemberState(0, Long.MAX_VALUE, LOST, TROUBLED.fence()));
+            disk.flipBit(STATE, at, 0);
+        }
+    }
+
+    @Test
+    void anyReasonFitsIntoItsLine() throws Exception {
+        MemberState written = file.update(state -> HEALTHY.withFence("two\nlines " + "\u20ac".repeat(5_000)));
+        assertThat(file.read()).isEqualTo(written);
+    }
+
+    private interface Check {
+        void of(CrashableDisk after) throws IOException;
+    }
+
+    private void crashAtEachStep(UnaryOperator<MemberState> change, Check check) throws IOException {
+        for (int operation = 0; operation < OPERATIONS_MAX; operation++) {
+            CrashableDisk copy = disk.crashed(Crash.KEEP_UNSYNCED, new Random(0));
+            FaultyDisk faulty = FaultyDisk.failingFrom(copy, operation);
+            try {
+                new StateFile(DIRECTORY, faulty).update(change);
+            } catch (IOException e) {
+                assertThat(e).hasMessageContaining("injected fault");
+            }
+            for (Crash crash : Crash.values()) {
+                check.of(copy.crashed(crash, new Random(operation)));
+            }
+            if (!faulty.failed()) {
+                return;
+            }
+        }
+        throw new AssertionError("never updated");
+    }
+
+    private String text(String name) {
+        return new String(disk.bytes(DIRECTORY.snap().resolve(name)), UTF_8);
+    }
+
+    private void write(String name, String text) throws IOException {
+        try (DiskFile marker = disk.create(DIRECTORY.snap().resolve(name))) {
+            marker.write(ByteBuffer.wrap(text.getBytes(UTF_8)), 0);
+            marker.sync();
+        }
+        disk.syncDirectory(DIRECTORY.snap());
+    }
+}
