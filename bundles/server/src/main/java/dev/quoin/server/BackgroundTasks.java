@@ -82,8 +82,13 @@ final class BackgroundTasks implements AutoCloseable {
         LongSupplier freeBytes = options.safeguards().diskSpaceAlarm()
                 ? new FreeSpace(dependencies.disk(), options.directory())
                 : () -> Long.MAX_VALUE;
-        SpaceWatch space =
-                new SpaceWatch(freeBytes, heap, requests.conditions, requests.noSpace, dependencies.meters());
+        SpaceWatch space = new SpaceWatch(
+                freeBytes,
+                consensus.loop()::logBytesWritten,
+                heap,
+                requests.conditions,
+                requests.noSpace,
+                dependencies.meters());
         ticker.every(SpaceWatch.INTERVAL_MILLIS, () -> {
             // In a replay the v2 tree is older than the keys, so their sum is a size that the state never had.
             if (events.ready()) {

@@ -162,6 +162,7 @@ final class EtcdServer implements AutoCloseable {
         applier = applier(dependencies, booted, txns, slow, access.transport());
         disk = dependencies.disk();
         integrity.resumeFence();
+        requests.noSpace.keepIn(booted.stateFile(), requests.workers);
         refill = new LogRefill(
                 booted.stateFile(), booted.acknowledged(), loop(), requests.workers, dependencies.meters());
         background = new BackgroundTasks(options, dependencies, state, consensus, requests);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 final class SafeguardsTest {
 
-    private static final long LITTLE_BYTES = 1 << 20;
+    private static final long LITTLE_BYTES = 64 << 10;
     private static final long PLENTY_BYTES = 1L << 40;
     private static final String NO_SPACE = "database space exceeded";
 
@@ -59,6 +59,20 @@ final class SafeguardsTest {
         members.get(1).stalling.usableBytes(PLENTY_BYTES);
         Await.until("no alarm", () -> members.stream().noneMatch(SafeguardsTest::alarmed));
         assertThat(members.get(0).putAndWait("k", "w")).isPositive();
+    }
+
+    @Test
+    void theAlarmOfAFullDiskAlsoEndsAfterARestart() throws Exception {
+        start(Map.of(), "a");
+        WiredMember before = members.remove(0);
+        before.stalling.usableBytes(LITTLE_BYTES);
+        Await.until("the alarm", () -> alarmed(before));
+        before.close();
+        WiredMember again = WiredMember.start(before.disk, network, WiredMember.settings("a", "a=http://a:1"));
+        members.add(again);
+        again.ready.get(60, TimeUnit.SECONDS);
+        Await.until("no alarm", () -> !alarmed(again));
+        assertThat(again.putAndWait("k", "v")).isPositive();
     }
 
     @Test

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 /** A disk that says it has little space left once it is told to. */
 final class NearlyFullDisk extends ForwardingDisk {
 
-    private static final long LITTLE_BYTES = 1 << 20;
+    private static final long LITTLE_BYTES = 64 << 10;
 
     private volatile boolean full;
 

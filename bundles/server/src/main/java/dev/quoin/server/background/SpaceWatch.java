@@ -18,11 +18,11 @@ public final class SpaceWatch implements Runnable {
 
     public static final long INTERVAL_MILLIS = 100;
 
-    /**
-     * Room for the writes in flight, the alarm and a compaction. It is half of the spare WAL segment that etcd always holds, so
-     * with the same disk and data etcd has run out earlier.
-     */
+    /** Room for the writes in flight, the alarm and a compaction, on a disk that this member's own writes fill. */
     static final long RESERVE_BYTES = 32L << 20;
+
+    /** Room for the alarm alone. etcd serves on a disk that another file has nearly filled, for as long as its writes fit. */
+    static final long RESERVE_BYTES_MIN = 512L << 10;
 
     /** The other members are asked at once, and then in every fifth run. */
     static final int RUNS_BETWEEN_QUESTIONS = 5;
@@ -30,19 +30,26 @@ public final class SpaceWatch implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceWatch.class);
 
     private final LongSupplier freeBytes;
+    private final LongSupplier logBytes;
     private final @Nullable HeapLimit heap;
     private final Conditions conditions;
     private final NoSpaceAlarm alarm;
     private volatile boolean diskFull;
     private int pauseRuns;
 
+    /** The size of the log when the disk last had room, or an alarm was last in force. */
+    private long logBytesBefore;
+
+    /** @param logBytes what this member has written to its log since it started */
     public SpaceWatch(
             LongSupplier freeBytes,
+            LongSupplier logBytes,
             @Nullable HeapLimit heap,
             Conditions conditions,
             NoSpaceAlarm alarm,
             Meters meters) {
         this.freeBytes = freeBytes;
+        this.logBytes = logBytes;
         this.heap = heap;
         this.conditions = conditions;
         this.alarm = alarm;
@@ -61,6 +68,12 @@ public final class SpaceWatch implements Runnable {
                     .log("the disk is nearly full; free some space, or this member stops when a write fails");
         }
         diskFull = free < RESERVE_BYTES;
+        long written = logBytes.getAsLong();
+        if (free >= 2 * RESERVE_BYTES || alarm.raised()) {
+            logBytesBefore = written;
+        }
+        // A write goes to the log and to the store, so the member stops at about half of the space that it has found.
+        long reserve = Math.min(RESERVE_BYTES, RESERVE_BYTES_MIN + 2 * (written - logBytesBefore));
         // The margin keeps the alarm from flapping, and lets members that fill up together agree at the first question.
         boolean low = free < 2 * RESERVE_BYTES || (heap != null && heap.nearlyReached());
         conditions.set(Condition.LOW_SPACE, low);
@@ -72,7 +85,7 @@ public final class SpaceWatch implements Runnable {
         } else if (alarm.raised()) {
             pauseRuns = RUNS_BETWEEN_QUESTIONS - 1;
             alarm.withdrawIfQuorumHasRoom();
-        } else if (diskFull || (heap != null && !heap.hasRoom())) {
+        } else if (free < reserve || (heap != null && !heap.hasRoom())) {
             pauseRuns = RUNS_BETWEEN_QUESTIONS - 1;
             alarm.raiseUnlessQuorumHasRoom(() -> {});
         }

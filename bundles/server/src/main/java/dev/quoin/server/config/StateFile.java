@@ -40,7 +40,8 @@ public final class StateFile {
     private static final String UPGRADED = "upgraded";
     private static final Pattern HEAD = Pattern.compile("quoin-state (\\d{1,9})\n");
     private static final Pattern FIELDS = Pattern.compile(
-            "quoin-state 1\nearlier-release-until (\\d+)\nrebuilt-to (\\d+)\nlost-entries (\\d+) (\\d+)\nfence ([^\n]*)\n");
+            "quoin-state 1\nearlier-release-until (\\d+)\nrebuilt-to (\\d+)\nlost-entries (\\d+) (\\d+)\nfence ([^\n]*)\n"
+                    + "space-alarm (true|false)\n");
     private static final Pattern OWED_LINE =
             Pattern.compile("acknowledged to index (\\d{1,18}) of term (\\d{1,18}), .*");
 
@@ -69,7 +70,8 @@ public final class StateFile {
                 number(UPGRADED, stored.earlierReleaseUntil(), 0),
                 number(REBUILT, stored.rebuiltTo(), Long.MAX_VALUE),
                 stored.lostEntries(),
-                stored.fence());
+                stored.fence(),
+                stored.spaceAlarm());
         String fenced = text(FENCED);
         if (fenced != null && state.fence().isEmpty()) {
             MemberState marked = state.withFence(fenced);
@@ -116,7 +118,7 @@ public final class StateFile {
     /** A backend without any record of the state is that of a release before {@code upgraded}. */
     private MemberState initial() throws IOException {
         boolean earlier = disk.exists(directory.backend()) && !directory.hasEtcdDatabase(disk);
-        return new MemberState(earlier ? Long.MAX_VALUE : 0, 0, LogPosition.START, "");
+        return new MemberState(earlier ? Long.MAX_VALUE : 0, 0, LogPosition.START, "", false);
     }
 
     private static String encode(MemberState state) {
@@ -125,7 +127,7 @@ public final class StateFile {
                 + "\nrebuilt-to " + state.rebuiltTo()
                 + "\nlost-entries " + state.lostEntries().index() + " "
                 + state.lostEntries().term()
-                + "\nfence " + state.fence() + "\n");
+                + "\nfence " + state.fence() + "\nspace-alarm " + state.spaceAlarm() + "\n");
     }
 
     private static String withChecksum(String fields) {
@@ -144,13 +146,14 @@ public final class StateFile {
         if (!fields.lookingAt() || !text.equals(withChecksum(fields.group()))) {
             // The marker files still hold the two conditions under which the member must not serve or vote.
             LOG.atWarn().addKeyValue("path", path(STATE)).log("the state file is damaged; using safe defaults");
-            return new MemberState(0, Long.MAX_VALUE, LogPosition.START, "");
+            return new MemberState(0, Long.MAX_VALUE, LogPosition.START, "", false);
         }
         return new MemberState(
                 Long.parseLong(fields.group(1)),
                 Long.parseLong(fields.group(2)),
                 new LogPosition(Long.parseLong(fields.group(4)), Long.parseLong(fields.group(3))),
-                fields.group(5));
+                fields.group(5),
+                Boolean.parseBoolean(fields.group(6)));
     }
 
     private long number(String marker, long ifAbsent, long ifDamaged) throws IOException {

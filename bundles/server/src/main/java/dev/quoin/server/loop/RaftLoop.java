@@ -173,6 +173,11 @@ public final class RaftLoop {
         return !MessageInbox.overloads(message, applyLoop, backlog()) && inbox.take(message, this::step);
     }
 
+    /** Bytes appended to the WAL since it was opened. Any thread. */
+    public long logBytesWritten() {
+        return logWriter.bytesWritten();
+    }
+
     public LogBacklog backlog() {
         return logWriter.backlog();
     }

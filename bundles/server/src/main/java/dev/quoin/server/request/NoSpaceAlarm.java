@@ -5,10 +5,13 @@ import dev.quoin.rpc.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.server.apply.Alarms;
+import dev.quoin.server.config.StateFile;
 import dev.quoin.server.membership.Conditions;
 import dev.quoin.server.membership.Conditions.Condition;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +31,11 @@ public final class NoSpaceAlarm {
     /** Whether the alarm was raised for the disk or the heap, so that {@link #withdraw} may disarm it. */
     private final AtomicBoolean withdrawable = new AtomicBoolean();
 
+    private final AtomicBoolean withdrawing = new AtomicBoolean();
+
+    /** Makes {@link #withdrawable} durable, and reports whether that succeeded. */
+    private volatile Consumer<Consumer<Boolean>> save = done -> done.accept(true);
+
     /** The decision that is under way, which a burst of refused writes shares. Guarded by this. */
     private CompletableFuture<Boolean> decision = CompletableFuture.completedFuture(false);
 
@@ -36,6 +44,32 @@ public final class NoSpaceAlarm {
         this.alarms = alarms;
         this.proposals = proposals;
         this.conditions = conditions;
+    }
+
+    /** Keeps in the state file why the alarm was raised, so that it is also disarmed after a restart. Before any other call. */
+    public void keepIn(StateFile file, Workers workers) throws IOException {
+        withdrawable.set(file.read().spaceAlarm());
+        save = done -> {
+            if (!workers.maintain(() -> done.accept(write(file)))) {
+                done.accept(false);
+            }
+        };
+    }
+
+    private boolean write(StateFile file) {
+        try {
+            file.update(state -> state.withSpaceAlarm(withdrawable.get()));
+            return true;
+        } catch (IOException e) {
+            LOG.atWarn().setCause(e).log("failed to record alarm NOSPACE in the state file");
+            return false;
+        }
+    }
+
+    private void setWithdrawable(boolean value) {
+        if (withdrawable.getAndSet(value) != value) {
+            save.accept(saved -> {});
+        }
     }
 
     /** Whether any member has raised it. */
@@ -50,7 +84,7 @@ public final class NoSpaceAlarm {
             return;
         }
         LOG.warn("message exceeded backend quota; raising alarm");
-        withdrawable.set(false);
+        setWithdrawable(false);
         propose(AlarmAction.ACTIVATE, outcome -> task.run());
     }
 
@@ -79,10 +113,20 @@ public final class NoSpaceAlarm {
             decided.complete(false);
             return;
         }
-        LOG.warn("too few voters have free disk space or heap; raising alarm NOSPACE until they do");
-        propose(AlarmAction.ACTIVATE, outcome -> {
-            withdrawable.set(true);
-            decided.complete(true);
+        withdrawable.set(true);
+        save.accept(saved -> {
+            // A disk that takes not even this ends the member as it ends etcd's, and the alarm would outlast its
+            // reason.
+            if (!saved) {
+                withdrawable.set(false);
+                decided.complete(false);
+                return;
+            }
+            LOG.warn("too few voters have free disk space or heap; raising alarm NOSPACE until they do");
+            propose(AlarmAction.ACTIVATE, outcome -> {
+                setWithdrawable(true);
+                decided.complete(true);
+            });
         });
     }
 
@@ -99,10 +143,21 @@ public final class NoSpaceAlarm {
 
     /** Disarms the alarm that {@link #raiseUnlessQuorumHasRoom} raised, and no other. */
     public void withdraw() {
-        if (withdrawable.getAndSet(false) && raised()) {
-            LOG.info("there is enough free disk space and heap again; disarming alarm NOSPACE");
-            propose(AlarmAction.DEACTIVATE, outcome -> withdrawable.compareAndSet(false, outcome.failure() != null));
+        if (!withdrawable.get() || !withdrawing.compareAndSet(false, true)) {
+            return;
         }
+        if (!raised()) {
+            setWithdrawable(false);
+            withdrawing.set(false);
+            return;
+        }
+        LOG.info("there is enough free disk space and heap again; disarming alarm NOSPACE");
+        propose(AlarmAction.DEACTIVATE, outcome -> {
+            if (outcome.failure() == null) {
+                setWithdrawable(false);
+            }
+            withdrawing.set(false);
+        });
     }
 
     private void propose(AlarmAction action, Proposals.Completion completion) {

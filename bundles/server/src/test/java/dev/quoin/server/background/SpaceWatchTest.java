@@ -26,9 +26,11 @@ class SpaceWatchTest {
     private final FakeMembers members = new FakeMembers().voters(1, 2, 3).add(4, true, "m4");
     private final Proposing proposing = new Proposing(scripted, members.membership, new ManualClock(), meters);
     private final Conditions conditions = members.conditions(proposing.peers);
-    private long free = SpaceWatch.RESERVE_BYTES - 1;
+    private long free = SpaceWatch.RESERVE_BYTES_MIN - 1;
+    private long written;
     private final SpaceWatch watch = new SpaceWatch(
             () -> free,
+            () -> written,
             null,
             conditions,
             new NoSpaceAlarm(1, new Alarms(() -> true), proposing.proposals, conditions),
@@ -55,9 +57,24 @@ class SpaceWatchTest {
     @Test
     void keepsStillAboveTheReserve() throws Exception {
         free = SpaceWatch.RESERVE_BYTES;
+        written = 1L << 30;
         watch.run();
         assertThat(proposing.peers.asked).isEmpty();
         assertThat(scripted.proposed()).isEmpty();
+    }
+
+    @Test
+    void usesHalfOfWhatAnotherFileHasLeft() throws Exception {
+        free = 1L << 30;
+        written = 1L << 30;
+        watch.run();
+        free = 20 << 20;
+        while (scripted.proposed().isEmpty() && free > 0) {
+            watch.run();
+            written += 100_000;
+            free -= 200_000;
+        }
+        assertThat(free).isBetween(9L << 20, 11L << 20);
     }
 
     @Test

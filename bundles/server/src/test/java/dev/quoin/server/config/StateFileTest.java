@@ -22,8 +22,8 @@ class StateFileTest {
     private static final DataDirectory DIRECTORY = DataDirectory.of(Path.of("/a"), "");
     private static final Path STATE = DIRECTORY.snap().resolve("state");
     private static final LogPosition LOST = new LogPosition(5, 4711);
-    private static final MemberState TROUBLED = new MemberState(17, 90, LOST, "the hash differs");
-    private static final MemberState HEALTHY = new MemberState(17, 90, LogPosition.START, "");
+    private static final MemberState TROUBLED = new MemberState(17, 90, LOST, "the hash differs", false);
+    private static final MemberState HEALTHY = new MemberState(17, 90, LogPosition.START, "", false);
     private static final String OWED =
             "acknowledged to index 4711 of term 5, but lost by a damaged log; the leader sends it again\n";
     private static final int OPERATIONS_MAX = 100;
@@ -48,7 +48,8 @@ class StateFileTest {
                 rebuilt-to 90
                 lost-entries 4711 5
                 fence the hash differs
-                crc32c 4a036022
+                space-alarm false
+                crc32c 8cfd7703
                 """);
     }
 
@@ -113,7 +114,7 @@ class StateFileTest {
         file.update(state -> TROUBLED);
         for (int at = 0; at < disk.bytes(STATE).length; at++) {
             disk.flipBit(STATE, at, 0);
-            assertThat(file.read()).isEqualTo(new MemberState(0, Long.MAX_VALUE, LOST, TROUBLED.fence()));
+            assertThat(file.read()).isEqualTo(new MemberState(0, Long.MAX_VALUE, LOST, TROUBLED.fence(), false));
             disk.flipBit(STATE, at, 0);
         }
     }
