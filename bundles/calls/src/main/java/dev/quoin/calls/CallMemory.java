@@ -36,6 +36,9 @@ public final class CallMemory implements AutoCloseable {
     /** What the message that is being decoded takes. */
     private long decodedBytes;
 
+    private int length;
+    private boolean inProcess;
+
     /** For responses on their way to the event loop. Most calls need none. */
     private volatile @Nullable Charge queued;
 
@@ -113,6 +116,8 @@ public final class CallMemory implements AutoCloseable {
     /** What has to be charged, beyond what the transport has, before a message is decoded. May be negative. */
     long decoding(EncodedRequest request) {
         Long charged = undecoded.poll();
+        inProcess = charged == null;
+        length = request.length();
         // Within the process the sender is charged the bytes, unless the call stays.
         long bytes = charged == null && !kind.lasting() ? 0 : messageBytes(request.length());
         decodedBytes = bytes + request.objectBytes();
@@ -120,16 +125,20 @@ public final class CallMemory implements AutoCloseable {
         return decodedBytes - (charged == null ? 0 : charged);
     }
 
-    /** Charges what {@link #decoding} returned. A stream cannot wait here, since the transport may wait for its next message. */
+    /**
+     * Charges what {@link #decoding} returned. A stream cannot wait here, since the transport may wait for its next message; nor can
+     * a caller in this process, which holds memory of its own.
+     */
     Outcome chargeDecoded(long more, Runnable granted) {
-        if (more <= MemoryBudget.SMALL_BYTES / 8) {
+        if (more <= MemoryBudget.SMALL_BYTES / 8 + length / 8) {
             messages.add(more);
             return Outcome.CHARGED;
         }
-        if ((more <= decodedBytes / 2 || !kind.oneRequest()) && messages.tryExtend(more)) {
+        boolean mayWait = kind.oneRequest() && !inProcess;
+        if ((!mayWait || more <= decodedBytes / 2) && messages.tryExtend(more)) {
             return Outcome.CHARGED;
         }
-        return kind.oneRequest() ? charge(more, granted) : Outcome.REFUSED;
+        return mayWait ? charge(more, granted) : Outcome.REFUSED;
     }
 
     /**

@@ -86,7 +86,7 @@ public final class MemoryBudget {
 
     /** Whether others need the memory: a client that holds some and makes no progress is then cut off early. */
     public boolean isShort() {
-        return all.active() > percent(contended ? LARGE_PERCENT / 3 : LARGE_PERCENT);
+        return contended || all.active() > percent(LARGE_PERCENT);
     }
 
     void count(Charge.Kind kind, boolean essential, long bytes) {

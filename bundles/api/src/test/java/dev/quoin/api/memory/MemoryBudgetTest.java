@@ -160,6 +160,15 @@ class MemoryBudgetTest {
     }
 
     @Test
+    void memoryIsShortAsSoonAsAChargeWaits() {
+        budget.account().open(Kind.RESPONSE).add(15 * PERCENT);
+        assertThat(budget.isShort()).isFalse();
+        assertThat(budget.account().open(Kind.RESPONSE).addOrWait(70 * PERCENT, () -> {}))
+                .isFalse();
+        assertThat(budget.isShort()).isTrue();
+    }
+
+    @Test
     void aRetainedChargeAndItsChildrenEndAtTheRelease() {
         Charge request = budget.account().open(Kind.REQUEST);
         request.add(10);
