@@ -25,7 +25,11 @@ public interface KeyStore {
         return execute(request).thenApply(event -> new Result(event, null));
     }
 
-    /** @param values those of the event's files, which have empty ones; null if the event is complete */
+    /**
+     * The outcome of a request.
+     *
+     * @param values those of the event's files, which have empty ones; null if the event is complete
+     */
     record Result(V2Event event, @Nullable Values values) {}
 
     /** The values of a listing's files, depth first. One thread at a time. */
