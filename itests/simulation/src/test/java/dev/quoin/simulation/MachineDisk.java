@@ -6,6 +6,7 @@ import dev.quoin.env.fixture.ForwardingDisk;
 import dev.quoin.env.fixture.ForwardingFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 
 /** A machine's disk as one process sees it: power may go between any two operations, or the disk may begin to fail. */
@@ -26,6 +27,9 @@ final class MachineDisk extends ForwardingDisk {
     private boolean nearlyFull;
     private boolean full;
     private boolean lackedSpace;
+    private boolean readOnly;
+    private boolean unreadable;
+    private boolean denied;
 
     MachineDisk(CrashableDisk platter, MemberProcess process, Tally tally) {
         super(platter);
@@ -56,7 +60,7 @@ final class MachineDisk extends ForwardingDisk {
 
     /** Whether it has begun to fail, or will soon, or had no space when some was asked for. */
     boolean broken() {
-        return lackedSpace || failureAt != Long.MAX_VALUE || syncFailsAt != Long.MAX_VALUE;
+        return lackedSpace || denied || failureAt != Long.MAX_VALUE || syncFailsAt != Long.MAX_VALUE;
     }
 
     /** Files grow no more, and no new ones are made. */
@@ -68,6 +72,23 @@ final class MachineDisk extends ForwardingDisk {
         nearlyFull = full;
     }
 
+    /** Every change fails. */
+    void readOnly(boolean is) {
+        readOnly = is;
+    }
+
+    /** No file can be opened; those that are open still work. */
+    void unreadable(boolean is) {
+        unreadable = is;
+    }
+
+    private void requireReadable(Path file) throws AccessDeniedException {
+        if (unreadable) {
+            denied = true;
+            throw new AccessDeniedException(file.toString());
+        }
+    }
+
     private boolean fails() {
         if (!process.alive()) {
             throw new PowerLoss();
@@ -77,7 +98,8 @@ final class MachineDisk extends ForwardingDisk {
             tally.count(Fault.POWER_LOST);
             throw new PowerLoss();
         }
-        boolean fails = operations > failureAt;
+        denied |= readOnly;
+        boolean fails = readOnly || operations > failureAt;
         if (fails) {
             tally.count(Fault.DISK_FAILED);
         }
@@ -124,7 +146,14 @@ final class MachineDisk extends ForwardingDisk {
 
     @Override
     public DiskFile open(Path file) throws IOException {
+        requireReadable(file);
         return new OpenFile(file, super.open(file));
+    }
+
+    @Override
+    public DiskFile openReadOnly(Path file) throws IOException {
+        requireReadable(file);
+        return super.openReadOnly(file);
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -48,9 +49,13 @@ final class World {
     private @Nullable AssertionError failure;
 
     World(long seed, Rafts rafts) {
+        this(seed, rafts, Settings::of);
+    }
+
+    World(long seed, Rafts rafts, Function<Random, Settings> choice) {
         this.random = new Random(seed);
         this.rafts = rafts;
-        this.settings = Settings.of(random);
+        this.settings = choice.apply(random);
         this.network = new Network(scheduler, tally, new Random(random.nextLong()));
         for (int i = 1; i <= settings.machines(); i++) {
             machines.add(new Machine(this, "m" + i, new Random(random.nextLong())));
@@ -92,14 +97,7 @@ final class World {
 
     /** Trouble for a while, then peace, in which everything must become whole again. */
     void run() throws Exception {
-        List<Machine> initialMembers = machines.subList(0, settings.initialMembers());
-        String cluster = initialMembers.stream()
-                .map(machine -> machine.name() + "=" + machine.peerUrl())
-                .collect(Collectors.joining(","));
-        initialMembers.forEach(machine -> machine.commission(cluster, "new"));
-        clients.forEach(Client::start);
-        watchers.forEach(Watcher::start);
-        holders.forEach(LeaseHolder::start);
+        begin();
         caretaker.start();
         nemesis.start();
         if (settings.reconfigures()) {
@@ -111,6 +109,23 @@ final class World {
                 settings.troubleMillis() + 1,
                 Violation.NOT_WHOLE_IN_TIME,
                 "trouble ends");
+        end();
+    }
+
+    /** Starts the members and their clients. */
+    void begin() {
+        List<Machine> initialMembers = machines.subList(0, settings.initialMembers());
+        String cluster = initialMembers.stream()
+                .map(machine -> machine.name() + "=" + machine.peerUrl())
+                .collect(Collectors.joining(","));
+        initialMembers.forEach(machine -> machine.commission(cluster, "new"));
+        clients.forEach(Client::start);
+        watchers.forEach(Watcher::start);
+        holders.forEach(LeaseHolder::start);
+    }
+
+    /** Ends all faults and clients, waits until the members agree, and runs the final checks. */
+    void end() throws Exception {
         peace = true;
         operator.forget();
         nemesis.relax();
@@ -155,7 +170,7 @@ final class World {
         return leader != null && leader.member() != null && leader.member().leaseCount() == 0;
     }
 
-    private void runUntil(BooleanSupplier done, long millisMax, Violation late, String what) {
+    void runUntil(BooleanSupplier done, long millisMax, Violation late, String what) {
         long end = scheduler.nowMillis() + millisMax;
         while (!done.getAsBoolean()) {
             if (scheduler.nowMillis() > end) {
