@@ -48,7 +48,12 @@ public final class Cluster implements Closeable {
         Consumer<Server> setUp = member -> member.at(Release.INSTALLED)
                 .flags("--strict-reconfig-check=" + Seeds.full())
                 .flags(flags);
-        return new Cluster(directory, LOGS, true, setUp).plan(kinds).start();
+        return linked(directory, kinds, setUp).start();
+    }
+
+    /** A cluster that does not run yet, with {@link #links} between its members. */
+    public static Cluster linked(Path directory, List<Server.Kind> kinds, Consumer<Server> setUp) throws IOException {
+        return new Cluster(directory, LOGS, true, setUp).plan(kinds);
     }
 
     /**

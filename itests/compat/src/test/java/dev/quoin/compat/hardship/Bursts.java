@@ -1,0 +1,178 @@
+package dev.quoin.compat.hardship;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Client;
+import dev.quoin.itests.support.Server;
+import dev.quoin.rpc.etcdserverpb.Compare;
+import dev.quoin.rpc.etcdserverpb.RequestOp;
+import dev.quoin.rpc.etcdserverpb.TxnRequest;
+import dev.quoin.rpc.etcdserverpb.WatchResponse;
+import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Many requests at once on one connection. Each burst throws the status of the first request that is not served. */
+final class Bursts {
+
+    private static final int LARGE_BYTES = 1_000_000;
+    private static final int PUTS = 100;
+    private static final int TRANSACTIONS = 12;
+    private static final int PUTS_IN_TRANSACTION = 128;
+    private static final int SMALL_BYTES = 11_000;
+    private static final int WATCH_STREAMS = 5_000;
+    private static final int LISTS = 20;
+    private static final int LISTED_KEYS = 12;
+
+    private Bursts() {}
+
+    /** Random, so that no compression makes it small. */
+    static ByteString value(int size) {
+        byte[] bytes = new byte[size];
+        new Random(size).nextBytes(bytes);
+        return ByteString.copyFrom(bytes);
+    }
+
+    static void puts(Server member) {
+        ByteString value = value(LARGE_BYTES);
+        writeAtOnce(
+                member,
+                PUTS,
+                "put",
+                TxnRequest.newBuilder()
+                        .addSuccess(RequestOp.newBuilder().setRequestPut(Calls.put("large", value)))
+                        .build());
+    }
+
+    /** Each asks for the previous values, so its response is as large as its request. */
+    static void transactions(Server member) {
+        ByteString value = value(SMALL_BYTES);
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        for (int i = 0; i < PUTS_IN_TRANSACTION - 1; i++) {
+            txn.addSuccess(RequestOp.newBuilder()
+                    .setRequestPut(Calls.put("small/" + i, value).setPrevKv(true)));
+        }
+        writeAtOnce(member, TRANSACTIONS, "transaction", txn.build());
+    }
+
+    /** Each attempt also puts a key of its own, which shows whether it took effect. */
+    private static void writeAtOnce(Server member, int count, String name, TxnRequest txn) {
+        AtomicInteger attempts = new AtomicInteger();
+        try (Client client = new Client(member)) {
+            String prefix = name + "/" + Calls.retried(client, client::revision) + "/";
+            atOnce(
+                    count,
+                    () -> Calls.retried(client, () -> {
+                        String mark = prefix + attempts.incrementAndGet();
+                        try {
+                            return patient(client)
+                                    .txn(txn.toBuilder()
+                                            .addSuccess(RequestOp.newBuilder()
+                                                    .setRequestPut(Calls.put(mark, ByteString.EMPTY)))
+                                            .build())
+                                    .getSucceeded();
+                        } catch (StatusRuntimeException e) {
+                            if (Calls.refused(e.getStatus())) {
+                                assertThat(patient(client)
+                                                .range(Calls.get(mark).build())
+                                                .getCount())
+                                        .as("writes that took effect, and were refused with %s", e.getStatus())
+                                        .isZero();
+                            }
+                            throw e;
+                        }
+                    }));
+        }
+    }
+
+    static void lists(Server member) {
+        ByteString value = value(LARGE_BYTES);
+        try (Client client = new Client(member)) {
+            for (int i = 0; i < LISTED_KEYS; i++) {
+                String key = "listed/" + i;
+                Calls.retried(
+                        client, () -> patient(client).put(Calls.put(key, value).build()));
+            }
+            atOnce(
+                    LISTS,
+                    () -> assertThat(Calls.retried(client, () -> patient(client).range(Calls.list("listed/")))
+                                    .getKvsList())
+                            .hasSize(LISTED_KEYS)
+                            .allMatch(pair -> pair.getValue().equals(value)));
+        }
+    }
+
+    /** Each watcher has a stream of its own, and must see one put. */
+    static void watchers(Server member) throws IOException {
+        AtomicInteger events = new AtomicInteger();
+        CompletableFuture<Status> failure = new CompletableFuture<>();
+        StreamObserver<WatchResponse> observer = new StreamObserver<>() {
+            @Override
+            public void onNext(WatchResponse response) {
+                events.addAndGet(response.getEventsCount());
+                if (response.getCanceled()) {
+                    failure.complete(Status.CANCELLED.withDescription(response.getCancelReason()));
+                }
+            }
+
+            @Override
+            public void onError(Throwable error) {
+                failure.complete(Status.fromThrowable(error));
+            }
+
+            @Override
+            public void onCompleted() {
+                failure.complete(Status.CANCELLED.withDescription("the stream ended"));
+            }
+        };
+        try (Client client = new Client(member)) {
+            long first = Calls.retried(client, client::revision) + 1;
+            String key = "watched/" + first;
+            for (int i = 0; i < WATCH_STREAMS; i++) {
+                client.watches().watch(observer).onNext(Calls.watch(key, first));
+            }
+            // A repeated attempt does not write again.
+            TxnRequest create = TxnRequest.newBuilder()
+                    .addCompare(Compare.newBuilder().setKey(Calls.bytes(key)).setVersion(0))
+                    .addSuccess(RequestOp.newBuilder().setRequestPut(Calls.put(key, ByteString.EMPTY)))
+                    .build();
+            Calls.retried(client, () -> patient(client).txn(create));
+            Trial.poll(Await.LIMIT, () -> failure.isDone() || events.get() >= WATCH_STREAMS);
+            if (events.get() != WATCH_STREAMS) {
+                throw failure.getNow(Status.DEADLINE_EXCEEDED)
+                        .augmentDescription(events + " events for " + WATCH_STREAMS + " watchers")
+                        .asRuntimeException();
+            }
+        }
+    }
+
+    private static KVGrpc.KVBlockingStub patient(Client client) {
+        return client.keyValues().withDeadlineAfter(Await.LIMIT.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    private static void atOnce(int count, Runnable request) {
+        ExecutorService threads = Executors.newFixedThreadPool(count);
+        try {
+            List<Future<?>> calls = new ArrayList<>();
+            for (int i = 0; i < count; i++) {
+                calls.add(threads.submit(request));
+            }
+            calls.forEach(Trial::result);
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package dev.quoin.compat.hardship;
+
+import com.google.protobuf.ByteString;
+import dev.quoin.history.Refusals;
+import dev.quoin.itests.support.Client;
+import dev.quoin.rpc.etcdserverpb.PutRequest;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
+import dev.quoin.rpc.etcdserverpb.WatchRequest;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/** The requests of this package, and what their errors mean to a client. */
+final class Calls {
+
+    private static final int ATTEMPTS_MAX = 10;
+
+    private Calls() {}
+
+    static ByteString bytes(String text) {
+        return ByteString.copyFromUtf8(text);
+    }
+
+    static PutRequest.Builder put(String key, ByteString value) {
+        return PutRequest.newBuilder().setKey(bytes(key)).setValue(value);
+    }
+
+    static RangeRequest.Builder get(String key) {
+        return RangeRequest.newBuilder().setKey(bytes(key));
+    }
+
+    static RangeRequest list(String prefix) {
+        return get(prefix).setRangeEnd(bytes(prefix + "~")).build();
+    }
+
+    static WatchRequest watch(String prefix, long firstRevision) {
+        return WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder()
+                        .setKey(bytes(prefix))
+                        .setRangeEnd(bytes(prefix + "~"))
+                        .setStartRevision(firstRevision))
+                .build();
+    }
+
+    static boolean refused(Status status) {
+        return Refusals.notApplied(status.getCode().name(), String.valueOf(status.getDescription()));
+    }
+
+    /** Repeats a call after an outage or a time-out, as ordinary clients do. They do not repeat a refused one. */
+    static <T> T retried(Client client, Supplier<T> call) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return call.get();
+            } catch (StatusRuntimeException e) {
+                Status.Code code = e.getStatus().getCode();
+                if (attempt == ATTEMPTS_MAX
+                        || (code != Status.Code.UNAVAILABLE && code != Status.Code.DEADLINE_EXCEEDED)) {
+                    throw e;
+                }
+                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+                client.reconnect();
+            }
+        }
+    }
+
+    static String describe(Status status) {
+        return status.getCode() + " " + status.getDescription();
+    }
+}

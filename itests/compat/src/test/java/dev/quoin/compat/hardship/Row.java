@@ -1,0 +1,134 @@
+package dev.quoin.compat.hardship;
+
+import dev.quoin.compat.hardship.Side.Setup;
+import dev.quoin.compat.hardship.Troubles.Trouble;
+import dev.quoin.itests.support.Server;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** One row of the table: a trouble in one or more stages, and the members that have it. */
+record Row(String trouble, Target target, Setup setup, Script script) {
+
+    /** An election takes several syncs, and may have to be repeated. */
+    private static final Duration ON_SLOW_DISKS = Duration.ofSeconds(60);
+
+    enum Target {
+        FOLLOWER,
+        LEADER,
+        ALL;
+
+        List<Server> of(Side side) {
+            return switch (this) {
+                case FOLLOWER -> side.members().subList(Side.MEMBERS - 1, Side.MEMBERS);
+                case LEADER -> side.members().subList(0, 1);
+                case ALL -> side.members();
+            };
+        }
+
+        Trial.Action get(Trouble trouble) {
+            return side -> {
+                for (Server member : of(side)) {
+                    trouble.begin(side, member);
+                }
+            };
+        }
+    }
+
+    @FunctionalInterface
+    interface Script {
+        void run(Trial trial, Target target) throws IOException;
+    }
+
+    /** Such as {@code full-disk/leader}. */
+    String name() {
+        return trouble + "/" + target.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** In the order of their setups. */
+    static List<Row> all() {
+        List<Row> rows = new ArrayList<>();
+        add(rows, "slow-disk", Setup.VOLUMES, Row::slowDisk, Target.values());
+        add(rows, "nearly-full-disk", Setup.VOLUMES, Row::nearlyFullDisk, Target.values());
+        add(rows, "full-disk", Setup.VOLUMES, Row::fullDisk, Target.values());
+        add(rows, "read-only-disk", Setup.VOLUMES, Row::readOnlyDisk, Target.values());
+        add(rows, "unreadable-disk", Setup.VOLUMES, Row::unreadableDisk, Target.values());
+        add(rows, "pause", Setup.PLAIN, Row::pause, Target.FOLLOWER, Target.LEADER);
+        add(rows, "cannot-send", Setup.PLAIN, partition(true), Target.FOLLOWER, Target.LEADER);
+        add(rows, "cannot-receive", Setup.PLAIN, partition(false), Target.FOLLOWER, Target.LEADER);
+        add(rows, "bursts", Setup.PLAIN, Row::bursts, Target.FOLLOWER, Target.LEADER);
+        add(rows, "clock-jump", Setup.FAKED_CLOCKS, Row::clockJump, Target.values());
+        add(
+                rows,
+                "quota",
+                Setup.SMALL_QUOTA,
+                (trial, all) -> trial.load("rewriting at 90 %", Rewriting::run),
+                Target.ALL);
+        return rows;
+    }
+
+    private static void add(List<Row> rows, String trouble, Setup setup, Script script, Target... targets) {
+        for (Target target : targets) {
+            rows.add(new Row(trouble, target, setup, script));
+        }
+    }
+
+    private static void slowDisk(Trial trial, Target target) throws IOException {
+        trial.stage("syncs take 1 s", ON_SLOW_DISKS, target.get(Troubles::slowSyncs));
+        if (target == Target.ALL) {
+            trial.stage("the leader dies", ON_SLOW_DISKS, Troubles::killLeader);
+        }
+    }
+
+    private static void nearlyFullDisk(Trial trial, Target target) throws IOException {
+        trial.stage("150 MiB free", target.get(Troubles.freeSpace(150)));
+        trial.stage("20 MiB free", target.get(Troubles.freeSpace(20)));
+    }
+
+    private static void fullDisk(Trial trial, Target target) throws IOException {
+        trial.stage("no byte free, the data grows", side -> {
+            target.get(Troubles::fullDisk).on(side);
+            Troubles.growStore(side);
+        });
+        trial.stage("restarted", side -> side.restart(target.of(side)));
+    }
+
+    private static void readOnlyDisk(Trial trial, Target target) throws IOException {
+        trial.stage("writes fail with EROFS", target.get(Troubles::failingWrites));
+        trial.stage("restarted on a read-only mount", side -> {
+            target.get(Troubles::readOnlyMount).on(side);
+            side.restart(target.of(side));
+        });
+    }
+
+    private static void unreadableDisk(Trial trial, Target target) throws IOException {
+        trial.stage("the store's files have mode 000", target.get(Troubles::unreadableStore));
+        trial.stage("restarted", side -> {
+            target.of(side).forEach(Server::kill);
+            target.get(Troubles::unreadableStore).on(side);
+            side.restart(target.of(side));
+        });
+    }
+
+    private static void pause(Trial trial, Target target) throws IOException {
+        trial.stage("SIGSTOP", target.get(Troubles::pause));
+    }
+
+    private static Script partition(boolean outbound) {
+        return (trial, target) -> trial.stage("one-way partition", target.get(Troubles.oneWayPartition(outbound)));
+    }
+
+    private static void bursts(Trial trial, Target target) {
+        trial.load("100 puts of 1 MB", target.get((side, member) -> Bursts.puts(member)));
+        trial.load("12 transactions of 1.4 MB", target.get((side, member) -> Bursts.transactions(member)));
+        trial.load("5,000 watch streams", target.get((side, member) -> Bursts.watchers(member)));
+        trial.load("20 lists of 12 MB", target.get((side, member) -> Bursts.lists(member)));
+    }
+
+    private static void clockJump(Trial trial, Target target) throws IOException {
+        trial.stage("8 days ahead", target.get(Troubles.clockJump(8)));
+        trial.stage("8 days behind", target.get(Troubles.clockJump(-8)));
+    }
+}
