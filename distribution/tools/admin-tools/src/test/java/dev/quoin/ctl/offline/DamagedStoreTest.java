@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.backend.ActiveBackend;
 import dev.quoin.api.backend.BackendException;
+import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
+import dev.quoin.api.backend.CorruptRecordException;
 import dev.quoin.api.backend.DamagedStoreException;
 import dev.quoin.api.backend.StateStore;
 import dev.quoin.api.backend.StoreTxn;
@@ -16,9 +18,11 @@ import dev.quoin.backend.mvstore.MvStoreFactory;
 import dev.quoin.backend.xodus.XodusFactory;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.env.fixture.FaultyDisk;
+import dev.quoin.server.snapshot.ReceivedDatabases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -36,6 +40,7 @@ class DamagedStoreTest {
 
     private static final byte[] KEY = {1};
     private static final int OPERATIONS_MAX = 100;
+    private static final int SEEDS = 30;
 
     @TempDir
     Path root;
@@ -48,6 +53,33 @@ class DamagedStoreTest {
         new Random(0).nextBytes(noise);
         Files.write(file, noise);
         assertThatThrownBy(() -> active(engine, new LocalDisk()).open(root)).isInstanceOf(DamagedStoreException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"xodus", "mvstore"})
+    void everyFailureAfterTruncationOrOverwritingIsDamage(String engine) throws Exception {
+        int failures = 0;
+        for (int seed = 0; seed < SEEDS; seed++) {
+            Path snap = root.resolve("snap-" + seed);
+            Path file = write(engine, snap);
+            Random random = new Random(seed);
+            byte[] bytes = Files.readAllBytes(file);
+            int at = random.nextInt(bytes.length);
+            for (int i = at; i < Math.min(bytes.length, at + 200); i++) {
+                bytes[i] = (byte) random.nextInt();
+            }
+            Files.write(file, seed % 3 == 0 ? Arrays.copyOf(bytes, at) : bytes);
+            try (StateStore store = active(engine, new LocalDisk()).open(snap);
+                    BackendSnapshot pinned = store.pin()) {
+                ReceivedDatabases.check(pinned, 0);
+            } catch (IOException e) {
+                failures++;
+                assertThat(e)
+                        .as("seed %d", seed)
+                        .isInstanceOfAny(DamagedStoreException.class, CorruptRecordException.class);
+            }
+        }
+        assertThat(failures).isPositive();
     }
 
     /** File modes do not restrict root, but no user can read a directory as a file. */
@@ -115,6 +147,11 @@ class DamagedStoreTest {
     private static Path write(String engine, Path snap) throws IOException {
         try (StateStore store = active(engine, new LocalDisk()).open(snap)) {
             put(store, "old");
+            StoreTxn txn = store.begin();
+            for (int i = 0; i < 2_000; i++) {
+                txn.put(Bucket.LEASE, Integer.toString(i).getBytes(UTF_8), new byte[16]);
+            }
+            txn.end();
         }
         try (Stream<Path> files = Files.list(snap.resolve("backend/" + engine + "-1"))) {
             return files.max(Comparator.comparingLong(file -> file.toFile().length()))
