@@ -57,7 +57,7 @@ class DepartedLeaderTest {
     void anElectionThatIsUnderWayIsNotDisturbed() {
         DepartedLeader departed = new DepartedLeader(2);
         departed.departed(raft, 3);
-        raft.term++;
+        raft.term = 3;
         tick(departed, 10);
         assertThat(raft.preCampaigns).isZero();
     }
