@@ -45,7 +45,7 @@ public final class V3Store implements KeyStore {
      *
      * @param stored takes the v3 key of each node, if only keys are read
      */
-    private record Reading(long bytesMax, @Nullable Map<V2Node, ByteString> stored) {}
+    private record Reading(long bytesMax, @Nullable IdentityHashMap<V2Node, ByteString> stored) {}
 
     private final Member member;
     private final KeyLayout layout;
@@ -79,7 +79,7 @@ public final class V3Store implements KeyStore {
     }
 
     private CompletableFuture<Result> withoutValues(Request request, long bytes) {
-        Map<V2Node, ByteString> stored = new IdentityHashMap<>();
+        IdentityHashMap<V2Node, ByteString> stored = new IdentityHashMap<>();
         return get(request, new Reading(Long.MAX_VALUE, stored)).thenCompose(event -> {
             // The directory may have become a file meanwhile.
             if (!event.node().directory()) {
@@ -99,7 +99,7 @@ public final class V3Store implements KeyStore {
         });
     }
 
-    private static void addFiles(V2Node node, Map<V2Node, ByteString> stored, List<ByteString> keys) {
+    private static void addFiles(V2Node node, IdentityHashMap<V2Node, ByteString> stored, List<ByteString> keys) {
         if (!node.directory()) {
             keys.add(Objects.requireNonNull(stored.get(node)));
         }
