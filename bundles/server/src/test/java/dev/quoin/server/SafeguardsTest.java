@@ -9,6 +9,7 @@ import dev.quoin.env.fixture.CrashableDisk;
 import dev.quoin.itests.support.Await;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.server.fixture.KeptBackend;
+import dev.quoin.server.fixture.MapStore;
 import dev.quoin.server.fixture.WiredPeers;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -100,6 +101,25 @@ final class SafeguardsTest {
             return files(alone, "wal", ".wal") <= 2 && files(alone, "snap", ".checkpoint") == 0;
         });
         assertThat(alone.fatal).isNotDone();
+    }
+
+    /** After a switch to an engine that is not durable, the checkpoint and the log after it are the only copy on disk. */
+    @Test
+    void aNearlyFullDiskKeepsTheCheckpointAndItsLogDuringASwitch() throws Exception {
+        start(Map.of("max$_$wals", 1), "a");
+        WiredMember alone = members.get(0);
+        checkpoint(alone);
+        Await.until("a checkpoint", () -> files(alone, "snap", ".checkpoint") == 1);
+        ((MapStore) alone.member.state.store()).pretendMoving(true);
+        alone.stalling.usableBytes(100L << 20);
+        fillSegments(alone);
+        // Snapshots are saved one after the other, so the first has ended when the second has its file.
+        Await.until("two more snapshots", () -> {
+            checkpoint(alone);
+            return files(alone, "snap", ".snap") >= 3;
+        });
+        assertThat(files(alone, "snap", ".checkpoint")).isOne();
+        assertThat(files(alone, "wal", ".wal")).isGreaterThan(5);
     }
 
     @Test

@@ -414,8 +414,11 @@ public final class SnapshotTaker implements SnapshotSource, AutoCloseable {
             loop.compact(Math.min(last, snapshot.index() - settings.catchUpEntries()));
             loop.inspect(raft -> raft.compactToSize(Math.min(last, raft.applied()), LogBacklog.INTERVAL_BYTES));
         }
+        // A switch may end in an engine that is not durable, and relies on the checkpoint that it began with.
+        // Read before hasRoom(), which sees that engine once the switch has ended.
+        boolean moving = store.get().moving();
         boolean roomy = pinned == null ? hasRoom(0) : trySaveCheckpoint(snapshot.index(), pinned, required);
-        if (roomy) {
+        if (roomy || moving) {
             log.release(Math.min(snapshot.index(), checkpoints.newest()), settings.maxWals());
         } else if (log.release(snapshot.index(), settings.maxWals()) > 0) {
             // Without the log after them they rebuild nothing.
