@@ -12,7 +12,6 @@ import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.integrity.Integrity;
 import dev.quoin.server.loop.Ticker;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** What a member does from time to time, and how often. */
@@ -79,11 +78,9 @@ final class BackgroundTasks implements AutoCloseable {
         }
         ticker.every(VERSION_MILLIS, events::monitorVersion);
         integrity.start(ticker);
-        LongSupplier freeBytes = options.safeguards().diskSpaceAlarm()
-                ? new FreeSpace(dependencies.disk(), options.directory())
-                : () -> Long.MAX_VALUE;
         SpaceWatch space = new SpaceWatch(
-                freeBytes,
+                new FreeSpace(dependencies.disk(), options.directory()),
+                options.safeguards().diskSpaceAlarm(),
                 consensus.loop()::logBytesWritten,
                 heap,
                 requests.conditions,

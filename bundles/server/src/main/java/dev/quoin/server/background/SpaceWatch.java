@@ -30,6 +30,7 @@ public final class SpaceWatch implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceWatch.class);
 
     private final LongSupplier freeBytes;
+    private final boolean diskAlarm;
     private final LongSupplier logBytes;
     private final @Nullable HeapLimit heap;
     private final Conditions conditions;
@@ -40,15 +41,20 @@ public final class SpaceWatch implements Runnable {
     /** The size of the log when the disk last had room, or an alarm was last in force. */
     private long logBytesBefore;
 
-    /** @param logBytes what this member has written to its log since it started */
+    /**
+     * @param diskAlarm false leaves only the warning and the metric for a full disk
+     * @param logBytes what this member has written to its log since it started
+     */
     public SpaceWatch(
             LongSupplier freeBytes,
+            boolean diskAlarm,
             LongSupplier logBytes,
             @Nullable HeapLimit heap,
             Conditions conditions,
             NoSpaceAlarm alarm,
             Meters meters) {
         this.freeBytes = freeBytes;
+        this.diskAlarm = diskAlarm;
         this.logBytes = logBytes;
         this.heap = heap;
         this.conditions = conditions;
@@ -61,13 +67,14 @@ public final class SpaceWatch implements Runnable {
 
     @Override
     public void run() {
-        long free = freeBytes.getAsLong();
-        if (free < RESERVE_BYTES && !diskFull) {
+        long usable = freeBytes.getAsLong();
+        if (usable < RESERVE_BYTES && !diskFull) {
             LOG.atWarn()
-                    .addKeyValue("usable-bytes", free)
+                    .addKeyValue("usable-bytes", usable)
                     .log("the disk is nearly full; free some space, or this member stops when a write fails");
         }
-        diskFull = free < RESERVE_BYTES;
+        diskFull = usable < RESERVE_BYTES;
+        long free = diskAlarm ? usable : Long.MAX_VALUE;
         long written = logBytes.getAsLong();
         if (free >= 2 * RESERVE_BYTES || alarm.raised()) {
             logBytesBefore = written;

@@ -28,13 +28,18 @@ class SpaceWatchTest {
     private final Conditions conditions = members.conditions(proposing.peers);
     private long free = SpaceWatch.RESERVE_BYTES_MIN - 1;
     private long written;
-    private final SpaceWatch watch = new SpaceWatch(
-            () -> free,
-            () -> written,
-            null,
-            conditions,
-            new NoSpaceAlarm(1, new Alarms(() -> true), proposing.proposals, conditions),
-            meters);
+    private final SpaceWatch watch = watch(true, meters);
+
+    private SpaceWatch watch(boolean diskAlarm, CountedMeters gauges) {
+        return new SpaceWatch(
+                () -> free,
+                diskAlarm,
+                () -> written,
+                null,
+                conditions,
+                new NoSpaceAlarm(1, new Alarms(() -> true), proposing.proposals, conditions),
+                gauges);
+    }
 
     @AfterEach
     void close() throws IOException {
@@ -61,6 +66,14 @@ class SpaceWatchTest {
         watch.run();
         assertThat(proposing.peers.asked).isEmpty();
         assertThat(scripted.proposed()).isEmpty();
+    }
+
+    @Test
+    void stillReportsAFullDiskWhenItsAlarmIsTurnedOff() throws Exception {
+        CountedMeters gauges = new CountedMeters();
+        watch(false, gauges).run();
+        assertThat(scripted.proposed()).isEmpty();
+        assertThat(gauges.gauge("quoin_server_disk_nearly_full")).isOne();
     }
 
     @Test
