@@ -4,9 +4,8 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.snapshot.StoredImage;
 import dev.quoin.ctl.CommandException;
+import dev.quoin.ctl.offline.CurrentCopy;
 import dev.quoin.ctl.offline.OfflineMember;
-import dev.quoin.server.bootstrap.StoragePlan;
-import dev.quoin.server.bootstrap.StoragePlanner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +20,7 @@ final class Databases {
     private Databases() {}
 
     static boolean isQuoin(OfflineMember member) {
-        return member.disk().exists(member.files().backend().resolve("active"));
+        return member.disk().exists(member.backendDirectory().resolve("active"));
     }
 
     static Path etcdFile(OfflineMember member) {
@@ -43,14 +42,15 @@ final class Databases {
                     ? StoredState.ofCheckpoint(member.images(), file)
                     : new StoredState(member.images().read(file), null);
         }
-        StoragePlan plan = StoredState.plan(member, false);
+        CurrentCopy plan = StoredState.plan(member, false);
         String advice = "; for the latest data, start the member and use 'etcdctl snapshot save'";
-        if (plan.source() == StoragePlan.Source.LOG) {
+        Path checkpoint = plan.checkpoint();
+        if (plan.store() == null && checkpoint == null) {
             throw new CommandException("the backend is in memory and has no checkpoint" + advice);
         }
-        if (plan.source() == StoragePlan.Source.CHECKPOINT) {
+        if (checkpoint != null) {
             warnings.accept("Warning: the backend is in memory, so this is its last checkpoint, "
-                    + plan.file().getFileName() + advice);
+                    + checkpoint.getFileName() + advice);
         }
         return StoredState.of(member, plan);
     }
@@ -58,7 +58,7 @@ final class Databases {
     /** Reads a file back before it replaces the data that it was written from. */
     static void verify(OfflineMember member, Path file, BackendSnapshot source) throws IOException {
         try (BackendSnapshot written = member.images().readVerified(file)) {
-            if (!StoragePlanner.samePairs(source, written)) {
+            if (!CurrentCopy.same(source, written)) {
                 throw new IOException(file + " differs from what was written; nothing was changed. Check the disk");
             }
         }

@@ -9,8 +9,8 @@ import dev.quoin.api.wal.LogContent;
 import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.ctl.CommandException;
+import dev.quoin.ctl.offline.CurrentCopy;
 import dev.quoin.ctl.offline.OfflineMember;
-import dev.quoin.server.bootstrap.StoragePlan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -37,11 +37,11 @@ final class StoppedMember implements AutoCloseable {
         Optional<StoredSnapshot> start;
         StoredState state;
         if (Databases.isQuoin(member)) {
-            StoragePlan plan = StoredState.plan(member, true);
+            CurrentCopy plan = StoredState.plan(member, true);
             start = plan.start();
             state = StoredState.of(member, plan);
         } else {
-            start = member.planner().newestSnapshot();
+            start = member.newestSnapshot();
             // etcd 2 has no database, and write-back writes none where the WAL is complete.
             boolean none = !member.disk().exists(Databases.etcdFile(member));
             state = new StoredState(none ? null : member.images().read(Databases.etcdFile(member)), null);
@@ -115,7 +115,7 @@ final class StoppedMember implements AutoCloseable {
     }
 
     private void writeCheckpoint(EditedDatabase edited, Progress progress) throws IOException, CommandException {
-        Path checkpoint = member.files().checkpoint(mark(snapshot).index());
+        Path checkpoint = member.checkpoint(mark(snapshot).index());
         Databases.replace(member, checkpoint, state.database(), edited, progress);
     }
 

@@ -3,7 +3,6 @@ package dev.quoin.ctl.etcdutl;
 import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
-import dev.quoin.api.raft.LogPosition;
 import dev.quoin.api.snapshot.DatabaseImage;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.StoredSnapshot;
@@ -13,9 +12,8 @@ import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.api.wal.WriteAheadLog;
 import dev.quoin.api.wal.WriteAheadLogs;
 import dev.quoin.ctl.CommandException;
+import dev.quoin.ctl.offline.CurrentCopy;
 import dev.quoin.ctl.offline.OfflineMember;
-import dev.quoin.server.bootstrap.StoragePlan;
-import dev.quoin.server.config.MemberState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,16 +63,16 @@ final class WriteBack {
     String run() throws IOException, CommandException {
         StoppedMember.requireLog(member);
         StoppedMember.requireStopped(member);
-        MemberState remembered = member.stateFile().read();
+        String fence = member.fence();
         if (!Databases.isQuoin(member)) {
             return finishEarlierRun();
         }
-        if (!remembered.lostEntries().equals(LogPosition.START)) {
+        if (member.hasLostEntries()) {
             throw new CommandException("this member has lost acknowledged entries, and etcd would vote without"
                     + " them; nothing was changed. Run the member in its cluster until /readyz is ok, then stop it"
                     + " and try again");
         }
-        StoragePlan plan = StoredState.plan(member, true);
+        CurrentCopy plan = StoredState.plan(member, true);
         StoredState state = StoredState.of(member, plan);
         WriteAheadLog log;
         try {
@@ -93,10 +91,9 @@ final class WriteBack {
             disk.delete(snap.resolve(BACKEND).resolve(MARKER));
             disk.syncDirectory(snap.resolve(BACKEND));
             removeLeftovers();
-            return remembered.fence().isEmpty()
+            return fence.isEmpty()
                     ? done
-                    : done + " Warning: this member is fenced (" + remembered.fence()
-                            + "), and etcd will serve its data.";
+                    : done + " Warning: this member is fenced (" + fence + "), and etcd will serve its data.";
         }
     }
 
@@ -181,7 +178,7 @@ final class WriteBack {
     private String finishEarlierRun() throws IOException, CommandException {
         // An earlier run wrote no database only if there was no checkpoint, which may hold what no entry does.
         if (!disk.exists(snap.resolve(DATABASE))
-                && (disk.exists(member.files().checkpoint(0)) || !SnapshotMark.wholeHistory(logs.marks(wal)))) {
+                && (disk.exists(member.checkpoint(0)) || !SnapshotMark.wholeHistory(logs.marks(wal)))) {
             throw new CommandException("found neither a Quoin backend nor an etcd database in " + snap
                     + ": start the member once to rebuild its backend");
         }
@@ -191,7 +188,7 @@ final class WriteBack {
 
     private void removeLeftovers() throws IOException {
         disk.delete(snap.resolve(BACKEND));
-        member.stateFile().delete();
+        member.deleteState();
         for (String name : disk.list(snap)) {
             if (name.matches("[0-9a-f]{16}\\.checkpoint(\\.tmp)?") || name.equals(UNFINISHED)) {
                 disk.delete(snap.resolve(name));

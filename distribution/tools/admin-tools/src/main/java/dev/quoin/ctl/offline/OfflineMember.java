@@ -6,8 +6,10 @@ import dev.quoin.api.env.Clock;
 import dev.quoin.api.env.Disk;
 import dev.quoin.api.env.DiskFile;
 import dev.quoin.api.raft.Entry;
+import dev.quoin.api.raft.LogPosition;
 import dev.quoin.api.snapshot.DatabaseImages;
 import dev.quoin.api.snapshot.SnapshotFiles;
+import dev.quoin.api.snapshot.StoredSnapshot;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.v2store.V2Stores;
 import dev.quoin.api.wal.WriteAheadLogs;
@@ -108,9 +110,41 @@ public final class OfflineMember {
         V2Operations.replay(tree, entries, stateFile().read().earlierReleaseUntil());
     }
 
-    /** The names of the member's files. */
-    public DataDirectory files() {
+    public Path checkpoint(long index) {
+        return files().checkpoint(index);
+    }
+
+    /** Where {@code etcdutl rebuild} leaves another member's database. */
+    public Path fetchedDatabase() {
+        return files().fetchedDatabase();
+    }
+
+    public Path backendDirectory() {
+        return files().backend();
+    }
+
+    private DataDirectory files() {
         return new DataDirectory(dataDirectory, walDirectory, snapDirectory());
+    }
+
+    /** Why the member is fenced; empty if it is not. Refuses the directory of a newer release. */
+    public String fence() throws IOException {
+        return stateFile().read().fence();
+    }
+
+    /** Whether the WAL lacks entries that the member has acknowledged. */
+    public boolean hasLostEntries() throws IOException {
+        return !stateFile().read().lostEntries().equals(LogPosition.START);
+    }
+
+    /** For a directory that goes back to etcd. */
+    public void deleteState() throws IOException {
+        stateFile().delete();
+    }
+
+    /** The newest snapshot that the WAL has a record of. */
+    public Optional<StoredSnapshot> newestSnapshot() throws IOException {
+        return planner().newestSnapshot();
     }
 
     public StateFile stateFile() {
@@ -118,7 +152,7 @@ public final class OfflineMember {
     }
 
     /** Decides which copy of the data is current, as at the member's start. */
-    public StoragePlanner planner() {
+    StoragePlanner planner() {
         return new StoragePlanner(files(), disk, logs(), snapshots(), images(), backend());
     }
 

@@ -46,7 +46,7 @@ final class MemberDirectory {
     }
 
     boolean fenced() throws IOException {
-        return !offline.stateFile().read().fence().isEmpty();
+        return !offline.fence().isEmpty();
     }
 
     /** The index that a database must have reached. */
@@ -67,13 +67,13 @@ final class MemberDirectory {
 
     /** Hands a whole database over to the member, durably. */
     void commit() throws IOException {
-        disk.rename(snap.resolve(PART), offline.files().fetchedDatabase());
+        disk.rename(snap.resolve(PART), offline.fetchedDatabase());
         disk.syncDirectory(snap);
     }
 
     /** Whether the member has not taken the database yet. */
     boolean waits() {
-        return disk.exists(offline.files().fetchedDatabase());
+        return disk.exists(offline.fetchedDatabase());
     }
 
     /** Whether the member could not use the database. */

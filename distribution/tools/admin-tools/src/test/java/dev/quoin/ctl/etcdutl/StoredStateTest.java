@@ -18,7 +18,7 @@ class StoredStateTest {
     @Test
     void aCheckpointThatEtcdutlWroteIsRefusedOnceAValueHasChanged() throws Exception {
         OfflineMember member = OfflineMember.at(data, null);
-        Path checkpoint = write(member, member.files().checkpoint(0));
+        Path checkpoint = write(member, member.checkpoint(0));
         try (StoredState state = StoredState.ofCheckpoint(member.images(), checkpoint)) {
             assertThat(Schema.text(state.database(), "name")).isEqualTo("a value");
         }
