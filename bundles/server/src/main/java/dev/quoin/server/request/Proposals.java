@@ -41,9 +41,6 @@ public final class Proposals implements Proposed {
     /** Longest such wait. */
     static final long DELAY_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
-    /** Longest wait for a snapshot to make room in the log. It has a limit since the client may have left. */
-    static final long SNAPSHOT_WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
-
     private final RaftLoop loop;
     private final AppliedIndex applied;
     private final RequestIds ids;
@@ -310,12 +307,11 @@ public final class Proposals implements Proposed {
         held.removeIf(proposal -> pending.get(proposal.id()) == null);
     }
 
-    /** A request's time begins after the wait, so that waiting does not make its outcome unknown. */
+    /** Half of a request's time is left for its entry, so that waiting does not make its outcome unknown. */
     private void resume(long id, Pending waiting, long now) {
-        if (now - waiting.startNanos > SNAPSHOT_WAIT_NANOS_MAX) {
+        if (now - waiting.startNanos > timeoutNanos / 2) {
             answer(id, failure(EtcdError.TOO_MANY_REQUESTS));
         } else if (!loop.backlog().full() && waiting.end(Pending.Wait.SNAPSHOT)) {
-            waiting.startNanos = now;
             propose(id, Objects.requireNonNull(waiting.held));
         }
     }
