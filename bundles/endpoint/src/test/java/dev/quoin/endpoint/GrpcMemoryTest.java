@@ -248,6 +248,30 @@ final class GrpcMemoryTest {
         }
     }
 
+    @Test
+    void aClientThatHasStalledDuringItsWaitIsCutOffAfterIt() throws Exception {
+        others.add(Running.BUDGET_BYTES / 100 * 71);
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), endpoint.grpcPort())) {
+            var out = socket.getOutputStream();
+            out.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            out.write(new byte[] {0, 0, 0, 4, 0, 0, 0, 0, 0});
+            // POST, http, and literals for :authority, :path and content-type.
+            byte[] headers = "\203\206\1\1a\4\24/etcdserverpb.KV/Put\17\20\20application/grpc"
+                    .getBytes(StandardCharsets.ISO_8859_1);
+            out.write(new byte[] {0, 0, (byte) headers.length, 1, 4, 0, 0, 0, 1});
+            out.write(headers);
+            // DATA with only the prefix of a message of 1 MiB.
+            out.write(new byte[] {0, 0, 5, 0, 0, 0, 0, 0, 1, 0, 0, 0x10, 0, 0});
+            // The connection stops looking at its streams when a tick finds that all of them wait.
+            await().during(Duration.ofSeconds(2)).until(() -> endpoint.budget.waiting() == 1);
+
+            others.set(0);
+            others.add(Running.BUDGET_BYTES / 100 * 71);
+            assertThat(endpoint.budget.used() - others.bytes()).isGreaterThan(MIB);
+            await().atMost(Duration.ofMinutes(1)).until(() -> endpoint.budget.used() == others.bytes());
+        }
+    }
+
     private static Future<PutResponse> put(Clients from, String key, int bytes) {
         return KVGrpc.newFutureStub(from.channel).put(request(key, bytes));
     }

@@ -154,6 +154,8 @@ final class ChargedStream {
 
     private void readOn() {
         endWait();
+        // The ticks may have stopped during the wait, and a stalled client sends nothing that starts them again.
+        connection.watch();
         Queue<Frame> frames = unread;
         Charge kept = unreadMemory;
         if (frames == null || kept == null) {
