@@ -132,7 +132,8 @@ final class IncomingRequest implements CallScope.Call {
         if (receiver != null) {
             parts.clear();
             memory.uncollect();
-            UploadFlow flow = new UploadFlow(transport, receiver, memory.open(Charge.Kind.REQUEST), this::resumed);
+            UploadFlow flow = new UploadFlow(
+                    transport, receiver, memory.open(Charge.Kind.WAITING), this::resumed, this::refuseUpload);
             upload = flow;
             if (closed) {
                 flow.abort(new IOException("answered before the end"));
@@ -184,6 +185,14 @@ final class IncomingRequest implements CallScope.Call {
 
     private void refuse() {
         router.refuse(memory.refusal());
+    }
+
+    private void refuseUpload(String reason) {
+        if (exchange.answered()) {
+            transport.abort();
+        } else {
+            router.refuse(reason);
+        }
     }
 
     /** The next bytes of the body. */

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,10 +17,14 @@ final class UploadFlow {
 
     private static final int PART_BYTES = 32;
 
+    /** What may be held without room, such as a keep-alive: the charge of the request covers it. */
+    private static final int COVERED_BYTES = 1 << 10;
+
     private final Transport transport;
     private final HttpUpload receiver;
     private final Charge reserved;
     private final Runnable resumed;
+    private final Consumer<String> refused;
     /** What arrived during a pause: the rest of one read, or of one HTTP/2 window. */
     private final Queue<byte[]> held = new ArrayDeque<>();
 
@@ -27,12 +32,17 @@ final class UploadFlow {
     private boolean complete;
     private boolean over;
 
-    /** {@code resumed} is run when a pause has ended. */
-    UploadFlow(Transport transport, HttpUpload receiver, Charge reserved, Runnable resumed) {
+    /**
+     * @param reserved counts as waiting: the receiver may pause for memory, which its held parts must not keep from it
+     * @param resumed runs when a pause has ended
+     * @param refused gets the reason, after the receiver, if a part cannot be held
+     */
+    UploadFlow(Transport transport, HttpUpload receiver, Charge reserved, Runnable resumed, Consumer<String> refused) {
         this.transport = transport;
         this.receiver = receiver;
         this.reserved = reserved;
         this.resumed = resumed;
+        this.refused = refused;
     }
 
     /** Whether nothing more should be read. */
@@ -47,10 +57,13 @@ final class UploadFlow {
         complete = last;
         if (bytes.length > 0) {
             held.add(bytes);
-            if (!paused) {
-                reserved.add(bytes.length + PART_BYTES);
-            } else if (!reserved.tryExtend(bytes.length + PART_BYTES)) {
-                fail(new IOException(Refusals.reason(reserved, 0)));
+            long more = (long) bytes.length + PART_BYTES;
+            if (!paused || reserved.bytes() + more <= COVERED_BYTES) {
+                reserved.add(more);
+            } else if (!reserved.tryAdd(more)) {
+                String reason = Refusals.reason(reserved, 0);
+                abort(new IOException(reason));
+                refused.accept(reason);
                 return;
             }
         }
@@ -80,13 +93,9 @@ final class UploadFlow {
             }
         } catch (RuntimeException | Error e) {
             LOG.error("the receiver of an upload failed", e);
-            fail(new IOException("the receiver of an upload failed", e));
+            abort(new IOException("the receiver of an upload failed", e));
+            transport.abort();
         }
-    }
-
-    private void fail(IOException cause) {
-        abort(cause);
-        transport.abort();
     }
 
     /** Never at once, although this may be the event loop: the receiver may not have returned yet. */

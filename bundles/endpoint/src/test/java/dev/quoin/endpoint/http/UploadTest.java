@@ -6,6 +6,7 @@ import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.HttpUpload;
 import dev.quoin.api.endpoint.StreamingHttpHandler;
+import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.calls.CallScope;
 import dev.quoin.calls.ReadinessGate;
@@ -30,6 +31,7 @@ final class UploadTest {
     private final StringBuilder seen = new StringBuilder();
     private final Queue<Runnable> resumes = new ArrayDeque<>();
     private final Queue<HttpResponder> responders = new ArrayDeque<>();
+    private final MemoryBudget budget = new MemoryBudget(16 << 20);
     private boolean taking = true;
 
     private final StreamingHttpHandler handler = new StreamingHttpHandler() {
@@ -74,12 +76,7 @@ final class UploadTest {
     void start() {
         PathTable paths = new PathTable(new ReadinessGate(() -> null, () -> null));
         paths.add(handler, new CallScope(), List.of("/put"), Set.of("peer"));
-        new HttpPipeline(new HttpSite(
-                        "peer",
-                        paths,
-                        null,
-                        TransferLimits.clients(10, new MemoryBudget(16 << 20)),
-                        new HttpDate(() -> 0)))
+        new HttpPipeline(new HttpSite("peer", paths, null, TransferLimits.clients(10, budget), new HttpDate(() -> 0)))
                 .addHttp1(channel.pipeline(), null);
     }
 
@@ -114,6 +111,28 @@ final class UploadTest {
         channel.runPendingTasks();
         assertThat(seen).hasToString("abc|def|end");
         assertThat(channel.config().isAutoRead()).isTrue();
+    }
+
+    @Test
+    void partsThatAreHeldDuringAPauseKeepNoOtherRequestWaiting() {
+        taking = false;
+        send(HEAD + "999999\r\n\r\nabc");
+        send("x".repeat(100_000));
+        assertThat(budget.used()).isGreaterThan(100_000);
+        assertThat(budget.account().open(Charge.Kind.REQUEST).tryAdd(budget.limit() / 100 * 70 - 50_000))
+                .isTrue();
+    }
+
+    @Test
+    void aPausedUploadIsRefusedWhenThereIsNoRoomEvenToWait() {
+        budget.account().open(Charge.Kind.WAITING).add(budget.limit());
+        taking = false;
+        send(HEAD + "999999\r\n\r\nabc");
+        send("a short part");
+        assertThat(received()).isEmpty();
+        send("x".repeat(10_000));
+        assertThat(received()).startsWith("HTTP/1.1 429 ");
+        assertThat(seen).hasToString("abc|etcdserver: too many requests");
     }
 
     @Test

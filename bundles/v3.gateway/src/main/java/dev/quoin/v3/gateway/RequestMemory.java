@@ -49,6 +49,10 @@ final class RequestMemory {
             return true;
         }
         reserved = true;
+        if (!buffer.canWait(0)) {
+            // It would hold what the other waiting requests need. It goes on, and is refused if the budget runs out.
+            return true;
+        }
         long likely = Math.min(BUFFER_COPIES * messageBytesMax, buffer.budget().limit() / 8);
         return buffer.addOrWait(Math.max(0, likely - buffer.bytes()), granted);
     }
