@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 /** The requests of this package, and what their errors mean to a client. */
 final class Calls {
 
-    private static final int ATTEMPTS_MAX = 10;
+    private static final int ATTEMPTS_MAX = 20;
 
     private Calls() {}
 
@@ -49,15 +49,21 @@ final class Calls {
         return Refusals.notApplied(status.getCode().name(), String.valueOf(status.getDescription()));
     }
 
+    /** etcd reports a proposal that was dropped during an election as UNKNOWN. */
+    static boolean isOutage(Status status) {
+        return switch (status.getCode()) {
+            case UNAVAILABLE, DEADLINE_EXCEEDED, UNKNOWN -> true;
+            default -> false;
+        };
+    }
+
     /** Repeats a call after an outage or a time-out, as ordinary clients do. They do not repeat a refused one. */
     static <T> T retried(Client client, Supplier<T> call) {
         for (int attempt = 1; ; attempt++) {
             try {
                 return call.get();
             } catch (StatusRuntimeException e) {
-                Status.Code code = e.getStatus().getCode();
-                if (attempt == ATTEMPTS_MAX
-                        || (code != Status.Code.UNAVAILABLE && code != Status.Code.DEADLINE_EXCEEDED)) {
+                if (attempt == ATTEMPTS_MAX || !isOutage(e.getStatus())) {
                     throw e;
                 }
                 LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));

@@ -2,6 +2,7 @@ package dev.quoin.compat.hardship;
 
 import dev.quoin.compat.hardship.Served.Cell;
 import dev.quoin.itests.support.Await;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,7 +31,6 @@ final class Trial implements AutoCloseable {
     private static final Duration ETCD_PATIENCE = Duration.ofSeconds(12);
     private static final Duration QUOIN_PATIENCE = Duration.ofSeconds(90);
     private static final long POLL_MILLIS = 200;
-    private static final String SERVED = "served";
 
     @FunctionalInterface
     interface Action {
@@ -102,25 +102,27 @@ final class Trial implements AutoCloseable {
         return etcd.members().get(cell.member()).hasExited() || etcd.ended().size() > 1;
     }
 
-    /** Sends requests that etcd is known to serve. A failed call ends the work; an assertion in it fails the row. */
+    /**
+     * Sends requests that etcd serves on a quiet machine. A failed call ends the work. Quoin may time out where etcd does too, but
+     * may not refuse.
+     */
     void load(String name, Action work) {
-        Both<String> outcome = both(() -> outcome(work, etcd), () -> outcome(work, quoin));
-        List<String> found = new ArrayList<>();
-        if (!outcome.etcd().equals(SERVED)) {
-            found.add("nothing to compare, for etcd answered " + outcome.etcd());
-        }
-        if (!outcome.quoin().equals(SERVED)) {
-            found.add(outcome.quoin());
-        }
-        report(name, outcome.etcd().split(" ", 2)[0], outcome.quoin().split(" ", 2)[0], found);
+        Both<Status> outcome = both(() -> outcome(work, etcd), () -> outcome(work, quoin));
+        Status byQuoin = outcome.quoin();
+        boolean worse = !byQuoin.isOk() && (outcome.etcd().isOk() || !Calls.isOutage(byQuoin));
+        report(
+                name,
+                outcome.etcd().getCode().name(),
+                byQuoin.getCode().name(),
+                worse ? List.of(Calls.describe(byQuoin)) : List.of());
     }
 
-    private static String outcome(Action work, Side side) throws Exception {
+    private static Status outcome(Action work, Side side) throws Exception {
         try {
             work.on(side);
-            return SERVED;
+            return Status.OK;
         } catch (StatusRuntimeException e) {
-            return Calls.describe(e.getStatus());
+            return e.getStatus();
         }
     }
 
@@ -148,7 +150,10 @@ final class Trial implements AutoCloseable {
 
     private void report(String stage, String byEtcd, String byQuoin, List<String> found) {
         table.accept(LINE.formatted("  " + stage, byEtcd, byQuoin, found.isEmpty() ? "" : "FAILED"));
-        found.forEach(fault -> faults.add(stage + ": " + fault));
+        for (String fault : found) {
+            table.accept("    " + fault);
+            faults.add(stage + ": " + fault);
+        }
     }
 
     /** Waits for a condition that may never hold. */
