@@ -26,7 +26,9 @@ final class Pending {
     /** What it may add to the replicated state, and has reserved. */
     final long reservedBytes;
 
-    final long startNanos;
+    /** When it came, or when its wait for a snapshot ended. */
+    volatile long startNanos;
+
     final Completion completion;
     private final AtomicReference<Wait> waits = new AtomicReference<>(Wait.ENTRY);
 

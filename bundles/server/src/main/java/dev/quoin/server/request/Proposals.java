@@ -41,6 +41,12 @@ public final class Proposals implements Proposed {
     /** Longest such wait. */
     static final long DELAY_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
+    /** Longest wait for a snapshot to make room in the log. It has a limit since the client may have left. */
+    static final long SNAPSHOT_WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+
+    /** Of the writes that waited so, one sweep proposes this much. All at once would overrun the log's share of the heap. */
+    static final long RESUMED_BYTES_MAX = LogBacklog.INTERVAL_BYTES / 8;
+
     private final RaftLoop loop;
     private final AppliedIndex applied;
     private final RequestIds ids;
@@ -54,6 +60,7 @@ public final class Proposals implements Proposed {
     private final PendingRequests pending = new PendingRequests();
     private final ConcurrentLinkedQueue<Held> held = new ConcurrentLinkedQueue<>();
     private final AtomicInteger delayed = new AtomicInteger();
+    private long resumedBytes;
     private volatile boolean closed;
     private volatile Admission admission = new Admission() {};
 
@@ -294,6 +301,7 @@ public final class Proposals implements Proposed {
     /** Gives up on requests whose time is over, and proposes those that waited for a snapshot. One thread. */
     public void expire() {
         long now = clock.nanos();
+        resumedBytes = 0;
         pending.forEach((id, waiting) -> {
             if (now - waiting.startNanos > DELAY_NANOS_MAX && waiting.end(Pending.Wait.TURN)) {
                 answer(id, failure(EtcdError.TOO_MANY_REQUESTS));
@@ -307,11 +315,13 @@ public final class Proposals implements Proposed {
         held.removeIf(proposal -> pending.get(proposal.id()) == null);
     }
 
-    /** Half of a request's time is left for its entry, so that waiting does not make its outcome unknown. */
+    /** A request's time begins after the wait, so that waiting does not make its outcome unknown. */
     private void resume(long id, Pending waiting, long now) {
-        if (now - waiting.startNanos > timeoutNanos / 2) {
+        if (now - waiting.startNanos > SNAPSHOT_WAIT_NANOS_MAX) {
             answer(id, failure(EtcdError.TOO_MANY_REQUESTS));
-        } else if (!loop.backlog().full() && waiting.end(Pending.Wait.SNAPSHOT)) {
+        } else if (resumedBytes < RESUMED_BYTES_MAX && !loop.backlog().full() && waiting.end(Pending.Wait.SNAPSHOT)) {
+            resumedBytes += waiting.bytes;
+            waiting.startNanos = now;
             propose(id, Objects.requireNonNull(waiting.held));
         }
     }

@@ -145,7 +145,7 @@ class HeapAdmissionTest {
         backlog.begun();
         backlog.saving(true);
         grant(1);
-        clock.pass(Duration.ofMillis(Proposing.TIMEOUT_MILLIS / 2 + 1));
+        clock.pass(Duration.ofNanos(Proposals.SNAPSHOT_WAIT_NANOS_MAX + 1));
         grant(2);
         propose(entry -> entry.getLeaseRevokeBuilder().setID(1));
         proposals.expire();
@@ -155,6 +155,22 @@ class HeapAdmissionTest {
         proposals.expire();
         proposals.expire();
         assertThat(scripted.proposed()).hasSize(2).last().matches(InternalRaftRequest::hasAuthRoleGrantPermission);
+    }
+
+    @Test
+    void theWritesThatWaitedForASnapshotAreProposedAFewAtATime() throws Exception {
+        LogBacklog backlog = scripted.loop.backlog();
+        backlog.startedWith(Runtime.getRuntime().maxMemory());
+        backlog.saving(true);
+        ByteString value = ByteString.copyFrom(new byte[(int) (Proposals.RESUMED_BYTES_MAX / 16)]);
+        for (int i = 0; i < 20; i++) {
+            propose(entry -> entry.getPutBuilder().setValue(value));
+        }
+        backlog.saving(false);
+        proposals.expire();
+        assertThat(scripted.proposed()).hasSize(16);
+        proposals.expire();
+        assertThat(scripted.proposed()).hasSize(20);
     }
 
     /** Each value counts 2 MiB. */
