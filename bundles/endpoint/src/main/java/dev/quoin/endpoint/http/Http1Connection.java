@@ -71,8 +71,10 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
 
     private final PartialHead partial = new PartialHead();
 
-    /** For a head that is not complete, and for what is read ahead. */
+    /** For a head that is not complete. */
     private final Charge unserved;
+    /** Counts as waiting, since the request before it may wait for memory. */
+    private final Charge readAhead;
     /** Runs between requests. */
     private final StallTimer timer;
 
@@ -94,6 +96,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
         this.session = session;
         TransferLimits limits = site.limits();
         this.unserved = limits.charge(channel);
+        this.readAhead = unserved.child(Charge.Kind.WAITING);
         this.timer = new StallTimer(
                 channel.eventLoop(),
                 () -> partial.bytes() > 0 ? limits.currentStallMillis() : limits.idleMillis(),
@@ -119,14 +122,19 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
 
     /** The bytes of a read have been decoded. */
     void decoded() {
-        long held = heldBytes();
-        // A short one is let through, so that a health check gets as far as its handler.
-        if (held <= SHORT_HEAD_BYTES) {
-            unserved.set(held);
-        } else if (!unserved.trySet(held) && !unserved.tryExtend(held - unserved.bytes())) {
+        if (!hold(unserved, keptBytes + partial.bytes()) || !hold(readAhead, waitingBytes)) {
             Refusals.reason(unserved, 0);
             drop();
         }
+    }
+
+    private static boolean hold(Charge charge, long bytes) {
+        // A short head is let through, so that a health check gets as far as its handler.
+        if (bytes <= SHORT_HEAD_BYTES) {
+            charge.set(bytes);
+            return true;
+        }
+        return charge.trySet(bytes) || charge.tryExtend(bytes - charge.bytes());
     }
 
     @Override
@@ -173,10 +181,6 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private long heldBytes() {
-        return keptBytes + partial.bytes() + waitingBytes;
-    }
-
     private void enqueue(Object message) {
         if (message instanceof HttpRequest head) {
             inBody = true;
@@ -212,7 +216,8 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
         } finally {
             advancing = false;
         }
-        unserved.set(Math.min(unserved.bytes(), heldBytes()));
+        unserved.set(Math.min(unserved.bytes(), keptBytes + partial.bytes()));
+        readAhead.set(Math.min(readAhead.bytes(), waitingBytes));
         boolean full = waiting.size() >= WAITING_MAX || waitingBytes >= WAITING_BYTES_MAX;
         boolean paused = webSocket != null ? webSocket.paused() : (turn != null && turn.request.paused());
         channel.config().setAutoRead(closing || !(full || paused));

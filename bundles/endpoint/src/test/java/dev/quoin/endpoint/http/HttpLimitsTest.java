@@ -214,6 +214,25 @@ final class HttpLimitsTest {
     }
 
     @Test
+    void pipelinedRequestsDoNotHoldTheMemoryThatTheRequestBeforeThemWaitsFor() {
+        Charge others = budget.account().open(Charge.Kind.REQUEST);
+        others.add(7 * MIB);
+        String request = put(20_000) + "x".repeat(20_000);
+        for (int i = 0; i < 40; i++) {
+            new Client().send(request.repeat(3));
+        }
+        assertThat(budget.waiting()).isEqualTo(40);
+
+        // Less than the requests that were read ahead take.
+        others.add(-MIB);
+        for (int round = 0; round < 40; round++) {
+            clients.forEach(client -> client.pass(1).readAll());
+        }
+        assertThat(handled).isEqualTo(120);
+        others.close();
+    }
+
+    @Test
     void aWriteWhoseResponseIsDroppedIsNotAnsweredAsRefused() {
         Client client = new Client().send("PUT /poll HTTP/1.1\r\n\r\n");
         try (Charge others = budget.account().open(Charge.Kind.RESPONSE)) {
