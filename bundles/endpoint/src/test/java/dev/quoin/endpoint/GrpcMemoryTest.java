@@ -28,6 +28,11 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import io.netty.handler.codec.http2.Http2Headers;
+import java.io.DataInputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -269,6 +274,21 @@ final class GrpcMemoryTest {
             others.add(Running.BUDGET_BYTES / 100 * 71);
             assertThat(endpoint.budget.used() - others.bytes()).isGreaterThan(MIB);
             await().atMost(Duration.ofMinutes(1)).until(() -> endpoint.budget.used() == others.bytes());
+            assertThat(firstHeaders(socket).getInt("grpc-status"))
+                    .as("a code that clients retry")
+                    .isEqualTo(Status.Code.UNAVAILABLE.value());
+        }
+    }
+
+    private static Http2Headers firstHeaders(Socket socket) throws Exception {
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        while (true) {
+            int lengthAndType = in.readInt();
+            in.skipNBytes(5);
+            byte[] payload = in.readNBytes(lengthAndType >>> 8);
+            if ((byte) lengthAndType == Http2FrameTypes.HEADERS) {
+                return new DefaultHttp2HeadersDecoder().decodeHeaders(1, Unpooled.wrappedBuffer(payload));
+            }
         }
     }
 

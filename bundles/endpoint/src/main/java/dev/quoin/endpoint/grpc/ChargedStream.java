@@ -64,6 +64,7 @@ final class ChargedStream {
     private long progress;
     private int idleTicks;
     private boolean refused;
+    private boolean timedOut;
     private boolean closed;
 
     ChargedStream(
@@ -258,6 +259,7 @@ final class ChargedStream {
                 ? TransferLimits.SHORT_STALL_MILLIS
                 : writes && kind.oneRequest() ? connection.limits.stallMillis() : Long.MAX_VALUE;
         if (millis(++idleTicks) >= timeout) {
+            timedOut = true;
             LOG.debug(
                     "resetting a call of {}, which makes no progress",
                     ctx.channel().remoteAddress());
@@ -324,8 +326,9 @@ final class ChargedStream {
         }
         boolean starting = connection.services.holdsCalls();
         boolean served = output != null || stream.isHeadersSent();
-        Status.Code code =
-                starting || served || !kind.oneRequest() ? Status.Code.UNAVAILABLE : Status.Code.RESOURCE_EXHAUSTED;
+        Status.Code code = starting || served || timedOut || !kind.oneRequest()
+                ? Status.Code.UNAVAILABLE
+                : Status.Code.RESOURCE_EXHAUSTED;
         return trailers.setInt("grpc-status", code.value()).set("grpc-message", starting ? ReadinessGate.FULL : reason);
     }
 }
