@@ -134,6 +134,7 @@ class LogFileWriter extends AbstractDataWriter {
                 sync(open);
             }
             open.seek(length);
+            OpenFiles.open(opened);
         } catch (IOException e) {
             throw failure("cannot open " + opened, e);
         }
@@ -152,7 +153,7 @@ class LogFileWriter extends AbstractDataWriter {
     @Override
     public void removeBlock(long address, RemoveBlockType how) {
         FileDataReader.FileBlock removed = new FileDataReader.FileBlock(address, reader);
-        forgetOpenFiles();
+        closeForReading(removed);
         makeWritable(removed);
         boolean done = how == RemoveBlockType.Delete
                 ? removed.delete()
@@ -166,7 +167,7 @@ class LogFileWriter extends AbstractDataWriter {
     @Override
     public void truncateBlock(long address, long length) {
         FileDataReader.FileBlock cut = new FileDataReader.FileBlock(address, reader);
-        forgetOpenFiles();
+        closeForReading(cut);
         makeWritable(cut);
         try (RandomAccessFile open = new RandomAccessFile(cut, "rw")) {
             if (open.length() > length) {
@@ -178,9 +179,12 @@ class LogFileWriter extends AbstractDataWriter {
         }
     }
 
-    /** The reader keeps files open; a file that is recreated under an old name must not be read from the old one. */
-    private void forgetOpenFiles() {
-        reader.close();
+    private void closeForReading(File closed) {
+        try {
+            OpenFiles.close(closed);
+        } catch (IOException e) {
+            throw failure("cannot close " + closed, e);
+        }
     }
 
     private static void makeWritable(File file) {

@@ -33,6 +33,7 @@ import jetbrains.exodus.env.Environments;
 import jetbrains.exodus.env.Store;
 import jetbrains.exodus.env.StoreConfig;
 import jetbrains.exodus.env.Transaction;
+import jetbrains.exodus.io.Block;
 import jetbrains.exodus.io.DataReader;
 import jetbrains.exodus.io.FileDataReader;
 import jetbrains.exodus.log.LogConfig;
@@ -89,8 +90,13 @@ final class XodusBackend implements Backend {
             // After the lock was taken: from here on only a proper close leaves a clean store.
             properties.withClean(false).write(directory);
             Map<Bucket, Store> stores = stores(environment);
+            for (Block block : reader.getBlocks()) {
+                OpenFiles.open(new FileDataReader.FileBlock(block.getAddress(), reader));
+            }
             opened = true;
             return new XodusBackend(directory, properties, writer, environment, stores);
+        } catch (IOException e) {
+            throw new BackendException("cannot read " + directory + ": " + e.getMessage(), e);
         } catch (RuntimeException e) {
             throw writer.lockRefused() ? new StoreInUseException(directory) : failure("cannot open " + directory, e);
         } finally {

@@ -118,6 +118,36 @@ final class XodusFilesTest {
     }
 
     /** Overwrites most of what there is, so that there is something to clean. */
+    /** Root may open any file, so a missing name stands in for a wrong mode. */
+    @Test
+    void filesThatCannotBeOpenedAgainAreStillRead() throws Exception {
+        Path directory = root.resolve("store");
+        byte[] value = new byte[1 << 20];
+        int values = 24;
+        try (Backend store = new XodusFactory().open(directory)) {
+            for (int i = 0; i < values; i++) {
+                ContractBatch batch = new ContractBatch();
+                batch.put(Bucket.KEY, new byte[] {(byte) i}, value);
+                store.apply(batch, Durability.BUFFERED);
+            }
+            List<Path> files;
+            try (Stream<Path> all = Files.list(directory)) {
+                files = all.filter(file -> file.toString().endsWith(".xd"))
+                        .sorted()
+                        .toList();
+            }
+            assertThat(files).hasSizeGreaterThan(2);
+            for (Path file : files.subList(0, files.size() - 1)) {
+                Files.move(file, root.resolve(file.getFileName()));
+            }
+            try (BackendSnapshot snapshot = store.snapshot()) {
+                for (int i = 0; i < values; i++) {
+                    assertThat(snapshot.get(Bucket.KEY, new byte[] {(byte) i})).isEqualTo(value);
+                }
+            }
+        }
+    }
+
     private void write(Backend store, int batches) throws BackendException {
         for (int batch = 0; batch < batches; batch++) {
             ContractBatch writes = new ContractBatch();
