@@ -39,9 +39,14 @@ public final class StateFile {
     private static final String REBUILT = "rebuilt";
     private static final String UPGRADED = "upgraded";
     private static final Pattern HEAD = Pattern.compile("quoin-state (\\d{1,9})\n");
-    private static final Pattern FIELDS = Pattern.compile(
-            "quoin-state 1\nearlier-release-until (\\d+)\nrebuilt-to (\\d+)\nlost-entries (\\d+) (\\d+)\nfence ([^\n]*)\n"
-                    + "space-alarm (true|false)\n");
+    private static final Pattern FIELDS = Pattern.compile("""
+            quoin-state 1
+            earlier-release-until (\\d+)
+            rebuilt-to (\\d+)
+            lost-entries (\\d+) (\\d+)
+            fence ([^\\n]*)
+            space-alarm (true|false)
+            """);
     private static final Pattern OWED_LINE =
             Pattern.compile("acknowledged to index (\\d{1,18}) of term (\\d{1,18}), .*");
 
