@@ -144,7 +144,7 @@ class RenewalsTest {
         renew(8);
         confirm();
         proposals.answer(scripted.proposed().get(0).getHeader().getID(), Outcome.NOTHING);
-        clock.pass(Duration.ofSeconds(300));
+        clock.pass(Duration.ofMinutes(5));
         checkpoints.proposeDue(2);
         renew(8);
         confirm();
