@@ -14,6 +14,12 @@ final class RaftClock {
     /** Election time-outs without a leader that a member which stands back leaves to the others; each needs at most two. */
     static final int STAND_BACK_TIMEOUTS = 4;
 
+    /**
+     * How much slower time passes without a leader on a slow disk. A request for votes leaves only after a sync, so time-outs that
+     * are spread over less than a few syncs split every vote.
+     */
+    static final int SLOW_DISK_FACTOR = 3;
+
     private final Raft raft;
     private final RaftStatus status;
     private final int electionTicks;
@@ -21,6 +27,7 @@ final class RaftClock {
     private final DepartedLeader departedLeader;
     private volatile boolean standsBack;
     private long writeTicks;
+    private long slowTicks;
     private long leaderlessTicks;
 
     RaftClock(Raft raft, RaftStatus status, int electionTicks, FirstContact contact, DepartedLeader departedLeader) {
@@ -49,14 +56,17 @@ final class RaftClock {
         writeTicks = 0;
     }
 
-    /** @param writing whether a Ready is being persisted */
-    void tick(boolean writing) {
+    /**
+     * @param writing whether a Ready is being persisted
+     * @param slowDisk whether a recent write took most of an election time-out
+     */
+    void tick(boolean writing, boolean slowDisk) {
         boolean passes;
         if (raft.softState().role() == RaftRole.LEADER) {
             leaderlessTicks = 0;
             passes = !writing || ++writeTicks <= electionTicks;
         } else {
-            passes = !writing && (status.soleVoter() || (contact.made() && !defers()));
+            passes = !writing && (status.soleVoter() || (contact.made() && !defers() && !skips(slowDisk)));
         }
         if (passes) {
             raft.tick();
@@ -69,6 +79,10 @@ final class RaftClock {
         for (int i = 0; i < ticks && raft.leader() == Raft.NONE && !standsBack; i++) {
             raft.tick();
         }
+    }
+
+    private boolean skips(boolean slowDisk) {
+        return slowDisk && raft.leader() == Raft.NONE && ++slowTicks % SLOW_DISK_FACTOR != 0;
     }
 
     /** Without ticks the leader's lease would never end, and Raft would ignore every request for a vote. */

@@ -71,7 +71,7 @@ public final class RaftLoop {
         this.inbox = new MessageInbox(executor);
         this.forwarded = new ForwardedProposals(raft, logWriter.backlog());
         this.stall = logWriter.stall();
-        this.stepDown = new StepDown(stall.clock());
+        this.stepDown = new StepDown(stall.clock(), settings.electionTicks());
         this.departedLeader = new DepartedLeader(id);
         this.status = new RaftStatus(id);
         this.clock = new RaftClock(raft, status, settings.electionTicks(), new FirstContact(transport), departedLeader);
@@ -105,7 +105,8 @@ public final class RaftLoop {
 
     private void passTime() {
         timeWaits = false;
-        clock.tick(outstanding);
+        clock.tick(outstanding, stall.stalled());
+        stepDown.tick(raft);
         forwarded.tick();
     }
 

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Whom a leader with a stalled disk transfers leadership to: an active voter that has everything committed, so that it can go on at
- * once, and has written what hangs here, so that its own disk is known to work: disks of one machine or one storage system
+ * once, and has quickly written what hangs here, so that its own disk is known to work: disks of one machine or one storage system
  * stall together. Where there is none the leader stays; and it does not transfer it again and again, which would only move the
  * trouble around a cluster whose disks are slow in turns. Raft's thread.
  */
@@ -25,12 +25,18 @@ final class StepDown {
     private static final long FORGOTTEN_NANOS = 2 * BACK_OFF_NANOS_MAX;
 
     private final Clock clock;
+    private final SlowFollowers slow;
     private boolean before;
     private long lastNanos;
     private long backOffNanos = BACK_OFF_NANOS_MIN;
 
-    StepDown(Clock clock) {
+    StepDown(Clock clock, int electionTicks) {
         this.clock = clock;
+        this.slow = new SlowFollowers(electionTicks);
+    }
+
+    void tick(Raft raft) {
+        slow.tick(raft);
     }
 
     /** Begins to transfer leadership if this member leads and somebody can follow; whether it does. */
@@ -63,7 +69,7 @@ final class StepDown {
         return true;
     }
 
-    private static long successor(Status status, long self) {
+    private long successor(Status status, long self) {
         long best = Raft.NONE;
         Status.Progress own = status.progress().get(self);
         // A leader that was removed leads for a moment, and has no progress of its own.
@@ -71,7 +77,10 @@ final class StepDown {
         long bestMatch = Math.max(written, status.hardState().commit() - 1);
         for (Map.Entry<Long, Status.Progress> member : status.progress().entrySet()) {
             Status.Progress progress = member.getValue();
-            boolean able = member.getKey() != self && !progress.isLearner() && progress.recentActive();
+            boolean able = member.getKey() != self
+                    && !progress.isLearner()
+                    && progress.recentActive()
+                    && !slow.contains(member.getKey());
             if (able && progress.state() == Status.ProgressState.REPLICATE && progress.match() > bestMatch) {
                 best = member.getKey();
                 bestMatch = progress.match();

@@ -121,6 +121,16 @@ class StalledLogTest {
     }
 
     @Test
+    void electionTimeOutsAreSpreadWiderOnASlowDisk() throws Exception {
+        hang();
+        tick(1);
+        goOn.countDown();
+        written();
+        tick(30);
+        assertThat(raft.ticks).hasValue(30 / RaftClock.SLOW_DISK_FACTOR);
+    }
+
+    @Test
     void aLeadersTimeStopsOnceItIsSilentSoThatItDoesNotDeposeItself() throws Exception {
         raft.state = new SoftState(1, RaftRole.LEADER);
         hang();

@@ -30,7 +30,7 @@ class StepDownTest {
 
     private final ManualClock clock = new ManualClock();
     private final ScriptedRaft raft = new ScriptedRaft();
-    private final StepDown stepDown = new StepDown(clock);
+    private final StepDown stepDown = new StepDown(clock, 10);
     private final Map<Long, Progress> members = new TreeMap<>();
 
     @BeforeEach
@@ -112,7 +112,30 @@ class StepDownTest {
         assertThat(handsOver()).as("so long ago that it counts as the first").isTrue();
     }
 
+    @Test
+    void neverToAMemberThatIsAheadButTookAsLong() {
+        raft.committed = HANGING;
+        add(2, ProgressState.REPLICATE, COMMITTED, true, false);
+        tick(7);
+        add(2, ProgressState.REPLICATE, HANGING, true, false);
+        assertThat(handsOver()).isFalse();
+        tick(31);
+        assertThat(handsOver()).as("once it has kept up for a while").isTrue();
+    }
+
+    private void tick(int ticks) {
+        report();
+        for (int i = 0; i < ticks; i++) {
+            stepDown.tick(raft);
+        }
+    }
+
     private boolean handsOver() {
+        report();
+        return stepDown.transferLeadership(raft, 1);
+    }
+
+    private void report() {
         raft.status = new Status(
                 1,
                 new HardState(2, 1, COMMITTED),
@@ -123,7 +146,6 @@ class StepDownTest {
                 0,
                 ConfState.of(List.copyOf(members.keySet()), List.of()),
                 members);
-        return stepDown.transferLeadership(raft, 1);
     }
 
     private void add(long id, ProgressState state, long match, boolean active, boolean learner) {
