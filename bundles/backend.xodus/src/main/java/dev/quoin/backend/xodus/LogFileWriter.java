@@ -12,7 +12,6 @@ import jetbrains.exodus.ExodusException;
 import jetbrains.exodus.OutOfDiskSpaceException;
 import jetbrains.exodus.io.AbstractDataWriter;
 import jetbrains.exodus.io.Block;
-import jetbrains.exodus.io.FileDataReader;
 import jetbrains.exodus.io.RemoveBlockType;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +24,7 @@ class LogFileWriter extends AbstractDataWriter {
 
     private static final String REMOVED_EXTENSION = ".del";
 
-    private final FileDataReader reader;
+    private final LogFileReader reader;
     private @Nullable DirectoryLock lock;
     private @Nullable RandomAccessFile file;
 
@@ -37,7 +36,7 @@ class LogFileWriter extends AbstractDataWriter {
     private boolean unsynced;
     private boolean lockRefused;
 
-    LogFileWriter(FileDataReader reader) {
+    LogFileWriter(LogFileReader reader) {
         this.reader = reader;
     }
 
@@ -122,23 +121,24 @@ class LogFileWriter extends AbstractDataWriter {
 
     @Override
     protected Block openOrCreateBlockImpl(long address, long length) {
-        FileDataReader.FileBlock opened = new FileDataReader.FileBlock(address, reader);
+        File opened = reader.file(address);
         makeWritable(opened);
+        Block written = reader.block(address);
         try {
             RandomAccessFile open = new RandomAccessFile(opened, "rw");
             file = open;
-            block = opened;
+            block = written;
             dataSyncs = AsynchronousFileChannel.open(opened.toPath(), StandardOpenOption.WRITE);
             if (open.length() != length) {
                 open.setLength(length);
                 sync(open);
             }
             open.seek(length);
-            OpenFiles.open(opened);
         } catch (IOException e) {
             throw failure("cannot open " + opened, e);
         }
-        return opened;
+        reader.open(address);
+        return written;
     }
 
     @Override
@@ -152,8 +152,8 @@ class LogFileWriter extends AbstractDataWriter {
 
     @Override
     public void removeBlock(long address, RemoveBlockType how) {
-        FileDataReader.FileBlock removed = new FileDataReader.FileBlock(address, reader);
-        closeForReading(removed);
+        File removed = reader.file(address);
+        reader.close(address);
         makeWritable(removed);
         boolean done = how == RemoveBlockType.Delete
                 ? removed.delete()
@@ -166,8 +166,7 @@ class LogFileWriter extends AbstractDataWriter {
 
     @Override
     public void truncateBlock(long address, long length) {
-        FileDataReader.FileBlock cut = new FileDataReader.FileBlock(address, reader);
-        closeForReading(cut);
+        File cut = reader.file(address);
         makeWritable(cut);
         try (RandomAccessFile open = new RandomAccessFile(cut, "rw")) {
             if (open.length() > length) {
@@ -176,14 +175,6 @@ class LogFileWriter extends AbstractDataWriter {
             }
         } catch (IOException e) {
             throw failure("cannot truncate " + cut, e);
-        }
-    }
-
-    private void closeForReading(File closed) {
-        try {
-            OpenFiles.close(closed);
-        } catch (IOException e) {
-            throw failure("cannot close " + closed, e);
         }
     }
 

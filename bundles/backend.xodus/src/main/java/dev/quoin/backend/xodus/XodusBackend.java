@@ -35,7 +35,6 @@ import jetbrains.exodus.env.StoreConfig;
 import jetbrains.exodus.env.Transaction;
 import jetbrains.exodus.io.Block;
 import jetbrains.exodus.io.DataReader;
-import jetbrains.exodus.io.FileDataReader;
 import jetbrains.exodus.log.LogConfig;
 import jetbrains.exodus.management.StatisticsItem;
 import org.jspecify.annotations.Nullable;
@@ -76,10 +75,10 @@ final class XodusBackend implements Backend {
         cleaner.attach();
     }
 
-    static XodusBackend open(Path directory, Function<FileDataReader, LogFileWriter> writing) throws BackendException {
+    static XodusBackend open(Path directory, Function<LogFileReader, LogFileWriter> writing) throws BackendException {
         StoreProperties properties = StoreProperties.read(directory);
         readNewestFile(directory);
-        FileDataReader reader = new FileDataReader(directory.toFile());
+        LogFileReader reader = new LogFileReader(directory.toFile());
         LogFileWriter writer = writing.apply(reader);
         EnvironmentImpl environment = null;
         boolean opened = false;
@@ -91,12 +90,10 @@ final class XodusBackend implements Backend {
             properties.withClean(false).write(directory);
             Map<Bucket, Store> stores = stores(environment);
             for (Block block : reader.getBlocks()) {
-                OpenFiles.open(new FileDataReader.FileBlock(block.getAddress(), reader));
+                reader.open(block.getAddress());
             }
             opened = true;
             return new XodusBackend(directory, properties, writer, environment, stores);
-        } catch (IOException e) {
-            throw new BackendException("cannot read " + directory + ": " + e.getMessage(), e);
         } catch (RuntimeException e) {
             throw writer.lockRefused() ? new StoreInUseException(directory) : failure("cannot open " + directory, e);
         } finally {

@@ -7,7 +7,6 @@ import dev.quoin.backend.contract.FaultyDiskContract;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
-import jetbrains.exodus.io.FileDataReader;
 
 class XodusFaultyDiskTest extends FaultyDiskContract {
 
@@ -20,7 +19,7 @@ class XodusFaultyDiskTest extends FaultyDiskContract {
 
         private final DiskFaults faults;
 
-        FaultyWriter(FileDataReader reader, DiskFaults faults) {
+        FaultyWriter(LogFileReader reader, DiskFaults faults) {
             super(reader);
             this.faults = faults;
         }

@@ -17,12 +17,17 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import jetbrains.exodus.env.EnvironmentConfig;
 import org.junit.jupiter.api.Test;
@@ -140,10 +145,22 @@ final class XodusFilesTest {
             for (Path file : files.subList(0, files.size() - 1)) {
                 Files.move(file, root.resolve(file.getFileName()));
             }
-            try (BackendSnapshot snapshot = store.snapshot()) {
-                for (int i = 0; i < values; i++) {
-                    assertThat(snapshot.get(Bucket.KEY, new byte[] {(byte) i})).isEqualTo(value);
+            Callable<Void> readAll = () -> {
+                try (BackendSnapshot snapshot = store.snapshot()) {
+                    for (int i = 0; i < values; i++) {
+                        assertThat(snapshot.get(Bucket.KEY, new byte[] {(byte) i}))
+                                .isEqualTo(value);
+                    }
                 }
+                return null;
+            };
+            ExecutorService readers = Executors.newFixedThreadPool(4);
+            try {
+                for (Future<Void> read : readers.invokeAll(Collections.nCopies(4, readAll))) {
+                    read.get();
+                }
+            } finally {
+                readers.shutdown();
             }
         }
     }
