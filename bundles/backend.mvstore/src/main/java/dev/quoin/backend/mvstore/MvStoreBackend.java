@@ -19,7 +19,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
-import org.h2.mvstore.type.ByteArrayDataType;
 import org.jspecify.annotations.Nullable;
 
 /** One store with one map for each bucket. */
@@ -103,8 +102,8 @@ final class MvStoreBackend implements Backend {
                     store.openMap(
                             bucket.etcdName(),
                             new MVMap.Builder<byte[], byte[]>()
-                                    .keyType(ByteArrayDataType.INSTANCE)
-                                    .valueType(ByteArrayDataType.INSTANCE)));
+                                    .keyType(CheckedBytes.INSTANCE)
+                                    .valueType(CheckedBytes.INSTANCE)));
         }
         return maps;
     }
