@@ -58,9 +58,9 @@ class ReplicatedStateTest {
                             .statusCode())
                     .isEqualTo(200);
             assertThat(server.etcdctl("role", "delete", "r0").text()).contains("deleted");
-            Await.until("the alarm to end by itself", () -> !server.etcdctl("alarm", "list")
-                    .text()
-                    .contains("NOSPACE"));
+            Await.until(
+                    "the alarm to end by itself",
+                    () -> !server.etcdctl("alarm", "list").text().contains("NOSPACE"));
             assertThat(put(server, "more", value).statusCode()).isEqualTo(201);
             assertThat(addRole(server, "after").statusCode()).isEqualTo(200);
             assertThat(server.etcdctl("put", "k", "v").text()).contains("OK");
