@@ -381,7 +381,9 @@ class ConsoleTest {
         browser.type("value", "kept");
         data.v3("auth/user/changepw", Map.of("name", "root", "password", "secret"));
         data.logIn();
-        browser.click("Save");
+        // By script: a background request may have opened the login dialog already, which takes a pointer's clicks.
+        browser.script(
+                "[...document.querySelectorAll('button')].findLast(each => each.textContent === 'Save').click()");
         browser.awaitText("dialog", "Your session has ended.");
         browser.type("password", "secret" + ENTER);
         browser.awaitText("#value", "kept");
