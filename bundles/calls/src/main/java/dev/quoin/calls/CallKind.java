@@ -11,7 +11,7 @@ import java.util.Set;
  * @param oneRequest whether the client sends a single message
  */
 public record CallKind(boolean lasting, boolean essential, boolean oneRequest) {
-    /** For a method that nobody serves. */
+    /** The kind of a method that no service implements. */
     static final CallKind UNKNOWN = new CallKind(false, false, true);
 
     private static final Set<String> WAITS = Set.of("v3lockpb.Lock/Lock", "v3electionpb.Election/Campaign");

@@ -11,17 +11,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one gRPC call holds of the memory budget. The transport charges each message when its length is known; the call corrects
- * that to the size of its decoded form. Confined to the call's event loop, but for {@link #sending}.
+ * The memory budget charges of one gRPC call. The transport charges each message as soon as its length is known; the
+ * call then adjusts that charge to the decoded size. Confined to the call's event loop, except for {@link #sending}.
  */
 public final class CallMemory implements AutoCloseable {
-    /** On a connection of the endpoint: gives the memory of the call that is being created. */
+    /** A connection attribute, set by the endpoint, that supplies the {@code CallMemory} of the call being created. */
     public static final Attributes.Key<Supplier<@Nullable CallMemory>> OF_NEW_CALL =
             Attributes.Key.create("quoin-call-memory");
 
     static final Context.Key<CallMemory> KEY = Context.key("quoin-call-memory");
 
-    /** The objects of a call in the transport, the service and the member: what a heap histogram shows of a watch stream. */
+    /**
+     * The heap that one call's objects take in the transport, the service and the member, measured on a watch stream.
+     */
     private static final int CALL_BYTES = 3_584;
 
     private static final int MESSAGE_BYTES = 64;
@@ -33,13 +35,13 @@ public final class CallMemory implements AutoCloseable {
     /** What was charged for each message that has arrived and is not decoded yet. */
     private final Queue<Long> undecoded = new ArrayDeque<>(2);
 
-    /** What the message that is being decoded takes. */
+    /** The bytes charged for the message that is being decoded. */
     private long decodedBytes;
 
     private int length;
     private boolean inProcess;
 
-    /** For responses on their way to the event loop. Most calls need none. */
+    /** The charge for responses on their way to the event loop. Opened on first use, since most calls need none. */
     private volatile @Nullable Charge queued;
 
     public CallMemory(Account account, CallKind kind) {
@@ -48,26 +50,29 @@ public final class CallMemory implements AutoCloseable {
         this.messages = kind.oneRequest() && !kind.lasting() ? call : call.child(Charge.Kind.REQUEST);
     }
 
-    /** What a message takes: it is there as frames and an array, then as an array and a log entry. */
+    /** The bytes to charge for a message. It exists twice: as frames and an array, then as an array and a log entry. */
     public static long messageBytes(long length) {
         return MESSAGE_BYTES + 2 * length;
     }
 
-    /** How a charge went that may wait. */
+    /** The result of asking for memory. */
     public enum Outcome {
         CHARGED,
-        /** The task that was given runs, on any thread, when it is charged. */
+        /** The charge is queued. The {@code granted} callback runs, on any thread, once it has been made. */
         WAITS,
         /** It can never fit, or too many calls wait. */
         REFUSED
     }
 
-    /** What the call itself is charged. */
+    /** The bytes to charge for a call's own objects and headers. */
     public static long callBytes(long headerBytes) {
         return CALL_BYTES + 2 * headerBytes;
     }
 
-    /** Charges the call itself. A lasting one does not wait: only the end of another would make room, which may never come. */
+    /**
+     * Charges the call itself. A lasting call is refused instead of queued: it would wait for another lasting call to
+     * end, which may never happen.
+     */
     public Outcome admit(long bytes, Runnable granted) {
         if (call.tryAdd(bytes)) {
             return Outcome.CHARGED;
@@ -79,7 +84,9 @@ public final class CallMemory implements AutoCloseable {
         return call.addOrWait(0, granted) ? Outcome.CHARGED : Outcome.WAITS;
     }
 
-    /** The same for a caller in this process. It has been admitted itself, and must not wait while it holds memory. */
+    /**
+     * Like {@link #admit}, for an in-process caller. That caller already holds memory, so it must not wait for more.
+     */
     boolean admitInProcess() {
         if (kind.lasting()) {
             return call.tryAdd(CALL_BYTES);
@@ -108,17 +115,17 @@ public final class CallMemory implements AutoCloseable {
         return messages;
     }
 
-    /** A message has arrived whole, and so much of {@link #messages} is for it. */
+    /** Records that a complete message has arrived, for which {@code bytes} were charged to {@link #messages}. */
     public void arrived(long bytes) {
         undecoded.add(bytes);
     }
 
-    /** What has to be charged, beyond what the transport has, before a message is decoded. May be negative. */
+    /** Returns the bytes to charge before decoding a request, beyond the transport's charge. May be negative. */
     long decoding(EncodedRequest request) {
         Long charged = undecoded.poll();
         inProcess = charged == null;
         length = request.length();
-        // Within the process the sender is charged the bytes, unless the call stays.
+        // An in-process sender is already charged for the encoded bytes, but a lasting call outlives that charge.
         long bytes = charged == null && !kind.lasting() ? 0 : messageBytes(request.length());
         decodedBytes = bytes + request.objectBytes();
         // The length differs if the message was compressed.
@@ -126,8 +133,8 @@ public final class CallMemory implements AutoCloseable {
     }
 
     /**
-     * Charges what {@link #decoding} returned. A stream cannot wait here, since the transport may wait for its next message; nor can
-     * a caller in this process, which holds memory of its own.
+     * Charges the bytes that {@link #decoding} returned. A streaming call must not wait here, since the transport may
+     * be waiting to charge its next message. Nor may an in-process caller, which already holds memory.
      */
     Outcome chargeDecoded(long more, Runnable granted) {
         if (more <= MemoryBudget.SMALL_BYTES / 8 + length / 8) {
@@ -142,9 +149,10 @@ public final class CallMemory implements AutoCloseable {
     }
 
     /**
-     * The service is about to take the message that was decoded. The only request of a call stays charged.
+     * Moves the charge for the single request of a lasting call to the call itself, before the service gets the
+     * request.
      *
-     * @return false if the call is a lasting one and there is no room for its request
+     * @return false if the budget for lasting calls has no room for it
      */
     boolean keep() {
         if (kind.oneRequest() && kind.lasting()) {
@@ -155,14 +163,14 @@ public final class CallMemory implements AutoCloseable {
         return true;
     }
 
-    /** The service has taken the message that was decoded. */
+    /** Releases the charge for a streamed message once the service has taken it. */
     void taken() {
         if (!kind.oneRequest()) {
             messages.add(-decodedBytes);
         }
     }
 
-    /** What a response is charged to while it is copied into the transport's buffers. The service's thread. */
+    /** The charge for responses being copied into the transport's buffers. Called on the service's thread. */
     Charge sending() {
         Charge open = queued;
         if (open == null) {
@@ -172,7 +180,7 @@ public final class CallMemory implements AutoCloseable {
         return open;
     }
 
-    /** The transport counts so many bytes of what the service has sent from now on. */
+    /** Releases {@code bytes} of {@link #sending}, because the transport charges them from now on. */
     public void sent(long bytes) {
         Charge open = queued;
         if (open != null && open.bytes() > 0) {

@@ -8,22 +8,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
-/** The calls that one bundle serves between its start and its stop. Any thread. */
+/** The calls in progress that one bundle serves; closing the scope ends them. Thread-safe. */
 public final class CallScope implements AutoCloseable {
-    /** How long calls that end by themselves may go on after the bundle has stopped. */
+    /** How long {@link #close} waits for the calls that {@linkplain Call#drains drain}. */
     private static final long DRAIN_MILLIS_MAX = 250;
 
-    /** How long the event loops may take to end the others. */
+    /** How long {@link #close} then waits for the event loops to end the remaining calls. */
     private static final long END_MILLIS_MAX = 2_000;
 
     /** A call in progress. */
     public interface Call {
         EventExecutor loop();
 
-        /** Whether it is likely to end by itself in a moment. */
+        /** Whether the call is likely to finish shortly by itself, as a unary call does. */
         boolean drains();
 
-        /** Tells the client and the bundle that the call is over, and leaves the scope. On the call's loop. */
+        /** Ends the call for both client and service, and leaves the scope. Called on {@link #loop}. */
         void end();
     }
 

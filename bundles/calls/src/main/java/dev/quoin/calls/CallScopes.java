@@ -11,11 +11,12 @@ import org.osgi.framework.ServiceReference;
 import org.osgi.framework.SynchronousBundleListener;
 
 /**
- * A {@link CallScope} for each bundle that serves calls. It closes within the bundle's stop: its components have ended what they
- * could, and an update has not yet taken its classes away. Bundles are known by id, which keeps no class loader alive.
+ * A {@link CallScope} for each bundle that serves calls. A scope closes on its bundle's STOPPED event: after the
+ * bundle's components are deactivated, and before an update discards its classes. Bundles are keyed by id, so that no
+ * class loader is retained.
  */
 public final class CallScopes implements AutoCloseable {
-    /** The absence of every service while the framework stops. */
+    /** The reason that {@link #absence} gives while the framework stops. */
     public static final String STOPPING = "the process is stopping";
 
     private final BundleContext context;
@@ -32,7 +33,7 @@ public final class CallScopes implements AutoCloseable {
         return scopes.computeIfAbsent(bundleId(service), id -> new CallScope());
     }
 
-    /** Tells why a service that has gone may be back; the empty string once its bundle is uninstalled. */
+    /** Supplies the reason why an unregistered service is unavailable; empty once its bundle is uninstalled. */
     public Supplier<String> absence(ServiceReference<?> service) {
         long id = bundleId(service);
         return () -> {

@@ -9,10 +9,11 @@ import io.grpc.Status;
 import java.util.function.Supplier;
 
 /**
- * Charges a service's responses from the moment at which grpc-java copies them into direct memory, on any thread, until the
- * connection's event loop counts them as unread. While the budget is overdrawn, a large response ends its call instead.
+ * Charges a service's responses from the moment at which grpc-java copies them into direct memory, on any thread, until
+ * the connection's event loop takes over the charge. While the budget is overdrawn, a large response ends its call
+ * instead.
  *
- * <p>It supplies the transport's call to a service that writes a response in parts.
+ * <p>{@link #get} gives the underlying call to a service that writes a response in parts.
  */
 final class ChargedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerCall<Q, R>
         implements Supplier<ServerCall<Q, R>> {
@@ -48,7 +49,10 @@ final class ChargedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServe
         super.sendMessage(response);
     }
 
-    /** Clients open a stream again only after UNAVAILABLE. A single response may be that of a write, which must not be repeated. */
+    /**
+     * Ends a stream with UNAVAILABLE, the only status after which clients reopen it. A unary call gets UNKNOWN, since
+     * its response may be that of a write, which the client must not repeat.
+     */
     private void refuse() {
         refused = true;
         Status status = getMethodDescriptor().getType().serverSendsOneMessage() ? Status.UNKNOWN : Status.UNAVAILABLE;

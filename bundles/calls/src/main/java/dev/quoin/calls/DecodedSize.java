@@ -6,7 +6,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
 
-/** Estimates, from a protobuf message's encoding, the heap that its objects will take. Linear, and allocates nothing for them. */
+/** Estimates the heap that a protobuf message will take once decoded, in one pass over its encoding. */
 final class DecodedSize {
     private static final int MESSAGE_BYTES = 96;
     private static final int STRING_BYTES = 48;
@@ -14,10 +14,10 @@ final class DecodedSize {
     /** An element of a list of numbers, with the list's room to grow. */
     private static final int NUMBER_BYTES = 24;
 
-    /** Where a service keeps unknown fields: an entry of a map, and five lists. */
+    /** The cost of an unknown field in a service that keeps them: a map entry and five lists. */
     private static final int UNKNOWN_FIELD_BYTES = 320;
 
-    /** Beyond what any decoder accepts. */
+    /** Deeper than any decoder accepts. */
     private static final int DEPTH_MAX = 600;
 
     private final CodedInputStream in;
@@ -44,7 +44,7 @@ final class DecodedSize {
         int groups = 0;
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             int wireType = WireFormat.getTagWireType(tag);
-            // Within a group, which no message of etcd has, every field counts as unknown.
+            // No etcd message has groups, so every field inside a group is unknown.
             FieldDescriptor field = groups > 0 ? null : type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
             if (wireType == WireFormat.WIRETYPE_START_GROUP || wireType == WireFormat.WIRETYPE_END_GROUP) {
                 groups += wireType == WireFormat.WIRETYPE_START_GROUP ? 1 : -1;

@@ -11,7 +11,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** A request as it came. It stands in for the message until the call has charged what decoding it will take. */
+/** A request that is not decoded yet. It stands in for the message until the call has charged the decoded size. */
 final class EncodedRequest {
     /** Stands in for a request that cannot be read, such as one that is too large once it is decompressed. */
     record Unreadable(Status reason) {}
@@ -24,7 +24,7 @@ final class EncodedRequest {
         this.decoder = decoder;
     }
 
-    /** The same method, whose listener gets instances of this class. It must be a {@link ScopedCall}. */
+    /** Wraps a method so that its listener, which must be a {@link ScopedCall}, gets instances of this class. */
     @SuppressWarnings("unchecked") // the listener decodes before the message reaches any code that knows its type
     static <Q, R> ServerMethodDefinition<Q, R> deferDecoding(ServerMethodDefinition<Q, R> method) {
         MethodDescriptor<Q, R> descriptor = method.getMethodDescriptor();
@@ -51,7 +51,9 @@ final class EncodedRequest {
                 method.getServerCallHandler());
     }
 
-    /** One array of the right size where the transport knows it: its stream would otherwise be read in pieces of 16 KiB. */
+    /**
+     * Reads into one array of the right size if the length is known; {@code readAllBytes} would read in 16 KiB pieces.
+     */
     private static byte[] read(InputStream stream) {
         try {
             if (!(stream instanceof KnownLength)) {

@@ -7,9 +7,9 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 
 /**
- * An Authenticate call, which never ends with exactly etcd's "server stopped". Go's client logs in before it reopens a stream.
- * It turns etcd's own error texts into errors without a gRPC code, and cancels its watches for good on those, while it
- * retries any other UNAVAILABLE. etcd closes its ports before it stops; ours stay open.
+ * An Authenticate call, which never ends with exactly etcd's "server stopped". Go's client logs in before it reopens a
+ * stream. It turns etcd's own error texts into errors without a gRPC code, and cancels its watches for good on those,
+ * while it retries any other UNAVAILABLE. etcd closes its ports before it stops; this endpoint's ports stay open.
  */
 final class LoginCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerCall<Q, R> {
     private static final String METHOD = "etcdserverpb.Auth/Authenticate";
@@ -19,7 +19,7 @@ final class LoginCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
         super(call);
     }
 
-    /** Returns any other call as it is. */
+    /** Wraps an Authenticate call, and returns any other call unchanged. */
     static <Q, R> ServerCall<Q, R> wrap(ServerCall<Q, R> call) {
         return call.getMethodDescriptor().getFullMethodName().equals(METHOD) ? new LoginCall<>(call) : call;
     }

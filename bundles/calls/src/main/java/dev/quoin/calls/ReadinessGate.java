@@ -17,13 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds client requests while the member starts or is restarted by an update. A member that has failed, is stopping or lacks a
- * bundle is not waited for.
+ * Holds client requests while the member starts or is restarted by an update. Requests are not held if the member has
+ * failed, is stopping or lacks a bundle.
  *
- * <p>Waiting requests poll the member. A service event would reach them only after other bundles' listeners, which may block.
+ * <p>Waiting requests poll the member. A service event would reach them only after other bundles' listeners, which may
+ * block.
  */
 public final class ReadinessGate {
-    /** The refusal of a request that finds no memory while the gate is closed. Clients then try another member. */
+    /** The error for a request that does not fit the memory budget while the gate is closed. */
     public static final String FULL = "the member is starting, and too many requests wait for it; try another member";
 
     private static final Logger LOG = LoggerFactory.getLogger(ReadinessGate.class);
@@ -37,7 +38,7 @@ public final class ReadinessGate {
     private final Supplier<@Nullable Absence> absence;
     private final AtomicInteger count = new AtomicInteger();
 
-    /** Each set belongs to its loop, and is here while a poll is scheduled. */
+    /** The waiters of each event loop that has a poll scheduled. Each set is confined to its loop. */
     private final Map<EventExecutor, Set<Waiter>> waiters = new ConcurrentHashMap<>();
 
     public ReadinessGate(Supplier<@Nullable Member> member, Supplier<@Nullable Absence> absence) {
@@ -46,17 +47,20 @@ public final class ReadinessGate {
         this.absence = absence;
     }
 
-    /** Whether requests for the member wait. */
+    /** Whether requests have to wait for the member. */
     public boolean closed() {
         Member present = member.get();
         if (present == null) {
             return replacing();
         }
-        // The second look: it may have become ready between the first two.
+        // serving() is checked twice: the member may have become ready before waitingFor() was read.
         return !present.serving() && (!present.waitingFor().isEmpty() || replacing()) && !present.serving();
     }
 
-    /** Whether new gRPC connections wait too. They do not while a bundle is missing, so that their calls are told which. */
+    /**
+     * Whether new gRPC connections wait too. While a bundle is missing they do not, so that their calls fail with an
+     * error that names the bundle.
+     */
     public boolean closedToConnections() {
         Absence known = absence.get();
         return closed()
@@ -69,28 +73,27 @@ public final class ReadinessGate {
         return known != null && known.replacing();
     }
 
-    /** What is missing, with what brings it back; the empty string if nothing is. */
+    /** Names the missing bundles and how to restore them; empty if none is missing. */
     public String absenceReason() {
         Absence known = absence.get();
         return known == null ? "" : known.reason();
     }
 
-    /** The number of requests that wait. */
     public int waiting() {
         return count.get();
     }
 
     /**
-     * Lets a request wait, which keeps its charge meanwhile. Called on {@code loop}, where all else about the waiter happens too.
+     * Holds a request, which keeps its memory charge meanwhile. Must be called on {@code loop}.
      *
-     * @param resume run once when {@code waits} is no longer true
+     * @param resume runs once, on {@code loop}, when {@code waits} has become false
      */
     public Waiter hold(EventExecutor loop, BooleanSupplier waits, Runnable resume) {
         Waiter waiter = new Waiter(loop, waits, resume);
 
         Set<Waiter> ofLoop = waiters.get(loop);
         if (ofLoop == null) {
-            // A loop that ended took its connections with it.
+            // Drops the waiters of terminated loops, whose connections are closed.
             waiters.keySet().removeIf(EventExecutor::isTerminated);
             ofLoop = new LinkedHashSet<>();
             waiters.put(loop, ofLoop);

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Refuses requests for lack of memory, and tells the operator now and then. Any thread. */
+/** Words the refusal of a request for lack of memory, and logs a rate-limited warning. Thread-safe. */
 public final class Refusals {
     private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -15,7 +15,7 @@ public final class Refusals {
 
     private Refusals() {}
 
-    /** As {@link Charge#refusal}. */
+    /** Returns {@link Charge#refusal}, and logs the warning if one is due. */
     public static String reason(Charge charge, long more) {
         String reason = charge.refusal(more);
         long now = System.nanoTime();

@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands in for a method whose bundle is being replaced, for one call. grpc-java wants marshallers before the call can wait, so
- * these pass on to those of the method that is found afterwards.
+ * Stands in, for one call, for a method whose bundle is being replaced. grpc-java needs marshallers before the call can
+ * wait, so these delegate to the marshallers of the replacing method.
  */
 final class ReplacedMethod implements ServerCallHandler<Object, Object> {
     private final Supplier<ServerMethodDefinition<?, ?>> successor;
@@ -22,7 +22,7 @@ final class ReplacedMethod implements ServerCallHandler<Object, Object> {
         this.successor = successor;
     }
 
-    /** @param successor asked when the call starts */
+    /** @param successor looks up the replacing method when the call starts */
     static ServerMethodDefinition<Object, Object> of(
             String name, MethodDescriptor.MethodType type, Supplier<ServerMethodDefinition<?, ?>> successor) {
         ReplacedMethod method = new ReplacedMethod(successor);

@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A gRPC call between the transport and its service. It waits at the gate before the service hears of it, and ends when the
- * service throws or its bundle stops. No message is requested while it waits, and none is decoded before the memory budget
- * has room for it. Confined to the call's event loop.
+ * The listener between the transport and a gRPC service. It holds the call at the {@link ReadinessGate} before starting
+ * the service, and ends it if the service throws or its bundle stops. No message is requested while the call is held,
+ * and none is decoded before the memory budget has room for it. Confined to the call's event loop.
  */
 final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope.Call {
     private static final Logger LOG = LoggerFactory.getLogger(ScopedCall.class);
@@ -39,7 +39,7 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
     private final CallScope scope;
     private final CallMemory memory;
 
-    /** Whether the call came from within the process, so that no transport closes its memory. */
+    /** True for an in-process call, which has no transport to close {@link #memory}. */
     private final boolean ownsMemory;
 
     private final EventExecutor loop =
@@ -47,12 +47,13 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
 
     private volatile ReadinessGate.@Nullable Waiter waiter;
 
-    /** The service's, from the start to the end of the call. */
+    /** The service's listener; null before the service starts and after the call ends. */
     private ServerCall.@Nullable Listener<Q> listener;
 
     /**
-     * Events that come while the call waits to decode its request, or is resumed. That happens outside grpc's executor for the call, which would otherwise
-     * keep a message from arriving within the service's own request for it.
+     * Events queued while the call waits for memory to decode a request, or while it is resumed from the gate. Both
+     * happen outside grpc's serializing executor, so a message could otherwise arrive inside the service's own
+     * {@code request()} call.
      */
     private @Nullable Queue<Runnable> postponed;
 
@@ -63,7 +64,7 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
 
         this.scope = scope;
         Supplier<@Nullable CallMemory> transport = call.getAttributes().get(CallMemory.OF_NEW_CALL);
-        // The context has it when this call is within one that waited for its service.
+        // The context has the memory already if an outer ScopedCall waited for this service to be replaced.
         CallMemory given = CallMemory.KEY.get();
         CallMemory own = given == null && transport != null ? transport.get() : null;
         this.call = own == null ? call : new ChargedCall<>(call, own);
@@ -247,9 +248,9 @@ final class ScopedCall<Q, R> extends ServerCall.Listener<Q> implements CallScope
         close(FAILED);
     }
 
-    /** To the service, the client has cancelled the call. */
+    /** Closes the call with a status. The service sees a cancellation by the client. */
     private void close(Status status) {
-        // Closing may complete the call at once, and the service is to hear a cancellation instead.
+        // call.close may invoke onComplete at once, but the service must get onCancel instead.
         ServerCall.Listener<Q> service = listener;
         listener = null;
         try {

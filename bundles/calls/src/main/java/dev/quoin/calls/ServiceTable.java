@@ -16,11 +16,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which service answers which method. Services come and go while calls are looked up: each change makes a new map. Of two
- * services of one name the earlier one answers, and the later one when it has gone.
+ * Maps gRPC methods to services, which come and go during lookups (copy on write). If two services have the same name,
+ * the one added first serves until it is removed.
  */
 public final class ServiceTable extends HandlerRegistry {
-    /** Says that the member does not serve, instead of waiting until it does. */
+    /** The health service bypasses the gate: it reports NOT_SERVING instead of waiting. */
     private static final String HEALTH = "grpc.health.v1.Health";
 
     private record Entry(BindableService service, ServerServiceDefinition definition, CallScope scope) {
@@ -36,22 +36,22 @@ public final class ServiceTable extends HandlerRegistry {
 
     private volatile List<ServerServiceDefinition> services = List.of();
 
-    /** By the path of each method that is or has been served. */
+    /** The kind of each method that is or has been served, by request path. */
     private final Map<String, CallKind> kinds = new ConcurrentHashMap<>();
 
-    /** The methods that have gone and are not back, by full name. */
+    /** The types of the methods whose service was removed and has not returned, by full name. */
     private final Map<String, MethodDescriptor.MethodType> departed = new ConcurrentHashMap<>();
 
-    /** Of calls that wait for such a method. They belong to no bundle yet, so it is never closed. */
+    /** The scope of calls that wait for a removed method. They belong to no bundle yet, so it is never closed. */
     private final CallScope unassigned = new CallScope();
 
     private final ReadinessGate gate;
-    private final Departures departures;
+    private final AbsentServices absent;
 
-    /** {@code arrival} is told of each service that comes. */
+    /** @param arrival called with each service that is added */
     public ServiceTable(ReadinessGate gate, Consumer<ServerServiceDefinition> arrival) {
         this.gate = gate;
-        this.departures = new Departures(gate::absenceReason);
+        this.absent = new AbsentServices(gate::absenceReason);
         this.arrival = arrival;
     }
 
@@ -59,7 +59,7 @@ public final class ServiceTable extends HandlerRegistry {
         return gate;
     }
 
-    /** Answers calls to a service from now on. They end when the scope closes. */
+    /** Routes calls to a service from now on. The calls end when {@code scope} closes. */
     public synchronized void add(BindableService service, CallScope scope) {
         ServerServiceDefinition definition = service.bindService();
         arrival.accept(definition);
@@ -68,14 +68,14 @@ public final class ServiceTable extends HandlerRegistry {
     }
 
     /**
-     * Answers calls to a service as calls that nobody serves from now on; calls in progress go on.
+     * Stops routing new calls to a service; calls in progress continue.
      *
-     * @param absence why the service may be back, or the empty string
+     * @param absence supplies the reason why the service is unavailable, or the empty string if it will not return
      */
     public synchronized void remove(BindableService service, Supplier<String> absence) {
         for (Entry entry : entries) {
             if (entry.service == service) {
-                departures.left(entry.name(), absence);
+                absent.add(entry.name(), absence);
                 for (ServerMethodDefinition<?, ?> method : entry.definition.getMethods()) {
                     MethodDescriptor<?, ?> descriptor = method.getMethodDescriptor();
                     departed.put(descriptor.getFullMethodName(), descriptor.getType());
@@ -123,7 +123,7 @@ public final class ServiceTable extends HandlerRegistry {
         if (method != null) {
             return method;
         }
-        String reason = departures.reason(methodName.substring(0, Math.max(0, methodName.lastIndexOf('/'))));
+        String reason = absent.reason(methodName.substring(0, Math.max(0, methodName.lastIndexOf('/'))));
         if (!reason.isEmpty()) {
             return UnknownMethod.away(methodName, reason);
         }
@@ -147,8 +147,8 @@ public final class ServiceTable extends HandlerRegistry {
         }
         methods = next;
         services = byName.values().stream().map(Entry::definition).toList();
-        // Last: who has found no method, nor why there is none, looks for the method again.
-        departures.present(byName.keySet());
+        // Must come last: a lookup that finds neither the method nor a reason for its absence reads methods again.
+        absent.removeAll(byName.keySet());
         departed.keySet().removeAll(next.keySet());
     }
 }

@@ -10,7 +10,7 @@ import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.util.List;
 
-/** Answers a call that nobody serves in the words of grpc-go, which clients of etcd look for. */
+/** Rejects a call to a method that is not served, with grpc-go's error texts, which etcd clients match on. */
 final class UnknownMethod {
     private static final MethodDescriptor.Marshaller<byte[]> NOTHING = new MethodDescriptor.Marshaller<>() {
         @Override
@@ -30,7 +30,7 @@ final class UnknownMethod {
         return refusing(fullName, Status.UNIMPLEMENTED.withDescription(description(fullName, services)));
     }
 
-    /** For one that may be back, which clients try again. */
+    /** Rejects with UNAVAILABLE, which clients retry, for a method whose service may return. */
     static ServerMethodDefinition<?, ?> away(String fullName, String reason) {
         return refusing(
                 fullName, Status.UNAVAILABLE.withDescription(fullName + " is temporarily unavailable: " + reason));

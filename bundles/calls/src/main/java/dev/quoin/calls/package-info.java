@@ -1,4 +1,4 @@
-/** From a client's call to the bundle that serves it, while the member and the bundles come and go. */
+/** Routes gRPC calls to the bundles that serve them, while the member and those bundles start and stop. */
 @NullMarked
 package dev.quoin.calls;
 

@@ -13,10 +13,10 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** What a call's headers and connection say about who asks, and how. */
+/** Reads the caller's credentials and options from a call's headers and TLS session. */
 public final class CallHeaders {
 
-    /** Name under which the common name is kept with the TLS session. */
+    /** The key under which the common name is cached in the TLS session. */
     private static final String COMMON_NAME = "quoin.common-name";
 
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
@@ -27,7 +27,6 @@ public final class CallHeaders {
 
     private CallHeaders() {}
 
-    /** The caller's credentials. */
     public static Caller caller(ServerCall<?, ?> call, Metadata headers) {
         String token = headers.get(TOKEN);
         if (token == null) {
@@ -41,7 +40,7 @@ public final class CallHeaders {
         return new Caller(token == null ? "" : token, name);
     }
 
-    /** Whether the caller wants to be refused while there is no leader. */
+    /** Whether the call must fail, rather than wait, while the member has no leader. */
     public static boolean requiresLeader(Metadata headers) {
         return "true".equals(headers.get(HAS_LEADER));
     }

@@ -21,7 +21,7 @@ public final class ForwardedName {
 
     private ForwardedName() {}
 
-    /** The call, with the header set from the options and from nothing else. */
+    /** Wraps a call so that the header holds the option's value, whatever the caller put there. */
     public static <Q, R> ClientCall<Q, R> attach(ClientCall<Q, R> call, CallOptions options) {
         String name = options.getOption(CallerOptions.COMMON_NAME);
         return new ForwardingClientCall.SimpleForwardingClientCall<>(call) {

@@ -9,12 +9,10 @@ public final class Statuses {
 
     private Statuses() {}
 
-    /** What a client sees of a failure. */
     public static Status of(MemberException failure) {
         return status(failure.code(), failure.text());
     }
 
-    /** What a client sees of an error. */
     public static Status of(EtcdError error) {
         return status(error.code(), error.text());
     }

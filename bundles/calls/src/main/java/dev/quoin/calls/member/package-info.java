@@ -1,4 +1,4 @@
-/** Between a gRPC call and a request to the member: the caller, and the status of a failure. */
+/** Translates between gRPC calls and requests to the member: credentials in, error statuses out. */
 @NullMarked
 package dev.quoin.calls.member;
 

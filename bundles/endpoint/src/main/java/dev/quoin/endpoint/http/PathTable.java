@@ -3,7 +3,7 @@ package dev.quoin.endpoint.http;
 import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.calls.CallScope;
-import dev.quoin.calls.Departures;
+import dev.quoin.calls.AbsentServices;
 import dev.quoin.calls.ReadinessGate;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which handler answers which path. Handlers come and go while requests are looked up: each change makes a new map. Of two
- * handlers for one path the earlier one answers, and the later one when it has gone.
+ * Maps HTTP paths to handlers, which come and go during lookups (copy on write). If two handlers have the same path,
+ * the one added first serves until it is removed.
  */
 public final class PathTable {
     /** A handler, and the scope of its requests. */
@@ -31,14 +31,14 @@ public final class PathTable {
     /** Listener to path to handler; replaced, never changed. */
     private volatile Map<String, Map<String, Entry>> table = Map.of();
 
-    /** By listener and path. */
-    private final Departures departures;
+    /** Keyed by the listener's name followed by the path. */
+    private final AbsentServices absent;
 
     private final ReadinessGate gate;
 
     public PathTable(ReadinessGate gate) {
         this.gate = gate;
-        this.departures = new Departures(gate::absenceReason);
+        this.absent = new AbsentServices(gate::absenceReason);
     }
 
     ReadinessGate gate() {
@@ -52,14 +52,14 @@ public final class PathTable {
     }
 
     /**
-     * Takes a handler off all its paths.
+     * Removes a handler from all its paths.
      *
-     * @param absence why the handler may be back, or the empty string
+     * @param absence supplies the reason why the handler is unavailable, or the empty string if it will not return
      */
     public synchronized void remove(HttpHandler handler, Supplier<String> absence) {
         for (Entry entry : entries) {
             if (entry.handler == handler) {
-                entry.names().forEach(name -> departures.left(name, absence));
+                entry.names().forEach(name -> absent.add(name, absence));
             }
         }
         entries.removeIf(entry -> entry.handler == handler);
@@ -79,11 +79,11 @@ public final class PathTable {
                         path)));
     }
 
-    /** Why somebody who is gone may answer for a path again; else empty. */
+    /** Why a path is temporarily unavailable; empty if no handler is expected to return for it. */
     String absence(String listener, String path) {
         String reason = "";
         for (String covering = path; reason.isEmpty() && !covering.isEmpty(); covering = above(covering)) {
-            reason = departures.reason(listener + covering);
+            reason = absent.reason(listener + covering);
         }
         return reason;
     }
@@ -101,7 +101,7 @@ public final class PathTable {
         return null;
     }
 
-    /** The next longer part of the tree: {@code /a/b} is in {@code /a/}, that in {@code /}, and that in the empty string. */
+    /** The parent of a path: {@code /a/b} gives {@code /a/}, that gives {@code /}, and that gives the empty string. */
     private static String above(String path) {
         return path.substring(0, path.lastIndexOf('/', path.length() - 2) + 1);
     }
@@ -115,7 +115,7 @@ public final class PathTable {
             }
         }
         table = next;
-        // Last: who has found no handler, nor why there is none, looks for it again.
-        entries.forEach(entry -> departures.present(entry.names()));
+        // Must come last: a lookup that finds neither a handler nor a reason for its absence reads the table again.
+        entries.forEach(entry -> absent.removeAll(entry.names()));
     }
 }
