@@ -9,7 +9,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 
-/** Counts calls: those of the port, and as a service those that come another way. */
+/** Records call metrics for the listeners, and as a service for calls that arrive by other transports. */
 @Component(
         service = {CallMetering.class, ServerStreamTracer.Factory.class},
         property = "quoin.role=" + ServiceRoles.METERING)

@@ -32,13 +32,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The listeners of one member. Opened and closed once, on one thread that may block. */
+/** The listeners of one member. Opened and closed once, on a thread that may block. */
 final class Endpoint implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Endpoint.class);
     /** How long calls in progress may go on after {@link #close} began. */
     private static final int CALLS_END_MILLIS_MAX = 500;
 
-    /** What the listeners of one kind share. */
+    /** What the client, peer or metrics listeners share among themselves. */
     private record Kind(EventLoopGroup loops, HttpPipeline http, ConnectionLimit connections, TransferLimits limits) {}
 
     private final EndpointSettings settings;
@@ -105,14 +105,14 @@ final class Endpoint implements AutoCloseable {
         }
     }
 
-    /** Where gRPC is served, with the ports that were chosen. */
+    /** The bound addresses of the gRPC listeners. */
     List<SocketAddress> grpcAddresses() {
         List<SocketAddress> addresses = new ArrayList<>();
         servers.forEach(server -> addresses.addAll(server.getListenSockets()));
         return addresses;
     }
 
-    /** Where HTTP alone is served, in the order peer, client, metrics. */
+    /** The bound addresses of the HTTP-only listeners, in the order peer, client, metrics. */
     List<SocketAddress> httpAddresses() {
         return channels.stream().map(Channel::localAddress).toList();
     }
@@ -132,7 +132,7 @@ final class Endpoint implements AutoCloseable {
             servers.forEach(Server::shutdownNow);
             Thread.currentThread().interrupt();
         }
-        // Not left to the loops: one that ends while it is busy forgets its connections, and they stay open, unread.
+        // Closes the connections explicitly: an event loop that shuts down while busy leaves them open and unread.
         var unused = connections.endAll();
         loops.close();
         sockets.forEach(Endpoint::delete);
@@ -178,7 +178,7 @@ final class Endpoint implements AutoCloseable {
         }
     }
 
-    /** A socket file that a process before us left is in the way. */
+    /** Returns the address to bind, after deleting a Unix socket file left by an earlier process. */
     private SocketAddress prepare(MemberUrl url) throws EndpointException {
         if (url.isFile()) {
             Path socket = Path.of(url.place());

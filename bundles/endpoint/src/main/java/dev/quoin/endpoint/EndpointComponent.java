@@ -20,7 +20,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** Keeps the listeners open, whatever comes and goes behind them. A member that starts waits for them. */
+/** Keeps the listeners open while services and handlers come and go. A starting member waits for them. */
 @Component(
         service = {PortsOpen.class, BooleanSupplier.class},
         property = "quoin.role=" + ServiceRoles.PORTS_OPEN,

@@ -1,6 +1,6 @@
 package dev.quoin.endpoint;
 
-/** etcd's flags for its listeners. Durations in milliseconds, lists also as one string with commas. */
+/** etcd's listener flags. Durations are in milliseconds; a list may also be one comma-separated string. */
 @interface EndpointConfig {
     String PID = "dev.quoin.endpoint";
 

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * How to listen: {@link EndpointConfig}, read. Equal settings need no new listeners.
+ * The parsed {@link EndpointConfig}. The listeners are reopened only when these settings change.
  *
- * @param clientHttp listeners for HTTP alone; where there are some, those of {@code client} speak gRPC alone
- * @param dialTls the certificate to show other members when dialling them; absent for that of the listener
- * @param selfSignedYears how long a certificate made here is good
+ * @param clientHttp the HTTP-only listeners; if there are any, those of {@code client} serve only gRPC
+ * @param dialTls the client certificate for connections to other members; if absent, the peer listener's is used
+ * @param selfSignedYears the validity of a self-signed certificate
  * @param clientConnectionsMax 0 for as many as the heap and the limit on open files allow
  * @param extensive whether to measure how long each call takes
  */
@@ -38,7 +38,7 @@ record EndpointSettings(
         boolean reuseAddress,
         boolean extensive) {
 
-    /** What a message may take beyond the request in it. */
+    /** What a gRPC message may exceed {@code --max-request-bytes} by, as in etcd. */
     private static final int OVERHEAD_BYTES = 512 * 1024;
 
     static EndpointSettings read(EndpointConfig config) throws EndpointException {

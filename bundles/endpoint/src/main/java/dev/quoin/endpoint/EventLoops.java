@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threads of the endpoint: event loops, and a few that may block in the name service. They are its own, because
- * grpc's shared ones would outlive the framework.
+ * The endpoint's event loops, and a small pool for blocking DNS lookups. grpc's shared threads are not used, because
+ * they would outlive the framework.
  *
  * <p>Each kind of listener has its own loops. Raft's heartbeats leave through the peer listener, and a burst of client
  * requests or TLS handshakes can keep a loop busy for longer than an election timeout or a liveness probe.
@@ -66,7 +66,7 @@ final class EventLoops implements AutoCloseable {
         return metrics;
     }
 
-    /** Bounded; rejects what is too much. */
+    /** The pool for DNS lookups. It rejects a task when its queue is full. */
     ThreadPoolExecutor lookups() {
         return lookups;
     }

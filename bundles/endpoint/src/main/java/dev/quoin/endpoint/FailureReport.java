@@ -9,11 +9,11 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** Tells whoever launched the framework why the ports cannot be opened. Any thread. */
+/** Reports to the launcher's fatal-error handler why the ports cannot be opened. Thread-safe. */
 @Component(service = FailureReport.class)
 public final class FailureReport {
     private @Nullable Consumer<String> fatal;
-    /** A failure that nobody was there to hear of. */
+    /** A failure that occurred while no handler was bound; delivered when one is. */
     private @Nullable String unheard;
 
     @Reference(
@@ -39,12 +39,12 @@ public final class FailureReport {
         }
     }
 
-    /** Whether a failure is heard, and so ends the process. */
+    /** Whether a handler is bound, so that a failure ends the process. */
     synchronized boolean isFatal() {
         return fatal != null;
     }
 
-    /** The listener is told without the lock: it may stop this very component. */
+    /** Calls the handler outside the lock, because it may deactivate this component. */
     void tell(String reason) {
         Consumer<String> listener;
         synchronized (this) {

@@ -13,9 +13,9 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /**
- * Sockets that go on listening while this bundle is replaced together with a library: who connects meanwhile waits for a
- * moment, where it would be refused and come back when it likes. Whoever replaces them offers to keep the sockets, in types of the
- * JDK, because any other class may be replaced too.
+ * Keeps the listening sockets open while this bundle is replaced together with a library, so that new connections wait
+ * in the backlog instead of being refused. The code that performs the update holds the sockets in a map service, which
+ * uses only JDK types because any other class may be replaced too.
  */
 @Component(service = KeptSockets.class)
 public final class KeptSockets {
@@ -26,14 +26,13 @@ public final class KeptSockets {
             policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable ConcurrentMap<SocketAddress, ServerSocketChannel> keeper;
 
-    /** Wires. */
     public KeptSockets() {}
 
     KeptSockets(ConcurrentMap<SocketAddress, ServerSocketChannel> keeper) {
         this.keeper = keeper;
     }
 
-    /** A channel for an address: on the socket that was kept for it, else on a new one. */
+    /** A channel on the socket that was kept for an address, or else on a new socket. */
     LastingChannel channel(SocketAddress address) {
         return new LastingChannel(socket(address), socket -> keep(address, socket));
     }

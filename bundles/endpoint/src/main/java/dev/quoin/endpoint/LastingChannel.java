@@ -5,13 +5,13 @@ import java.net.SocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.util.function.Predicate;
 
-/** Listens on a socket that may be bound already, and whose socket may go on listening when this is closed. */
+/** A server channel that can adopt a bound socket, and can hand its socket on instead of closing it. */
 final class LastingChannel extends NioServerSocketChannel {
 
     private final Predicate<ServerSocketChannel> keeper;
     private volatile boolean handedOn;
 
-    /** @param keeper asked at the close whether it takes the socket as it is */
+    /** @param keeper is offered the socket on close, and returns true if it takes it over */
     LastingChannel(ServerSocketChannel socket, Predicate<ServerSocketChannel> keeper) {
         super(socket);
         this.keeper = keeper;
@@ -31,7 +31,7 @@ final class LastingChannel extends NioServerSocketChannel {
 
     @Override
     protected void doClose() throws Exception {
-        // First, or this event loop would still accept connections that it is about to close.
+        // Deregisters first, or this event loop would keep accepting connections that it is about to close.
         doDeregister();
         handedOn = keeper.test(javaChannel());
         if (!handedOn) {

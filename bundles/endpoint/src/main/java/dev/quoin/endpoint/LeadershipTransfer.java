@@ -7,14 +7,14 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** Lets the member hand leadership over while the others still reach it. */
+/** Lets a leader transfer its leadership before the listeners close, while its peers can still reach it. */
 @Component(service = LeadershipTransfer.class)
 public final class LeadershipTransfer {
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable Member member;
 
-    /** Returns when that is done, or there is nothing to do; waits for two election time-outs at most. */
+    /** Blocks until the transfer is over, for two election timeouts at most. Does nothing on a follower. */
     void begin() {
         Member present = member;
         if (present != null) {

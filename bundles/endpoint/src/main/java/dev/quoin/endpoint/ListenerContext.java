@@ -7,14 +7,11 @@ import dev.quoin.endpoint.http.PathTable;
 import dev.quoin.gocompat.netty.Gate;
 
 /**
- * What listeners find when they open, and leave as it is when they close.
+ * The state that survives when the listeners are reopened.
  *
- * @param paths what is served over HTTP
- * @param services what is served over gRPC
- * @param metering what counts calls
- * @param peers what the connections of other members pass
- * @param sockets what goes on listening while everything else here is replaced
- * @param budget what the connections are charged to
+ * @param peers the gate that incoming peer connections pass
+ * @param sockets keeps the sockets listening while this bundle is replaced
+ * @param budget the budget that connections are charged to
  */
 record ListenerContext(
         PathTable paths,

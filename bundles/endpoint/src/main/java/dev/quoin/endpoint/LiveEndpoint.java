@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The listeners and what they serve, while settings, services, handlers and meters change. Opening and closing, which block,
- * run on one thread of its own, in order; the thread starts with the first settings.
+ * Keeps the listeners in line with changing settings, services, handlers and meters. Opening and closing block, so they
+ * run in order on one worker thread, which starts with the first settings.
  */
 final class LiveEndpoint implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LiveEndpoint.class);
@@ -42,18 +42,17 @@ final class LiveEndpoint implements AutoCloseable {
     private @Nullable Meters meters;
     private volatile boolean open;
     private volatile boolean failed;
-    /** Belongs to the worker. */
+    /** Confined to the worker thread. */
     private @Nullable Endpoint endpoint;
 
     /**
-     * @param peers what the connections of other members pass
-     * @param metering what counts calls
-     * @param leadershipTransfer run before ports that are open close: the followers of a member that they cannot reach would elect
-     *     another, and what they had handed to this one would be lost
-     * @param clients what the requests of clients pass
-     * @param sockets what may keep listening when this is closed
-     * @param readiness hears when all ports are open, and before they close
-     * @param failure hears why they cannot be opened
+     * @param peers the gate that incoming peer connections pass
+     * @param leadershipTransfer runs before open ports close; otherwise the followers would elect a new leader, and the
+     *     proposals that they had forwarded to this one would be lost
+     * @param clients the gate that client requests pass
+     * @param sockets may keep the sockets listening after {@link #close}
+     * @param readiness is notified when all ports are open, and before they close
+     * @param failure is notified if the ports cannot be opened
      */
     LiveEndpoint(
             Gate peers,
@@ -72,7 +71,10 @@ final class LiveEndpoint implements AutoCloseable {
         this.context = new ListenerContext(paths, services, metering, peers, sockets, MemoryBudget.PROCESS);
     }
 
-    /** Whether a member may start: the ports are open, or cannot be opened in a container, which goes on without them. */
+    /**
+     * Whether a member may start: the ports are open, or opening them failed without ending the process, as in a Karaf
+     * container.
+     */
     boolean settled() {
         return open || (failed && !failure.isFatal());
     }
@@ -81,7 +83,7 @@ final class LiveEndpoint implements AutoCloseable {
         return services;
     }
 
-    /** Listens in this way from now on; equal settings change nothing. */
+    /** Reopens the listeners if the settings have changed. */
     void configure(EndpointConfig config) {
         try {
             listen(EndpointSettings.read(config));

@@ -11,14 +11,13 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
-/** TLS towards other members while settings change. Any thread. */
+/** TLS for outgoing connections, rebuilt on first use after the settings change. Thread-safe. */
 final class OutgoingTls implements PeerTls, ClientTls {
     private @Nullable EndpointSettings settings;
     private @Nullable MemberTls tls;
     private @Nullable MemberTls clientTls;
     private String refusal = "not configured";
 
-    /** Connects in this way from now on; equal settings change nothing. */
     synchronized void configure(EndpointConfig config) {
         try {
             EndpointSettings next = EndpointSettings.read(config);

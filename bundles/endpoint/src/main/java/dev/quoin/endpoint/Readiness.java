@@ -13,14 +13,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says that clients may come, once the member is ready and the ports are open. These begin side by side, and either may be
- * first; scripts connect as soon as they read etcd's line, and do not try twice. Any thread.
+ * Announces that the member or proxy serves clients, once it is ready and the ports are open. Either may happen first,
+ * and both are needed: scripts connect, without retrying, as soon as they read etcd's log line. Thread-safe.
  */
 @Component(service = Readiness.class)
 public final class Readiness {
     private static final Logger LOG = LoggerFactory.getLogger(Readiness.class);
 
-    /** Whoever launched the framework; it does not block. */
+    /** The launcher's callback, which does not block. */
     @Reference(
             target = "(quoin.role=" + ServiceRoles.SERVING + ")",
             cardinality = ReferenceCardinality.OPTIONAL,
@@ -31,7 +31,6 @@ public final class Readiness {
     private @Nullable Runnable proxy;
     private boolean listening;
 
-    /** Wires. */
     public Readiness() {}
 
     Readiness(Runnable launcher) {

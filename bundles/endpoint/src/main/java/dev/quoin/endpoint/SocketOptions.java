@@ -7,7 +7,6 @@ import java.net.StandardSocketOptions;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Options of listening sockets. */
 final class SocketOptions {
     private SocketOptions() {}
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** TLS for the listeners that ask for it. */
+/** Validates the TLS flags, and loads the TLS context of each kind of listener that has a secure URL. */
 final class TlsListeners {
     private static final Logger LOG = LoggerFactory.getLogger(TlsListeners.class);
 
@@ -41,7 +41,7 @@ final class TlsListeners {
         List<MemberUrl> clients = new ArrayList<>(settings.client());
         clients.addAll(settings.clientHttp());
         try {
-            // Also where no URL is secure, as in etcd.
+            // Checked even if no URL is secure, as in etcd.
             CipherSuites.check(settings.clientTls().cipherSuites());
             TlsFiles client = files(settings.clientTls(), settings.clientAutoTls(), clients, settings, "client");
             TlsFiles peer = peerFiles(settings);
@@ -90,7 +90,7 @@ final class TlsListeners {
         return wanted ? ReloadingTls.open(files, protocols) : null;
     }
 
-    /** The certificate that is shown to other members, made where it is to be made. */
+    /** The peer TLS files. With {@code --peer-auto-tls}, creates a self-signed certificate if there is none. */
     static TlsFiles peerFiles(EndpointSettings settings) throws TlsFilesException {
         return files(settings.peerTls(), settings.peerAutoTls(), settings.peer(), settings, "peer");
     }

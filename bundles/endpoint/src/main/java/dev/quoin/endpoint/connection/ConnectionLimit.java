@@ -19,11 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the open connections of one kind of listener, and turns TCP keep-alive on, so that those of dead hosts go. Any
- * thread.
+ * Limits the open connections of one kind of listener, and enables TCP keep-alive so that connections from dead hosts
+ * are closed. Thread-safe.
  */
 public final class ConnectionLimit {
-    /** For the peer listeners, and again for the metrics listeners: clients cannot use these up. */
+    /**
+     * The limit of the peer listeners, and separately of the metrics listeners, so that clients cannot exhaust them.
+     */
     public static final int INTERNAL_MAX = 1_024;
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
@@ -33,7 +35,7 @@ public final class ConnectionLimit {
     private static final long DESCRIPTORS_KEPT_MIN = 150;
 
     private static final long DESCRIPTORS_KEPT_MAX = 4_096;
-    /** As etcd. */
+    /** As in etcd. */
     private static final int KEEP_ALIVE_SECONDS = 30;
 
     private static final List<ChannelOption<Integer>> KEEP_ALIVE_TIMES = keepAliveTimes();
@@ -45,7 +47,7 @@ public final class ConnectionLimit {
     private final AtomicInteger open = new AtomicInteger();
     private final AtomicLong warned = new AtomicLong(System.nanoTime() - WARNING_INTERVAL_NANOS);
 
-    /** {@code all} holds the connections of every listener. */
+    /** @param all tracks the connections of every listener, so that they can be closed together */
     public ConnectionLimit(String listener, int limit, Gate all) {
         this.listener = listener;
         this.limit = limit;
@@ -59,7 +61,7 @@ public final class ConnectionLimit {
         return (int) Math.max(1, Math.min(descriptors - kept, heapBytes / HEAP_BYTES_EACH));
     }
 
-    /** Counts a new connection until it closes. Returns false if it is one too many and must be closed. */
+    /** Registers a new connection until it closes. Returns false if it exceeds the limit and must be closed. */
     boolean admit(Channel channel) {
         var unused = channel.closeFuture().addListener(closed -> open.decrementAndGet());
         if (open.incrementAndGet() > limit) {

@@ -20,11 +20,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits for TLS, asks whether the client may come in, and looks at the first bytes: HTTP/2 begins with {@code PRI}, as no
- * method of HTTP/1.1 does. Then it hands the connection over and leaves the pipeline.
+ * Detects a new connection's protocol. After the TLS handshake and the certificate checks, it reads the first bytes:
+ * HTTP/2 begins with {@code PRI}, which no HTTP/1.1 method does. It then installs that protocol's handlers and removes
+ * itself.
  *
- * <p>While the member starts, HTTP/2 begins only when the client sends a request. A gRPC client sends none before it has the
- * server's settings, so it keeps using the other members, as it does while etcd starts. HTTP clients do not wait for them.
+ * <p>While the member starts, HTTP/2 is set up only once the client sends a request. A gRPC client sends none before it
+ * has the server's SETTINGS, so it keeps using the other members, as it does while etcd starts. HTTP clients do not
+ * wait for SETTINGS.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a close that fails leaves nothing to do
 public final class FirstBytes extends ByteToMessageDecoder {
@@ -45,7 +47,7 @@ public final class FirstBytes extends ByteToMessageDecoder {
     private @Nullable ScheduledFuture<?> silence;
     private ReadinessGate.@Nullable Waiter waiter;
 
-    /** {@code admission} is null on a listener without TLS; {@code connections} is what every connection passes. */
+    /** @param admission null on a listener without TLS */
     public FirstBytes(Protocols protocols, @Nullable TlsAdmission admission, ConnectionLimit connections) {
         this.protocols = protocols;
         this.admission = admission;
@@ -93,7 +95,7 @@ public final class FirstBytes extends ByteToMessageDecoder {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        // A failed handshake was reported above; its exception comes again as that of the decoder.
+        // userEventTriggered has logged a failed handshake; the TLS decoder raises the same exception here.
         LOG.debug("closing a connection before its first request", cause);
         ctx.close();
     }
@@ -168,7 +170,7 @@ public final class FirstBytes extends ByteToMessageDecoder {
             refuse(ctx, in);
             return;
         }
-        // What follows was put there for HTTP/2, and would hold back every write until that begins.
+        // grpc-java's handlers after this one would buffer every write until HTTP/2 begins, so remove them.
         ChannelPipeline pipeline = ctx.pipeline();
         for (ChannelHandler last = pipeline.last(); last != this; last = pipeline.last()) {
             pipeline.removeLast();

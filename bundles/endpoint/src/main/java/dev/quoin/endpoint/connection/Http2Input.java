@@ -10,8 +10,9 @@ import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 
 /**
- * Bounds what an HTTP/2 connection holds outside its streams. It charges a header block until its last frame has come, and stops
- * reading from a client that does not read the answers to its frames. Stands before the decoder.
+ * Bounds what an HTTP/2 connection holds outside its streams. It charges a header block until its last frame has come,
+ * and stops reading from a client that does not read the answers to its frames. It precedes the HTTP/2 decoder in the
+ * pipeline.
  */
 public final class Http2Input extends ChannelInboundHandlerAdapter {
     private static final int PREFACE_BYTES =

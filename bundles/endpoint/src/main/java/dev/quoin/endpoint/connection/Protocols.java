@@ -5,7 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** Takes over a connection when its protocol is known. On its event loop. */
+/** Sets up a connection once {@link FirstBytes} has detected its protocol. Called on the connection's event loop. */
 public interface Protocols {
     /** Whether this listener speaks HTTP/2. */
     boolean http2();
@@ -13,14 +13,12 @@ public interface Protocols {
     /** Whether this listener speaks HTTP/1.1. */
     boolean http1();
 
-    /** What gRPC connections wait for; null on a listener without gRPC. */
+    /** The gate that holds new gRPC connections; null on a listener without gRPC. */
     default @Nullable ReadinessGate gate() {
         return null;
     }
 
-    /**
-     * Adds handlers for HTTP/2 behind that of the context, which is removed afterwards and replays what it has read.
-     */
+    /** Adds the HTTP/2 handlers after {@code ctx}'s handler, which is then removed and replays what it has read. */
     void startHttp2(ChannelHandlerContext ctx, @Nullable SSLSession session);
 
     /** Adds handlers for HTTP/1.1 at the end of the pipeline. */

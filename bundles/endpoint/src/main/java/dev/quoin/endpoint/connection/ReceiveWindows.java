@@ -25,7 +25,7 @@ public final class ReceiveWindows {
     private final Http2ConnectionHandler handler;
     private final TransferLimits limits;
 
-    /** What has been added to the connection's window. */
+    /** The bytes that {@link #keepOpen} has added to the connection's window. */
     private int added;
 
     private int waiting;
@@ -54,14 +54,14 @@ public final class ReceiveWindows {
         return narrow;
     }
 
-    /** What a client may send of a stream that is not being read. */
+    /** How many bytes a client may send on a stream that is not being read. */
     public int streamBytes() {
         return narrow ? NARROW_BYTES : flow().initialWindowSize();
     }
 
     /**
-     * Keeps the connection's window open beside what its streams have left unread, so that these hold up no other stream. Netty
-     * renews a window when half of it has been read, so unread bytes are added twice.
+     * Enlarges the connection's window by the bytes that its streams have left unread, so that a waiting stream blocks
+     * no other. Netty renews a window when half of it has been read, so unread bytes are added twice.
      */
     public void keepOpen() throws Http2Exception {
         Http2Stream connection = handler.connection().connectionStream();
@@ -74,8 +74,8 @@ public final class ReceiveWindows {
     }
 
     /**
-     * The client has acknowledged new settings. A narrowed window may be below zero now, and Netty renews one only when data comes,
-     * which then never would.
+     * Renews every stream's window after the client has acknowledged new settings. A narrowed window may now be
+     * negative, so the client sends no data, and Netty renews a window only when data arrives.
      */
     public void settingsAcknowledged() throws Http2Exception {
         if (usualBytes > 0) {
@@ -86,14 +86,13 @@ public final class ReceiveWindows {
         }
     }
 
-    /** Changes the window of one stream. */
     public void change(Http2Stream stream, int bytes) throws Http2Exception {
         if (stream.state().remoteSideOpen()) {
             flow().incrementWindowSize(stream, bytes);
         }
     }
 
-    /** A stream begins to wait for memory. {@link #waitEnded} must follow. */
+    /** Narrows the windows because a stream begins to wait for memory. {@link #waitEnded} must follow. */
     public void waitBegan(ChannelHandlerContext ctx) {
         waiting++;
         if (!narrow) {

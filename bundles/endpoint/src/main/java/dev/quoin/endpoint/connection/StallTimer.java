@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a task when a transfer has made no progress for too long. It counts ticks instead of reading a clock, so that a pause
- * of this process is not held against the other side. Confined to one event loop.
+ * Runs a task when a transfer has made no progress for too long. It counts ticks instead of reading a clock, so that a
+ * pause of this process is not mistaken for a stall of the other side. Confined to one event loop.
  */
 public final class StallTimer {
     private static final int TICK_MILLIS = 1_000;
@@ -20,23 +20,22 @@ public final class StallTimer {
     private boolean running;
     private int ticks;
 
-    /** {@code timeoutMillis} is asked at every tick. */
+    /** @param timeoutMillis read at every tick, so it may change */
     public StallTimer(EventExecutor loop, LongSupplier timeoutMillis, Runnable stalled) {
         this.loop = loop;
         this.timeoutMillis = timeoutMillis;
         this.stalled = stalled;
     }
 
-    /** Counts from zero. */
     public void restart() {
         running = false;
         run(true);
     }
 
-    /** Starts or stops counting; a timer that runs already goes on. */
+    /** Starts or stops the timer. Starting a running timer does not reset it. */
     public void run(boolean wanted) {
         if (wanted && !running) {
-            // The first tick of a timer that is still scheduled comes early, and does not count.
+            // A tick left over from the previous run comes early, so it is skipped.
             ticks = tick == null ? 0 : -1;
             if (tick == null) {
                 schedule();
@@ -45,7 +44,7 @@ public final class StallTimer {
         running = wanted;
     }
 
-    /** Stops, and lets go of what the task refers to. */
+    /** Stops the timer and cancels the scheduled tick, so that the event loop no longer references the task. */
     public void cancel() {
         running = false;
         if (tick != null) {

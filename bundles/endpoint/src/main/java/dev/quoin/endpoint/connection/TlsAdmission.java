@@ -27,9 +27,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * TLS of one listener: who comes in.
+ * The TLS handshake and client certificate checks of one listener.
  *
- * @param lookups runs the questions to the name service that some client certificates make necessary; bounded, rejects
+ * @param lookups runs the DNS lookups that checking a certificate may need; may reject them
  * @param listener {@code client}, {@code metrics} or {@code peer}
  * @param optional whether the port also serves plain text
  */
@@ -42,7 +42,7 @@ public record TlsAdmission(ReloadingTls tls, Executor lookups, String listener, 
         this(tls, lookups, listener, false);
     }
 
-    /** The same for a port that is listed with both {@code http} and {@code https}. */
+    /** A copy that also accepts plain text, for a port that is listed with both {@code http} and {@code https}. */
     public TlsAdmission orPlainText() {
         return new TlsAdmission(tls, lookups, listener, true);
     }
@@ -72,7 +72,7 @@ public record TlsAdmission(ReloadingTls tls, Executor lookups, String listener, 
         return handler;
     }
 
-    /** Says by the consumer, on the event loop, why the client is refused; null if it is not. */
+    /** Checks the client's certificate. {@code verdict} gets the reason for a refusal, or null, on the event loop. */
     void judge(ChannelHandlerContext ctx, SSLSession session, Consumer<@Nullable String> verdict) {
         ClientCertificates clients = tls.clients();
         SocketAddress remote = ctx.channel().remoteAddress();

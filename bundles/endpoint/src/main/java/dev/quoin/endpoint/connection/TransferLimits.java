@@ -12,11 +12,11 @@ import io.netty.util.AttributeKey;
  * @param bodyBytesMax largest request body that is read whole, and largest WebSocket message
  * @param stallMillis how long a request or a response may make no progress
  * @param idleMillis how long an HTTP connection may stay open without a request
- * @param kind what their bytes are charged as
+ * @param kind the kind of memory charge that the connections open
  */
 public record TransferLimits(
         int bodyBytesMax, long stallMillis, long idleMillis, MemoryBudget budget, Charge.Kind kind) {
-    /** While the budget is short, less than this is no progress. */
+    /** While the memory budget is short, a transfer must move this many bytes to reset its stall timer. */
     public static final int PROGRESS_BYTES_MIN = 64 << 10;
 
     /** The stall time-out while the budget is short. */
@@ -32,17 +32,16 @@ public record TransferLimits(
     /** Peers send batches of entries and, without a stream, whole messages. */
     private static final int PEER_BODY_BYTES_MAX = 64 << 20;
 
-    /** For clients and for metrics. */
+    /** The limits of the client and metrics listeners. */
     public static TransferLimits clients(int bodyBytesMax, MemoryBudget budget) {
         return new TransferLimits(bodyBytesMax, CLIENT_STALL_MILLIS, CLIENT_IDLE_MILLIS, budget, Charge.Kind.REQUEST);
     }
 
-    /** For other members. */
     public static TransferLimits peers(MemoryBudget budget) {
         return new TransferLimits(PEER_BODY_BYTES_MAX, PEER_MILLIS, PEER_MILLIS, budget, Charge.Kind.PEER);
     }
 
-    /** The account of a connection. On its event loop. */
+    /** The memory account of a connection, opened on first use. Call on the connection's event loop. */
     public Account account(Channel channel) {
         Account account = channel.attr(ACCOUNT).get();
         if (account == null) {
@@ -52,12 +51,11 @@ public record TransferLimits(
         return account;
     }
 
-    /** Opens a charge of a connection. On its event loop. */
+    /** Opens a charge on a connection's account. Call on the connection's event loop. */
     public Charge charge(Channel channel) {
         return account(channel).open(kind);
     }
 
-    /** The stall time-out that holds now. */
     public long currentStallMillis() {
         return budget.isShort() ? Math.min(stallMillis, SHORT_STALL_MILLIS) : stallMillis;
     }
@@ -72,7 +70,7 @@ public record TransferLimits(
         return 8 * windowBytes();
     }
 
-    /** The streams that a connection may have open. Clients queue further calls, for which there would be no memory to wait in. */
+    /** The most streams that a connection may have open. Clients queue further calls on their own side. */
     public int streamsMax() {
         return (int) Math.min(Integer.MAX_VALUE, budget.limit() / (7 << 10));
     }

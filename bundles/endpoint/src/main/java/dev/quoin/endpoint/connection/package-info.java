@@ -1,4 +1,4 @@
-/** What happens on a connection before anybody knows what it speaks: TLS, the client's certificate, the first bytes. */
+/** What all connections share: TLS admission, protocol detection, limits, flow control and stall timers. */
 @NullMarked
 package dev.quoin.endpoint.connection;
 

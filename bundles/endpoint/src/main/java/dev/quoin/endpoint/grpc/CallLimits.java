@@ -5,9 +5,9 @@ package dev.quoin.endpoint.grpc;
  *
  * @param messageBytesMax largest request
  * @param callsMax calls at a time on one connection
- * @param pingMillisMin shortest time between a client's pings; who pings more often is disconnected
+ * @param pingMillisMin shortest time between a client's pings; a client that pings more often is disconnected
  * @param keepAliveMillis time without traffic after which the client is pinged; 0 for never
- * @param keepAliveTimeoutMillis how long it may take to answer
+ * @param keepAliveTimeoutMillis how long the client may take to answer that ping
  */
 public record CallLimits(
         int messageBytesMax, int callsMax, long pingMillisMin, long keepAliveMillis, long keepAliveTimeoutMillis) {

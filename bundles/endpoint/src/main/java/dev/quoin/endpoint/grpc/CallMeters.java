@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Counts calls under the names of go-grpc-prometheus, and message bytes under etcd's. Any thread. */
+/** Counts calls under the names of go-grpc-prometheus, and message bytes under etcd's. Thread-safe. */
 public final class CallMeters extends ServerStreamTracer.Factory {
     /** Upper bounds of the handling time in seconds: Prometheus's defaults. */
     private static final double[] SECONDS = {.005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10};
@@ -54,7 +54,7 @@ public final class CallMeters extends ServerStreamTracer.Factory {
                 meters.counter("etcd_network_client_grpc_sent_bytes_total", "Bytes of the messages sent to clients.");
     }
 
-    /** Makes all meters of a service, so that they read 0 before the first call. */
+    /** Creates all meters of a service, so that they read 0 before the first call. */
     public void register(ServerServiceDefinition service) {
         for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
             MethodDescriptor<?, ?> descriptor = method.getMethodDescriptor();
@@ -114,7 +114,9 @@ public final class CallMeters extends ServerStreamTracer.Factory {
         };
     }
 
-    /** A client that closes its connection has canceled its calls. Netty calls that unavailable, and alerts would fire. */
+    /**
+     * Reports a call whose client closed the connection as CANCELLED. grpc-java says UNAVAILABLE, which fires alerts.
+     */
     private static Status.Code code(Status status) {
         String description = String.valueOf(status.getDescription());
         boolean clientLeft = description.startsWith("connection terminated")

@@ -27,18 +27,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One gRPC stream and its memory. A message reaches grpc-java only when all of it is charged. Until then its frames wait here, and
- * the stream's window stays closed, for as long as its client likes, while the connection's other streams go on.
- * Confined to the connection's event loop.
+ * Charges the messages of one gRPC stream to the memory budget. A message reaches grpc-java only when all of it is
+ * charged. Until then its frames are queued here and the stream's window stays closed, without a timeout, while the
+ * connection's other streams continue. Confined to the connection's event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a write that fails closes its stream or the connection
 final class ChargedStream {
     private static final Logger LOG = LoggerFactory.getLogger(ChargedStream.class);
 
-    /** The objects that keep a waiting frame, or a write. */
+    /** The heap overhead of one queued frame or pending write. */
     private static final int FRAME_BYTES = 256;
 
-    /** A frame keeps the whole buffer that it was read into. It is copied if that is more than so many times its size. */
+    /**
+     * A frame retains the whole buffer that it was read into, so it is copied if the buffer is this many times larger.
+     */
     private static final int BUFFER_RATIO_MAX = 4;
 
     private record Frame(ByteBuf data, boolean last) {}
@@ -50,7 +52,7 @@ final class ChargedStream {
     private final CallMemory memory;
     private final MessageBounds bounds;
 
-    /** The frames that are not read yet, and what they take. */
+    /** The frames queued while the stream waits for memory; {@link #unreadMemory} is their charge. */
     private @Nullable Queue<Frame> unread;
 
     private @Nullable Charge unreadMemory;
@@ -110,7 +112,7 @@ final class ChargedStream {
             return true;
         }
         if (surplus) {
-            // A second request is an error, and the call may be waiting to decode the first.
+            // A second request is a protocol error. It must not wait: the call may be waiting to decode the first.
             return proceeds(messages.tryAdd(wanted) ? Outcome.CHARGED : Outcome.REFUSED, messages, wanted);
         }
         waitsForFrame = !proceeds(memory.charge(wanted, this::granted), messages, wanted);
@@ -146,7 +148,7 @@ final class ChargedStream {
         }
     }
 
-    /** Any thread. */
+    /** Called, on any thread, when the memory that the stream waits for has been charged. */
     private void granted() {
         if (!ctx.executor().isShuttingDown()) {
             ctx.executor().execute(this::readOn);
@@ -155,7 +157,7 @@ final class ChargedStream {
 
     private void readOn() {
         endWait();
-        // The ticks may have stopped during the wait, and a stalled client sends nothing that starts them again.
+        // The stall checks may have stopped during the wait, and a stalled client sends nothing to restart them.
         connection.watch();
         Queue<Frame> frames = unread;
         Charge kept = unreadMemory;
@@ -177,7 +179,7 @@ final class ChargedStream {
 
     private void pass(ByteBuf data, boolean last) throws Http2Exception {
         boolean within = bounds.withinMessage();
-        // The rest of a message that is charged may come at once, without waiting for window updates.
+        // Once a message is charged, the window opens for all of its rest, which saves window updates.
         if (within && extraWindow == 0 && bounds.missing() > connection.windows.streamBytes()) {
             changeWindow((int) bounds.missing());
         } else if (!within && extraWindow > 0) {
@@ -194,7 +196,7 @@ final class ChargedStream {
         connection.windows.change(stream, bytes);
     }
 
-    /** On the heap, so that it needs no release. */
+    /** Copies to the heap, so that the copy needs no release. */
     private static ByteBuf copy(ByteBuf data) {
         return Unpooled.wrappedBuffer(ByteBufUtil.getBytes(data));
     }
@@ -214,7 +216,7 @@ final class ChargedStream {
         });
         connection.watch();
         if (kind.lasting() && unsent.bytes() > MemoryBudget.SMALL_BYTES && unsent.isOverdrawn()) {
-            // The service of a stream does not wait for its clients.
+            // A streaming service keeps writing to a client that does not read, so the stream has to end.
             refuse(unsent.dropped());
         }
     }
@@ -224,16 +226,17 @@ final class ChargedStream {
     }
 
     /**
-     * Ends the stream if its time is over. Returns whether it has to be looked at again.
+     * Ends the stream if it has stalled for too long. Returns whether it needs another tick.
      *
-     * @param connectionRead what the client has read of the connection since the last tick
-     * @param connectionReceived what it has sent meanwhile
+     * @param isShort whether the memory budget is short
+     * @param connectionRead the bytes that the client has read on the connection since the last tick
+     * @param connectionReceived the bytes that the client has sent on it since the last tick
      */
     boolean tick(boolean isShort, long connectionRead, long connectionReceived) {
         if (refused) {
             return false;
         }
-        // A compressed response is shorter than what was charged for it.
+        // Releases what is left of the service's charge: a compressed response is shorter than was charged.
         memory.sent(Long.MAX_VALUE);
         boolean writes = hasOutput();
         boolean reads = !waits
@@ -253,8 +256,8 @@ final class ChargedStream {
             idleTicks = 0;
             return writes || reads;
         }
-        // A call that is not reading stalls its client too, and a watch may stay unread, so these end only when others
-        // need the memory.
+        // A request stalls if the service is not reading it, and a client may leave a watch unread. Neither is an
+        // error, so such streams time out only while the budget is short.
         long timeout = isShort
                 ? TransferLimits.SHORT_STALL_MILLIS
                 : writes && kind.oneRequest() ? connection.limits.stallMillis() : Long.MAX_VALUE;
@@ -286,7 +289,7 @@ final class ChargedStream {
         memory.close();
     }
 
-    /** Ends the call. Later, because the decoder may be in the middle of a frame of this stream. */
+    /** Ends the call in a later task, because the decoder may be in the middle of a frame of this stream. */
     void refuse(String reason) {
         if (!refused) {
             refused = true;
@@ -301,7 +304,7 @@ final class ChargedStream {
         }
         Http2ConnectionHandler handler = connection.handler;
         try {
-            // To grpc-java the client has cancelled the call.
+            // Makes grpc-java see a cancellation by the client.
             connection.grpc().onRstStreamRead(ctx, stream.id(), Http2Error.CANCEL.code());
             Http2Error error = Http2Error.NO_ERROR;
             if (hasOutput()) {
@@ -318,7 +321,7 @@ final class ChargedStream {
         }
     }
 
-    /** Clients try another member, or a stream again, only after UNAVAILABLE. */
+    /** Clients try another member, or reopen a stream, only after UNAVAILABLE. */
     private Http2Headers trailers(String reason) {
         Http2Headers trailers = new DefaultHttp2Headers();
         if (!stream.isHeadersSent()) {

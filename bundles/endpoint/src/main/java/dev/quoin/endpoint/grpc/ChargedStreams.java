@@ -24,9 +24,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Charges the gRPC streams of one connection to the memory budget, whichever service they call, and ends those whose clients make
- * no progress. It stands before grpc-java's frame listener, which limits neither the number of streams nor their bytes or time.
- * Confined to the connection's event loop.
+ * Charges the gRPC streams of one connection to the memory budget, whichever service they call, and ends those whose
+ * clients make no progress. It wraps grpc-java's frame listener, which limits neither the number of streams nor their
+ * bytes or time. Confined to the connection's event loop.
  */
 final class ChargedStreams extends Http2FrameListenerDecorator {
     static final int TICK_MILLIS = 1_000;
@@ -47,7 +47,7 @@ final class ChargedStreams extends Http2FrameListenerDecorator {
     /** Bytes that the client has read since the last tick, on any stream. */
     private long read;
 
-    /** The same for what it has sent. */
+    /** Bytes that the client has sent since the last tick, on any stream. */
     private long received;
 
     private ChargedStreams(
@@ -129,7 +129,7 @@ final class ChargedStreams extends Http2FrameListenerDecorator {
             throws Http2Exception {
         ChargedStream known = find(id);
         if (known != null) {
-            // Trailers; they are not handed on.
+            // Trailers, which are not passed to grpc-java.
             known.data(Unpooled.EMPTY_BUFFER, last);
             return;
         }
@@ -175,12 +175,12 @@ final class ChargedStreams extends Http2FrameListenerDecorator {
         super.onWindowUpdateRead(ctx, id, increment);
     }
 
-    /** The client has read bytes of some stream. */
+    /** Records that the client has read bytes, on any stream. */
     void read(long bytes) {
         read += bytes;
     }
 
-    /** Looks at the streams each second from now on, until none waits for the client. */
+    /** Checks the streams for stalls every second, until none of them waits for the client. */
     @SuppressWarnings("FutureReturnValueIgnored") // a tick reports its own failure
     void watch() {
         if (!ticking && !channel.eventLoop().isShuttingDown()) {
@@ -189,7 +189,7 @@ final class ChargedStreams extends Http2FrameListenerDecorator {
         }
     }
 
-    /** Counts ticks instead of reading a clock, so that a pause of this process is not held against the client. */
+    /** Time is counted in ticks, not read from a clock, so that a pause of this process is not taken for a stall. */
     private void tick() {
         ticking = false;
         long connectionRead = read;

@@ -8,11 +8,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts requests by the API version that the client says it speaks. Any thread.
+ * Counts requests by their {@code client-api-version} header. Thread-safe.
  *
- * <p>The version is any text that a client likes to send, and each new one is a new series for good: beyond
- * {@value #VERSIONS_MAX} versions the rest is counted as unknown, and so is a text of more than {@value #LENGTH_MAX}
- * characters.
+ * <p>The client chooses the text, and each new value creates a permanent time series. So values beyond the first
+ * {@value #VERSIONS_MAX}, and those longer than {@value #LENGTH_MAX} characters, are recorded as "unknown".
  */
 final class ClientVersions {
 

@@ -29,7 +29,6 @@ public final class GrpcListener {
     private final ConnectionLimit connections;
     private final TransferLimits transfers;
 
-    /** {@code connections} is what every connection passes. */
     public GrpcListener(
             EventLoopGroup loops,
             ServiceTable services,
@@ -45,7 +44,7 @@ public final class GrpcListener {
         this.connections = connections;
     }
 
-    /** A server for an address, not started. */
+    /** Builds a server for an address, without starting it. */
     public Server server(
             SocketAddress address,
             ChannelFactory<ServerChannel> channels,
@@ -66,7 +65,7 @@ public final class GrpcListener {
                 .maxInboundMetadataSize(HEADER_BYTES_MAX)
                 .maxConcurrentCallsPerConnection(Math.min(limits.callsMax(), transfers.streamsMax()))
                 .permitKeepAliveWithoutCalls(false);
-        // As in etcd: without one, the library's limit of five minutes holds.
+        // As in etcd, 0 leaves the library's default of five minutes.
         if (limits.pingMillisMin() > 0) {
             builder.permitKeepAliveTime(limits.pingMillisMin(), TimeUnit.MILLISECONDS);
         }

@@ -3,15 +3,15 @@ package dev.quoin.endpoint.grpc;
 import dev.quoin.calls.CallMemory;
 import io.netty.buffer.ByteBuf;
 
-/** Follows the messages of one gRPC stream through its DATA frames, and tells what each frame has to be charged. */
+/** Tracks message boundaries in the DATA frames of one gRPC stream, and computes the charge for each frame. */
 final class MessageBounds {
-    /** A flag and a length stand before each message. */
+    /** Each message begins with a compression flag and a length. */
     private static final int PREFIX_BYTES = 5;
 
-    /** The objects that keep a frame. A larger frame is covered by its message's charge. */
+    /** The heap overhead of a small frame. That of a larger frame is covered by its message's charge. */
     static final int FRAME_BYTES = 128;
 
-    /** No gzip data grows by more when it is decompressed. */
+    /** The largest factor by which gzip data can expand. */
     private static final int INFLATION_MAX = 1032;
 
     private final int messageBytesMax;
@@ -21,7 +21,7 @@ final class MessageBounds {
     private boolean compressed;
     private boolean anyWhole;
 
-    /** For the message that has begun. */
+    /** The bytes charged so far for the current message. */
     private long charged;
 
     MessageBounds(int messageBytesMax, CallMemory memory) {
@@ -34,12 +34,12 @@ final class MessageBounds {
         return prefixSeen > 0;
     }
 
-    /** Whether a message has ended. */
+    /** Whether at least one complete message has arrived. */
     boolean anyWhole() {
         return anyWhole;
     }
 
-    /** What is still to come of the message that has begun. */
+    /** The bytes of the current message that have not arrived yet. */
     long missing() {
         return prefixSeen == PREFIX_BYTES && missing <= messageBytesMax ? missing : 0;
     }
@@ -57,7 +57,8 @@ final class MessageBounds {
                 missing = prefixSeen == 0 ? 0 : (missing << 8) | frame.getUnsignedByte(at);
                 at++;
                 if (++prefixSeen == PREFIX_BYTES) {
-                    // grpc-java refuses a larger one when it gets to it; until then the window bounds what comes.
+                    // grpc-java rejects an oversized message when it reaches it; until then the window limits the
+                    // input.
                     long length = compressed ? Math.min(INFLATION_MAX * missing, messageBytesMax) : missing;
                     long message = CallMemory.messageBytes(missing <= messageBytesMax ? length : 0);
                     bytes += message;

@@ -5,24 +5,23 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
 import org.jspecify.annotations.Nullable;
 
-/** Counts calls where there is somebody to count for: the meters come and go while calls are served. */
+/** Passes each call to the current {@link CallMeters} and tracer, either of which may be absent or replaced. */
 public final class Metering extends ServerStreamTracer.Factory {
     private static final ServerStreamTracer UNCOUNTED = new ServerStreamTracer() {};
 
     private volatile @Nullable CallMeters meters;
     private volatile ServerStreamTracer.@Nullable Factory tracing;
 
-    /** Also reports calls to this tracer from now on, or to none. */
+    /** Sets the tracer for new calls; null for none. */
     public void trace(ServerStreamTracer.@Nullable Factory next) {
         tracing = next;
     }
 
-    /** Counts here from now on, or no more. */
+    /** Sets the meters for new calls; null for none. */
     public void use(@Nullable CallMeters next) {
         meters = next;
     }
 
-    /** Makes the meters of a service. */
     public void register(ServerServiceDefinition service) {
         CallMeters current = meters;
         if (current != null) {

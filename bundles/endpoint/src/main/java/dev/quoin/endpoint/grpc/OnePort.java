@@ -26,7 +26,8 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts {@link FirstBytes} where grpc-java would negotiate. Uses grpc's internal classes: look here when its version changes.
+ * Installs {@link FirstBytes} as grpc-java's protocol negotiator. It uses grpc-java's internal classes, so check it
+ * when upgrading that library.
  */
 final class OnePort implements InternalProtocolNegotiator.ProtocolNegotiator {
     private final @Nullable TlsAdmission admission;
@@ -110,7 +111,7 @@ final class OnePort implements InternalProtocolNegotiator.ProtocolNegotiator {
             ctx.pipeline().addAfter(ctx.name(), null, InternalProtocolNegotiators.grpcNegotiationHandler(connection));
             ctx.pipeline().addAfter(ctx.name(), null, new Http2Input(limits.charge(ctx.channel())));
             ctx.pipeline().addLast(new UnreadOutput(streams));
-            // Without this event the connection would hang: grpc begins when it comes.
+            // grpc-java starts its handler on this event; without it the connection would hang.
             ctx.fireUserEventTriggered(InternalProtocolNegotiationEvent.withAttributes(event, attributes.build()));
         }
 

@@ -3,7 +3,7 @@ package dev.quoin.endpoint.grpc;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 
-/** Tells two tracers of a call's messages and of its end. */
+/** Forwards a call's message and close events to two tracers. */
 final class TracerPair extends ServerStreamTracer {
     private final ServerStreamTracer first;
     private final ServerStreamTracer second;

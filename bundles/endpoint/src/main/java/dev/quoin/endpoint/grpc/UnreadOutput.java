@@ -11,8 +11,8 @@ import java.lang.invoke.MethodType;
 import java.lang.reflect.Method;
 
 /**
- * Charges what services write to a connection until the socket has taken it. It reads the stream's ID from grpc-java's internal
- * write command: look here when its version changes.
+ * Charges what services write to a connection until the socket has taken it. It reads the stream's ID from grpc-java's
+ * internal write command, so check it when upgrading that library.
  */
 final class UnreadOutput extends ChannelOutboundHandlerAdapter {
     private static final MethodHandle STREAM_ID = streamId();
@@ -24,7 +24,7 @@ final class UnreadOutput extends ChannelOutboundHandlerAdapter {
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // the promise is the writer's
+    @SuppressWarnings("FutureReturnValueIgnored") // the writer observes the promise
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
         // Of grpc-java's commands, only those that send data hold a buffer.
         if (message instanceof ByteBufHolder command) {

@@ -5,16 +5,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may use HTTP from a browser.
+ * The settings {@code --cors} and {@code --host-whitelist}.
  *
- * @param origins web origins that get the headers of CORS; {@code *} or none for all
+ * @param origins web origins that get CORS headers; {@code *} or none for all
  * @param hosts host names that a plain-text request may name, against DNS rebinding; {@code *} or none for all
  */
 public record AccessRules(Set<String> origins, Set<String> hosts) {
     private static final String METHODS = "POST, GET, OPTIONS, PUT, DELETE";
     private static final String HEADERS = "accept, content-type, authorization";
 
-    /** Everybody. */
+    /** Rules that allow every origin and host. */
     public static AccessRules open() {
         return new AccessRules(Set.of(), Set.of());
     }
@@ -23,7 +23,7 @@ public record AccessRules(Set<String> origins, Set<String> hosts) {
         return isOpen(hosts) || hosts.contains(withoutPort(hostHeader));
     }
 
-    /** What a caller is told whose host is not admitted. */
+    /** The response body for a request whose Host header is not allowed. */
     static String refusal(String hostHeader) {
         return "The Host header \"" + withoutPort(hostHeader) + "\" is not allowed over plain HTTP. This protects"
                 + " against DNS rebinding (CVE-2018-5702).\n"

@@ -5,7 +5,9 @@ import java.net.URISyntaxException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** Go's request router sends callers of paths with empty, {@code .} or {@code ..} elements to the path without them. */
+/**
+ * Normalizes paths as Go's {@code ServeMux} does, which redirects those with empty, {@code .} or {@code ..} elements.
+ */
 final class CleanPath {
     private CleanPath() {}
 
@@ -26,7 +28,7 @@ final class CleanPath {
         return path.endsWith("/") && !clean.equals("/") ? clean + '/' : clean;
     }
 
-    /** The path as it stands in a URL, with the query that came with it. */
+    /** The redirect target: the URL-encoded path, with the query of the original {@code uri}. */
     static String location(String path, String uri) {
         int query = uri.indexOf('?');
         try {

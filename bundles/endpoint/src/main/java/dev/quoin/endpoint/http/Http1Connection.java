@@ -51,37 +51,42 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
 
     /** The decoder keeps the buffer of its longest line, so a connection is closed after a longer head. */
     private static final int KEPT_HEAD_BYTES_MAX = 64 << 10;
-    /** How long unwanted request bytes are read after a response. A close would reset the connection and lose it. */
+    /**
+     * How long an unwanted request body is drained after the response. Closing at once would reset the connection, and
+     * the client could lose the response.
+     */
     private static final int LINGER_MILLIS = 5_000;
-    /** The same for an upload of any length; as in Go. */
+    /** Like {@link #LINGER_MILLIS}, for a streamed upload, which may be of any length. Go uses the same value. */
     private static final int UPLOAD_LINGER_MILLIS = 500;
 
     /** How long reading may stop for pipelined requests. The response before them may be a watch, which never ends. */
     private static final int PIPELINE_WAIT_MILLIS = 5_000;
 
-    @SuppressWarnings("ArrayRecordComponent") // handed through, never compared
+    @SuppressWarnings("ArrayRecordComponent") // passed through, never compared
     private record Part(
             byte[] bytes, boolean last, @Nullable Throwable failure) {}
 
     private final HttpSite site;
     private final Channel channel;
     private final @Nullable SSLSession session;
-    /** Heads and parts. */
+    /** The {@link HttpRequest} heads and body {@link Part}s that were read ahead. */
     private final Queue<Object> waiting = new ArrayDeque<>();
 
     private final PartialHead partial = new PartialHead();
 
-    /** For a head that is not complete. */
+    /** The charge for a partly received head. */
     private final Charge unserved;
-    /** Counts as waiting, since the request before it may wait for memory. */
+    /**
+     * The charge for {@link #waiting}. Its kind is WAITING, since the request ahead of it may be waiting for memory.
+     */
     private final Charge readAhead;
-    /** Runs between requests. */
+    /** Closes a connection that is idle, or stalls in a head, between requests. */
     private final StallTimer timer;
 
     private @Nullable Turn turn;
     private @Nullable WebSocketSession webSocket;
     private long waitingBytes;
-    /** What a long head has taken. The decoder keeps it until the connection closes, which a lingering one does late. */
+    /** The size of the longest oversized head. The decoder retains that buffer until the connection closes. */
     private long keptBytes;
     /** Whether the decoder is between a head and the end of its body. */
     private boolean inBody;
@@ -108,7 +113,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
         return partial;
     }
 
-    /** Bytes are about to be decoded. */
+    /** Called before the bytes of a read are decoded. */
     void received(int bytes) {
         if (webSocket != null) {
             webSocket.received(bytes);
@@ -120,7 +125,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** The bytes of a read have been decoded. */
+    /** Called after a read is decoded: charges what is buffered, and closes the connection if that does not fit. */
     void decoded() {
         if (!hold(unserved, keptBytes + partial.bytes()) || !hold(readAhead, waitingBytes)) {
             Refusals.reason(unserved, 0);
@@ -203,7 +208,9 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** A loop, not a recursion: a handler that responds at once ends its turn from within. */
+    /**
+     * Processes queued heads and parts. Guards against reentry, since a handler that responds at once calls it again.
+     */
     private void advance() {
         if (advancing) {
             return;
@@ -338,7 +345,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
                 closing = true;
                 waiting.clear();
                 if (bodyPending()) {
-                    // Later: a handler that responds within begin() has not returned its upload yet.
+                    // Deferred: a handler that responds inside begin() has not returned its upload yet.
                     ctx.executor().execute(this::linger);
                 } else {
                     drop();
@@ -357,7 +364,10 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
             advance();
         }
 
-        /** A connection that is not read would not notice that its client has left. Clients repeat what a close leaves unanswered. */
+        /**
+         * Drops the pipelined requests after a timeout, so that reading resumes and a disconnect is noticed. Clients
+         * repeat the requests that a closed connection leaves unanswered.
+         */
         void limitPipelineWait() {
             if (pipelineTimeout == null) {
                 pipelineTimeout =

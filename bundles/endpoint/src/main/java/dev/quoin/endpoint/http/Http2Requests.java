@@ -31,8 +31,8 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the streams that are not gRPC out of an HTTP/2 connection and serves them with the HTTP handlers. It stands before
- * the connection's frame listener, which never sees these streams. Confined to the connection's event loop.
+ * Takes the streams that are not gRPC out of an HTTP/2 connection and serves them with the HTTP handlers. It wraps the
+ * connection's frame listener, which never sees these streams. Confined to the connection's event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a write that fails closes its stream or the connection
 final class Http2Requests extends Http2FrameListenerDecorator {
@@ -56,7 +56,7 @@ final class Http2Requests extends Http2FrameListenerDecorator {
     private boolean sawHttp;
     private boolean sawGrpc;
 
-    /** {@code besideGrpc} says whether the handler's own listener serves gRPC. */
+    /** @param besideGrpc whether the wrapped frame listener serves gRPC */
     Http2Requests(
             HttpSite site,
             Http2ConnectionHandler handler,
@@ -74,7 +74,7 @@ final class Http2Requests extends Http2FrameListenerDecorator {
         this.idle = new StallTimer(channel.eventLoop(), site.limits()::idleMillis, channel::close);
     }
 
-    /** Puts this before the handler's listener. */
+    /** Makes this the handler's frame listener. */
     void install() {
         handler.decoder().frameListener(this);
         handler.connection().addListener(new Http2ConnectionAdapter() {
@@ -114,7 +114,7 @@ final class Http2Requests extends Http2FrameListenerDecorator {
         boolean trailers = id <= lastStreamId;
         lastStreamId = Math.max(lastStreamId, id);
         if (ours != null) {
-            // Trailers; they are not handed on.
+            // Trailers, which are not passed to the handler.
             ours.request.part(NO_BYTES, last);
         } else if (trailers || (besideGrpc && isGrpc(headers))) {
             sawGrpc = true;
@@ -230,7 +230,7 @@ final class Http2Requests extends Http2FrameListenerDecorator {
             }
         }
 
-        /** A body that is being read need not pass through a window that was narrowed for others. */
+        /** Restores the usual window for a body that is being read, if other streams had it narrowed. */
         void widen() throws Http2Exception {
             int usual = site.limits().windowBytes();
             if (!widened && windows.isNarrow()) {
@@ -305,7 +305,7 @@ final class Http2Requests extends Http2FrameListenerDecorator {
             }
         }
 
-        /** Later, because the decoder may be in the middle of a frame of this stream. */
+        /** Resets in a later task, because the decoder may be in the middle of a frame of this stream. */
         private void reset(Http2Error error) {
             ctx.executor().execute(() -> {
                 if (!closed) {

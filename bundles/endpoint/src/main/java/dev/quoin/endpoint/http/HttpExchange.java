@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The response to one request, with headers spelled as Go does. Any thread, unless a method says otherwise. */
+/** The response to one request, with Go's spelling of headers. Thread-safe, unless a method says otherwise. */
 final class HttpExchange implements HttpResponder {
     private static final Logger LOG = LoggerFactory.getLogger(HttpExchange.class);
     /** The headers of Go's {@code http.Error}. */
@@ -41,7 +41,7 @@ final class HttpExchange implements HttpResponder {
     private volatile @Nullable AccessRules cors;
     private volatile @Nullable WebSocketSession webSocket;
 
-    /** The fields below belong to the event loop. */
+    /** This field and the next are confined to the event loop. */
     private final List<Runnable> onDisconnect = new ArrayList<>(0);
 
     private boolean disconnected;
@@ -57,7 +57,7 @@ final class HttpExchange implements HttpResponder {
         this.cors = site.access();
     }
 
-    /** Runs a task of a handler, whose failure must not reach the connection's other work. */
+    /** Runs a handler's callback and logs a failure, which must not affect the rest of the connection. */
     static void runGuarded(Runnable task) {
         try {
             task.run();
@@ -75,7 +75,7 @@ final class HttpExchange implements HttpResponder {
         return ended.get();
     }
 
-    /** The socket that this request was upgraded to, if it was. */
+    /** The WebSocket that this request was upgraded to, or null. */
     @Nullable
     WebSocketSession webSocket() {
         return webSocket;
@@ -95,7 +95,7 @@ final class HttpExchange implements HttpResponder {
         }
     }
 
-    /** The connection or the stream is gone. On the event loop. */
+    /** Called on the event loop when the connection or stream has closed. */
     void disconnected() {
         disconnected = !ended.get();
         out.close();
@@ -204,10 +204,10 @@ final class HttpExchange implements HttpResponder {
         }
         boolean taken = out.offer(
                 head, (bodiless || isHead()) ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(body), freed, !isRead());
-        // Only now, so that waiting requests do not take the response's place.
+        // Releases the request's memory after the response is charged, or waiting requests could take it first.
         out.onLoop(memory::answered);
         if (!taken) {
-            // 429 would say that nothing has happened. etcd answers 500 where the outcome is unknown.
+            // 429 would claim that a write was not applied. etcd answers 500 if the outcome is unknown.
             String reason = isRead()
                     ? Refusals.reason(memory.handler(), 0)
                     : memory.handler().dropped();

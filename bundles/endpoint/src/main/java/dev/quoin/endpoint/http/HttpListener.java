@@ -26,10 +26,7 @@ public final class HttpListener {
     private final @Nullable Gate gate;
     private final ConnectionLimit connections;
 
-    /**
-     * @param gate null where connections are not cut while the listener is open
-     * @param connections what every connection passes
-     */
+    /** @param gate can cut the connections while the listener stays open; null if that is not needed */
     public HttpListener(
             HttpPipeline http, @Nullable TlsAdmission admission, @Nullable Gate gate, ConnectionLimit connections) {
         this.http = http;
@@ -38,7 +35,7 @@ public final class HttpListener {
         this.connections = connections;
     }
 
-    /** Listens; the channel's close ends it. */
+    /** Binds the address. Closing the returned channel stops the listener. */
     public Channel open(
             EventLoopGroup loops,
             SocketAddress address,

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // a close that fails leaves nothing to do
 public final class HttpPipeline {
     private static final Logger LOG = LoggerFactory.getLogger(HttpPipeline.class);
-    /** Go's limit for the whole head; here it holds for the request line and again for the headers. */
+    /** Go's limit for the whole head. Here it applies to the request line and to the headers separately. */
     private static final int HEAD_BYTES_MAX = 1 << 20;
 
     private static final int PART_BYTES_MAX = 64 << 10;
@@ -78,7 +78,7 @@ public final class HttpPipeline {
         pipeline.addLast(new Http2Input(site.limits().charge(pipeline.channel())), handler, new CloseOnError());
     }
 
-    /** Serves the streams that are not gRPC on a connection of gRPC's. */
+    /** Serves the non-gRPC streams of a connection that grpc-java owns. */
     public void shareHttp2(Http2ConnectionHandler grpc, Channel channel, @Nullable SSLSession session) {
         new Http2Requests(site, grpc, channel, session, true).install();
     }
@@ -108,8 +108,9 @@ public final class HttpPipeline {
     }
 
     /**
-     * gRPC takes an HTTP/1.1 connection for one of its own that has not begun: after its handshake time-out, and at shutdown,
-     * it writes commands and closes. The commands are dropped, and a close waits for the response in progress.
+     * grpc-java treats an HTTP/1.1 connection as one of its own that has not finished its handshake: on its handshake
+     * timeout and at shutdown, it writes commands and closes the channel. This handler drops the commands, and delays
+     * the close until the response in progress is sent.
      */
     private static final class OutsideCommands extends ChannelOutboundHandlerAdapter {
         private final Http1Connection connection;

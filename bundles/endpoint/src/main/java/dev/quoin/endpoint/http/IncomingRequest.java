@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * while it waits for memory, its body is not read. Confined to the connection's event loop.
  */
 final class IncomingRequest implements CallScope.Call {
-    /** The objects of a header or of a query parameter. */
+    /** The heap overhead of one header or query parameter. */
     private static final int ENTRY_BYTES = 64;
 
     private final Transport transport;
@@ -106,7 +106,7 @@ final class IncomingRequest implements CallScope.Call {
         return !exchange.answered();
     }
 
-    /** Returns true if the request waits from now on, or has been answered. */
+    /** Holds the request at the gate if necessary. Returns true if it is held, or has been answered. */
     private boolean waitsAtGate() {
         if (router.waits()) {
             waiter = gate.hold(loop(), router::waits, this::passGate);
@@ -123,10 +123,10 @@ final class IncomingRequest implements CallScope.Call {
         }
     }
 
-    /** Hands on as much of the body as has been collected. */
+    /** Finds the handler, and passes it the body collected so far if it streams or the body is complete. */
     private void route() {
         routed = true;
-        // Before the handler is called: a response releases the parts.
+        // Copied before the handler is called, because a response clears the parts.
         List<byte[]> collected = List.copyOf(parts);
         HttpUpload receiver = router.beginUpload();
         if (receiver != null) {
@@ -156,7 +156,7 @@ final class IncomingRequest implements CallScope.Call {
         }
     }
 
-    /** Any thread. */
+    /** Called, on any thread, when the memory that the request waits for has been charged. */
     private void granted() {
         if (loop().isShuttingDown()) {
             return;
@@ -195,7 +195,7 @@ final class IncomingRequest implements CallScope.Call {
         }
     }
 
-    /** The next bytes of the body. */
+    /** Takes the next bytes of the body. */
     void part(byte[] bytes, boolean last) {
         complete = last;
         progress += bytes.length;
@@ -207,7 +207,7 @@ final class IncomingRequest implements CallScope.Call {
         watch();
     }
 
-    /** The body cannot be decoded. */
+    /** Answers 400 because the body cannot be decoded. */
     void malformed(Throwable cause) {
         if (upload != null) {
             upload.abort(cause);
@@ -215,7 +215,7 @@ final class IncomingRequest implements CallScope.Call {
         exchange.fail(400, "400 Bad Request\n");
     }
 
-    /** The response has been sent, or the client is gone. */
+    /** Releases the request, after its response has been sent or its client has disconnected. */
     void close(boolean responded) {
         if (closed) {
             return;
@@ -242,7 +242,7 @@ final class IncomingRequest implements CallScope.Call {
         return transport.channel().eventLoop();
     }
 
-    /** A handler ends its streams itself when it is deactivated, with a last word to the client. */
+    /** Always true: a deactivated handler ends its own streams, with a final message to the client. */
     @Override
     public boolean drains() {
         return true;
@@ -298,7 +298,7 @@ final class IncomingRequest implements CallScope.Call {
         exchange.fail(413, "request body is larger than " + limits.bodyBytesMax() + " bytes\n");
     }
 
-    /** A request stream may be silent once its response streams too, as that of a watch is. */
+    /** Updates the stall timer. It stops once the response has begun: a watch's request stream may then stay silent. */
     private void watch() {
         if (closed || exchange.answered() || complete || paused()) {
             timer.cancel();

@@ -10,7 +10,7 @@ import io.netty.handler.codec.http.TooLongHttpHeaderException;
 final class PartialHead implements HttpHeadersFactory {
     static final int HEADER_BYTES = 128;
 
-    /** Within the limit of its bytes, a head could have 250,000 headers and take 30 MB. */
+    /** Without this limit, a head within the byte limit could have 250,000 headers and take 30 MB. */
     private static final int HEADERS_MAX = 1_000;
 
     private long bytes;

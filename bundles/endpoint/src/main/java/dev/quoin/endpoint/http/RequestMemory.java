@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What one HTTP request holds of the memory budget. Confined to the connection's event loop. */
 final class RequestMemory {
-    /** The objects of a request in the endpoint and in its handler. */
+    /** The heap that one request's objects take in the endpoint and in its handler. */
     private static final int REQUEST_BYTES = 4 << 10;
 
     /** What a part of the body costs beyond its bytes: a client may send one byte at a time. */
@@ -17,24 +17,24 @@ final class RequestMemory {
 
     private final Charge own;
 
-    /** Holds all of the request until it is answered, so that a request that waits holds nothing else. */
+    /** The single charge for head and body until the response, so that a waiting request holds no other charge. */
     private final Charge handler;
 
-    /** Runs on any thread when a wait is over, and must lead to {@link #granted}. */
+    /** Runs on any thread when a wait ends. It must arrange for {@link #granted} to be called on the event loop. */
     private final Runnable onGrant;
 
     private @Nullable Charge unread;
 
-    /** What the body is charged, with what it waits for. */
+    /** The bytes charged for the body, including those that the request is waiting for. */
     private long bodyCharged;
 
-    /** What the body was charged before the wait. */
+    /** The bytes charged for the body before the wait began. */
     private long bodyHeld;
 
     private long objectBytes;
     private boolean waits;
 
-    /** What did not fit. */
+    /** The size of the last charge attempted, for the text of a refusal. */
     private long wanted;
 
     RequestMemory(Charge own, Runnable onGrant) {
@@ -43,7 +43,7 @@ final class RequestMemory {
         this.onGrant = onGrant;
     }
 
-    /** As {@link HttpResponder#memory}. */
+    /** The charge that {@link HttpResponder#memory} returns. */
     Charge handler() {
         return handler;
     }
@@ -127,25 +127,25 @@ final class RequestMemory {
         return !waits || unread == null || unread.trySet(Math.max(0, held - bodyHeld));
     }
 
-    /** The body is whole: gives back what it did not need. */
+    /** Releases the excess charge once the body's length is known. */
     void whole(long length) {
         long spare = Math.max(0, bodyCharged - REQUEST_COPIES * length);
         bodyCharged -= spare;
         handler.add(-spare);
     }
 
-    /** The body goes to the handler in parts after all. */
+    /** Releases the body's charge, because the handler takes the body as a stream. */
     void uncollect() {
         handler.add(-bodyCharged);
         bodyCharged = 0;
     }
 
-    /** The response has no end in sight. */
+    /** Moves the request's objects to a lasting charge, because the response is a stream. */
     void lasts() {
         moveObjects(own.child(Charge.Kind.LASTING));
     }
 
-    /** The handler has given the whole response. */
+    /** Releases the handler's charge once it has supplied the whole response. */
     void answered() {
         granted();
         moveObjects(own);
@@ -158,7 +158,7 @@ final class RequestMemory {
         objectBytes = 0;
     }
 
-    /** What the client is told after something did not fit. */
+    /** The error text for a request that did not fit the budget. */
     String refusal() {
         return Refusals.reason(handler, wanted);
     }

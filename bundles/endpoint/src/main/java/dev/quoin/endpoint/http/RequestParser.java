@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts Netty's requests to those of the API. */
 final class RequestParser {
-    /** Parameters beyond it are ignored, against floods of colliding names. */
+    /** Further parameters are ignored, as a defence against hash collision floods. */
     static final int PARAMETERS_MAX = 1024;
 
     private static final byte[] NO_BODY = {};
@@ -84,7 +84,7 @@ final class RequestParser {
         }
     }
 
-    /** Path and query; a client of a proxy sends an absolute URL. */
+    /** Returns path and query, also of an absolute URL, which clients send to a proxy. */
     static String relative(String uri) {
         if (uri.startsWith("/")) {
             return uri;

@@ -29,15 +29,15 @@ final class ResponseQueue {
     /** The largest write while memory is short, since each slice in flight is a copy. */
     private static final int SHORT_SLICE_BYTES = 16 << 10;
 
-    /** Before the event loop serves other connections. */
+    /** After this many flushes, the event loop serves other connections first. */
     private static final int FLUSHES_IN_A_ROW_MAX = 16;
 
     /**
      * A part of the body.
      *
      * @param bytes wraps arrays of the handler, and needs no release
-     * @param shared the array behind {@code bytes}, if other responses may hold it too: the budget counts it once, and
-     *     beside it the slices in flight, which are copies
+     * @param shared the array behind {@code bytes}, if other responses may hold it too: it is charged once for all of
+     *     them, and each response is charged only for its slices in flight
      * @param sent runs on the event loop when the part has left
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -52,15 +52,15 @@ final class ResponseQueue {
     private final Charge memory;
     private final SharedArrays arrays;
     private final StallTimer timer;
-    /** A head, then parts. */
+    /** An {@link HttpResponse} head, followed by {@link Part}s. */
     private final Queue<Object> queue = new ConcurrentLinkedQueue<>();
-    /** Queued or in flight. */
+    /** The bytes that are queued or in flight. */
     private final AtomicLong unsent = new AtomicLong();
 
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile boolean closed;
 
-    /** The fields below belong to the event loop. */
+    /** This field and those below are confined to the event loop. */
     private final List<Runnable> waiters = new ArrayList<>(1);
 
     private int bytesInFlight;
@@ -77,10 +77,10 @@ final class ResponseQueue {
     }
 
     /**
-     * Queues a whole response, unless it is large and others need the memory.
+     * Queues a whole response. Returns false if it is large and does not fit while the budget is short.
      *
-     * @param freed what its request gives back: a response up to this size is never refused
-     * @param unrepeatable whether it may be the outcome of a write, for which all of the budget is used
+     * @param freed the bytes that its request releases: a response up to this size is never refused
+     * @param unrepeatable whether it may be the result of a write, in which case it may use the whole budget
      */
     boolean offer(HttpResponse head, ByteBuf body, long freed, boolean unrepeatable) {
         int size = body.readableBytes();
@@ -108,7 +108,7 @@ final class ResponseQueue {
         return add(new Part(part, last, null, null));
     }
 
-    /** Queues an array that may also be part of other responses, as an event is for all who wait for it. */
+    /** Queues an array that other responses may share, such as an event that is sent to many watchers. */
     boolean add(byte[] part) {
         return add(new Part(Unpooled.wrappedBuffer(part), false, part.length > SHORT_SLICE_BYTES ? part : null, null));
     }
@@ -132,7 +132,7 @@ final class ResponseQueue {
         queue.add(part);
         wake();
         if (before >= SLICE_BYTES && memory.isOverdrawn()) {
-            // The writer does not wait for a client that does not read.
+            // The handler keeps writing although the client does not read, so disconnect the client.
             later(this::stalled);
         }
         return writable();
@@ -153,7 +153,7 @@ final class ResponseQueue {
         return closed;
     }
 
-    /** Nothing more can be sent. On the event loop. */
+    /** Discards what is queued and wakes the waiting writers. Call on the event loop. */
     void close() {
         closed = true;
         timer.cancel();
@@ -161,7 +161,7 @@ final class ResponseQueue {
         runWaiters();
     }
 
-    /** Runs a task on the event loop; at once if this is it. */
+    /** Runs a task on the event loop: directly if called there. */
     void onLoop(Runnable task) {
         if (loop.inEventLoop()) {
             task.run();
@@ -276,7 +276,7 @@ final class ResponseQueue {
         if (!success) {
             later(transport::abort);
         } else if (!draining) {
-            // Not at once: Netty is in the middle of a flush.
+            // Deferred, because Netty is in the middle of a flush.
             drainLater();
         }
     }

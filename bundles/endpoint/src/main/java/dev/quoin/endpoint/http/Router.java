@@ -23,7 +23,7 @@ final class Router {
     private static final Logger LOG = LoggerFactory.getLogger(Router.class);
     private static final int LOGGED_HOST_LENGTH_MAX = 255;
 
-    /** Answered at once, also while their handler is being replaced. */
+    /** These paths never wait at the gate, even while their handler is being replaced. */
     private static final List<String> PROBES = List.of("/health", "/livez", "/readyz");
 
     private final HttpSite site;
@@ -68,7 +68,7 @@ final class Router {
         }
     }
 
-    /** As {@link HttpHandler#isEssential}. */
+    /** Whether the request may use the budget's reserve: it is a probe, or {@link HttpHandler#isEssential} holds. */
     static boolean isEssential(HttpSite site, @Nullable HttpRequest request) {
         PathTable.Entry entry = request == null ? null : site.paths().find(site.listener(), request.path());
         try {
@@ -80,7 +80,7 @@ final class Router {
         }
     }
 
-    /** Returns false if the request is malformed or its host is not allowed; it has been answered then. */
+    /** Returns false, after answering, if the request is malformed or its host is not allowed. */
     boolean admit() {
         if (head.decoderResult().cause() instanceof TooLongFrameException) {
             exchange.fail(431, "431 Request Header Fields Too Large");
@@ -105,7 +105,7 @@ final class Router {
         return parsed != null;
     }
 
-    /** Answers that there is no memory for the request, in the words of its handler. */
+    /** Refuses the request for lack of memory, in its handler's error format. */
     void refuse(String reason) {
         HttpRequest request = parsed;
         PathTable.Entry entry = request == null ? null : site.paths().find(site.listener(), request.path());

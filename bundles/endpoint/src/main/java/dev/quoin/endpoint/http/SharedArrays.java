@@ -3,7 +3,7 @@ package dev.quoin.endpoint.http;
 import dev.quoin.api.memory.Charge;
 import java.util.IdentityHashMap;
 
-/** Charges an array once, however many responses hold it, as they do an event for all who wait for it. Any thread. */
+/** Charges an array once, however many responses hold it, such as an event sent to many watchers. Thread-safe. */
 public final class SharedArrays {
     private final Charge charge;
     private final IdentityHashMap<byte[], Integer> holders = new IdentityHashMap<>();

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 /** What carries one request and its response: an HTTP/1.1 connection or an HTTP/2 stream. Called on the event loop. */
 interface Transport {
 
-    /** Any thread. */
+    /** May be called on any thread. */
     Channel channel();
 
-    /** The TLS session, if there is one. Any thread. */
+    /** The TLS session, or null. May be called on any thread. */
     @Nullable
     SSLSession session();
 
@@ -23,15 +23,14 @@ interface Transport {
     /** Writes a part of the body without flushing. */
     ChannelFuture writeBody(ByteBuf part, boolean last);
 
-    /** Sends what was written. */
     void flush();
 
-    /** The whole response has left this process. */
+    /** Called when the whole response has been written to the socket. */
     void responded();
 
     /** Drops the connection or the stream. */
     void abort();
 
-    /** The handler takes request bytes again after a pause. */
+    /** Called when the handler accepts request bytes again after a pause. */
     void resumeReading();
 }

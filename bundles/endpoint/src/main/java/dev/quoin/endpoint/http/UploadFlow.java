@@ -17,7 +17,7 @@ final class UploadFlow {
 
     private static final int PART_BYTES = 32;
 
-    /** What may be held without room, such as a keep-alive: the charge of the request covers it. */
+    /** This many bytes, enough for a lease keep-alive, are held even if the budget is full. */
     private static final int COVERED_BYTES = 1 << 10;
 
     private final Transport transport;
@@ -33,9 +33,9 @@ final class UploadFlow {
     private boolean over;
 
     /**
-     * @param reserved counts as waiting: the receiver may pause for memory, which its held parts must not keep from it
+     * @param reserved the charge for held parts; of kind WAITING, since the receiver may have paused for memory itself
      * @param resumed runs when a pause has ended
-     * @param refused gets the reason, after the receiver, if a part cannot be held
+     * @param refused gets the reason if a part does not fit the budget, after the receiver has been aborted
      */
     UploadFlow(Transport transport, HttpUpload receiver, Charge reserved, Runnable resumed, Consumer<String> refused) {
         this.transport = transport;
@@ -70,7 +70,7 @@ final class UploadFlow {
         deliver();
     }
 
-    /** No more will come. */
+    /** Aborts the upload, unless it has ended. */
     void abort(Throwable cause) {
         if (!over) {
             over = true;
@@ -98,7 +98,7 @@ final class UploadFlow {
         }
     }
 
-    /** Never at once, although this may be the event loop: the receiver may not have returned yet. */
+    /** Always resumes in a later task, since the receiver may call this before its {@code part} has returned. */
     private void resume() {
         try {
             transport.channel().eventLoop().execute(() -> {

@@ -54,7 +54,7 @@ final class WebSocketSession implements WebSocket {
     private final ResponseQueue out;
     private final Listener listener;
     private final AtomicBoolean closeSent = new AtomicBoolean();
-    /** For the message that is being received, and those that wait. Each is there as frames and as an array. */
+    /** The charge for the partial message and the undelivered ones. Each exists twice: as frames and as an array. */
     private final Charge incomplete;
 
     private final StallTimer timer;
@@ -62,7 +62,7 @@ final class WebSocketSession implements WebSocket {
     private final Queue<byte[]> messages = new ArrayDeque<>();
 
     private ByteArrayOutputStream fragments = new ByteArrayOutputStream(0);
-    /** The latest ping that waits for the previous pong to leave. Section 5.5.3 allows to answer only that one. */
+    /** The latest ping that waits for the previous pong to be sent. Section 5.5.3 allows answering only the latest. */
     private byte @Nullable [] unansweredPing;
 
     private long waitingBytes;
@@ -81,7 +81,7 @@ final class WebSocketSession implements WebSocket {
         this.timer = new StallTimer(transport.channel().eventLoop(), limits::currentStallMillis, transport::abort);
     }
 
-    /** Adds the headers that accept a request, or says why it cannot be accepted. */
+    /** Adds the handshake's response headers and returns null, or returns why the request cannot be upgraded. */
     static @Nullable String handshake(HttpRequest request, HttpHeaders response) {
         HttpHeaders headers = request.headers();
         String key = headers.get(HttpHeaderNames.SEC_WEBSOCKET_KEY, "");
@@ -116,7 +116,7 @@ final class WebSocketSession implements WebSocket {
         resume();
     }
 
-    /** The handshake failed. Any thread. */
+    /** Closes the session after a failed handshake. May be called on any thread. */
     void refused() {
         closeSent.set(true);
         out.later(this::closed);
@@ -126,7 +126,7 @@ final class WebSocketSession implements WebSocket {
         return (paused || unansweredPing != null) && !over;
     }
 
-    /** Bytes are about to be decoded. */
+    /** Called before the bytes of a read are decoded. */
     void received(int bytes) {
         if (over || closeSent.get()) {
             return;
@@ -170,7 +170,7 @@ final class WebSocketSession implements WebSocket {
         return false;
     }
 
-    /** The connection is gone. */
+    /** Called when the connection has closed. */
     void closed() {
         if (!over) {
             over = true;

@@ -10,19 +10,16 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A self-signed certificate, for {@code --auto-tls}: {@code cert.pem} and {@code key.pem} in one directory, made where
- * they are missing and kept where they are there.
- */
+/** The self-signed certificate for {@code --auto-tls}: {@code cert.pem} and {@code key.pem} in one directory. */
 public final class AutoTls {
     private static final Logger LOG = LoggerFactory.getLogger(AutoTls.class);
 
     private AutoTls() {}
 
     /**
-     * Gives the files in the directory, made for these hosts and so many years from now if there are none.
+     * Returns the files in a directory, after creating them for these hosts if either is missing.
      *
-     * @throws TlsFilesException if they cannot be made
+     * @throws TlsFilesException if they cannot be created
      */
     public static synchronized TlsFiles in(Path directory, List<String> hosts, int years, Instant now)
             throws TlsFilesException {

@@ -12,7 +12,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Decides about the other side's certificate during a handshake, and again when a session is resumed: some JDKs accept the
+ * Verifies the other side's certificate during a handshake, and again when a session is resumed: some JDKs accept the
  * session tickets of every listener of the process, and those from before a CA was removed.
  */
 final class CertificateTrust extends X509ExtendedTrustManager implements ResumableX509ExtendedTrustManager {

@@ -9,14 +9,14 @@ import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Cipher suites by the names that Go knows, as the JDK spells them. */
+/** Maps Go's names of cipher suites to the JDK's. */
 public final class CipherSuites {
     private static final Logger LOG = LoggerFactory.getLogger(CipherSuites.class);
-    /** As in Go, always there where TLS 1.3 is. */
+    /** As in Go, these are always enabled together with TLS 1.3. */
     private static final List<String> TLS13 =
             List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
 
-    /** Names that the JDK has otherwise, or no longer. */
+    /** The suites that the JDK names differently, or has disabled. */
     private static final Map<String, String> RENAMED = Map.of(
             "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305", "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256",
             "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305", "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
@@ -30,14 +30,14 @@ public final class CipherSuites {
 
     /** Refuses a name that neither Go nor the JDK knows. */
     public static void check(List<String> names) throws TlsFilesException {
-        // What the JVM supports takes a tenth of a second to find out, and most members have no TLS.
+        // Listing the JVM's suites takes a tenth of a second, and most members have no TLS.
         if (!names.isEmpty()) {
             allowed(names);
         }
     }
 
     /**
-     * What to allow for these names, the suites of TLS 1.3 included.
+     * The JDK's suites for these names, plus those of TLS 1.3.
      *
      * @throws TlsFilesException for a name that neither Go nor the JDK knows
      */

@@ -30,7 +30,7 @@ public final class ClientCertificates {
                 : new Reloaded<>(List.of(), first -> Set.of());
     }
 
-    /** Says why the client is refused, or nothing; a client without a certificate passes. */
+    /** Returns the reason if the client's certificate is revoked, else null. A client without a certificate passes. */
     public @Nullable String refusal(SSLSession session) {
         Set<BigInteger> serials = revoked.current();
         for (X509Certificate certificate : chain(session)) {
@@ -42,7 +42,9 @@ public final class ClientCertificates {
         return null;
     }
 
-    /** Whether {@link #origin} must be asked: the certificate names hosts, and none of its addresses is the client's. */
+    /**
+     * Whether {@link #origin} must be called: the certificate names hosts, and none of its addresses is the client's.
+     */
     public boolean needsOrigin(SSLSession session, SocketAddress remote) {
         List<X509Certificate> chain = anyOrigin ? List.of() : chain(session);
         if (chain.isEmpty() || !(remote instanceof InetSocketAddress address)) {
@@ -55,7 +57,7 @@ public final class ClientCertificates {
     }
 
     /**
-     * Says why a client may not connect from its address, or nothing. Blocks on DNS.
+     * Returns the reason if the certificate does not match the client's address, else null. Blocks on DNS.
      *
      * @param abandoned whether the answer is no longer awaited; no further lookup begins then
      */

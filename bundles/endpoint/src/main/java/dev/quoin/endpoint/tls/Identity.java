@@ -69,7 +69,7 @@ final class Identity extends X509ExtendedKeyManager {
             signature.update((byte) 0);
             return signature.verify(signed);
         } catch (GeneralSecurityException e) {
-            // Another curve.
+            // The keys are on different curves.
             return false;
         }
     }

@@ -8,7 +8,7 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 
-/** The TLS of connections to other members. Any thread. */
+/** The TLS of connections to other members. Thread-safe. */
 public final class MemberTls implements PeerTls {
     private final TlsContexts contexts;
 
@@ -16,7 +16,7 @@ public final class MemberTls implements PeerTls {
      * Reads the files.
      *
      * @param files the certificate to present, if any; the CAs; the names that a member's certificate must have
-     * @param trustsAll whether any certificate will do, as with self-signed ones
+     * @param trustsAll whether the server's certificate is accepted unverified, as with self-signed ones
      */
     public MemberTls(TlsFiles files, boolean trustsAll) throws TlsFilesException {
         contexts = new TlsContexts(files, !trustsAll, (identity, trust) -> {
@@ -34,7 +34,7 @@ public final class MemberTls implements PeerTls {
         return contexts.current().newEngine(UnpooledByteBufAllocator.DEFAULT, host, port);
     }
 
-    /** For clients that make their own engines. */
+    /** The context, for clients that create their own engines. */
     public SSLContext context() {
         return ((JdkSslContext) contexts.current()).context();
     }

@@ -40,7 +40,6 @@ final class PemFile {
         }
     }
 
-    /** The certificates, in order. */
     List<X509Certificate> certificates() throws TlsFilesException {
         List<X509Certificate> certificates = new ArrayList<>();
         try {
@@ -55,7 +54,7 @@ final class PemFile {
         return certificates;
     }
 
-    /** The first private key. */
+    /** The first private key in the file. */
     PrivateKey privateKey() throws TlsFilesException {
         try {
             Optional<PrivateKey> key = PrivateKeys.first(blocks);

@@ -11,13 +11,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A value read from files, and read again by the first use after one of them changed. While the new files cannot be used, the
- * previous value stays. Any thread.
+ * previous value stays. Thread-safe.
  */
 final class Reloaded<T> {
     static final String FAILED = "failed to reload TLS files; still using the previous ones";
     private static final Logger LOG = LoggerFactory.getLogger(Reloaded.class);
 
-    /** Reads the files. */
     interface Loader<T> {
         /** {@code first} is false for a reload. */
         T load(boolean first) throws TlsFilesException;
@@ -59,7 +58,7 @@ final class Reloaded<T> {
         stamps = now;
     }
 
-    /** The inode shows a file that was replaced by one of the same size and date; readability shows a late chmod. */
+    /** Fingerprints the files. The inode detects a replacement of equal size and date; readability detects a chmod. */
     private List<String> stamps() {
         List<String> now = new ArrayList<>();
         for (Path file : files) {

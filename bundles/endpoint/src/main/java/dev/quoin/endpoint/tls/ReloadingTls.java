@@ -10,7 +10,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import java.util.List;
 import java.util.Objects;
 
-/** The TLS of a listener. Files that changed are read by the next handshake. Any thread. */
+/** The TLS of a listener. Files that changed are read by the next handshake. Thread-safe. */
 public final class ReloadingTls {
     private final TlsContexts contexts;
     private final ClientCertificates clients;
@@ -39,7 +39,7 @@ public final class ReloadingTls {
         return new ReloadingTls(contexts, new ClientCertificates(files));
     }
 
-    /** What the next connection uses. */
+    /** The context for the next connection. */
     public SslContext context() {
         return contexts.current();
     }

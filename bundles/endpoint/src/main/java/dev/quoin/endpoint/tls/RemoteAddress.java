@@ -4,11 +4,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 
-/** Where a connection comes from, as Go writes it. */
+/** Formats a connection's remote address as Go does. */
 public final class RemoteAddress {
     private RemoteAddress() {}
 
-    /** {@code host:port}, an address of version 6 in brackets; {@code @} for a socket file. */
+    /** {@code host:port}, with an IPv6 address in brackets; {@code @} for a Unix socket. */
     public static String text(SocketAddress remote) {
         if (!(remote instanceof InetSocketAddress address)) {
             return "@";

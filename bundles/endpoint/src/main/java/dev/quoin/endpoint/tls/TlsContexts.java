@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The TLS context for the current certificate, key and CAs. The pair and the CAs are reloaded separately, so that a pair
- * that is half replaced does not hold back a change of CAs. Any thread.
+ * that is half replaced does not hold back a change of CAs. Thread-safe.
  */
 final class TlsContexts {
     private static final Logger LOG = LoggerFactory.getLogger(TlsContexts.class);
@@ -84,7 +84,10 @@ final class TlsContexts {
         }
     }
 
-    /** etcd starts with a file without certificates, and trusts nobody. Later such a file is being written. */
+    /**
+     * A file without certificates is accepted at start, as in etcd, and then no certificate is trusted. On a reload it
+     * is an error, since the file is probably being written.
+     */
     private static List<X509Certificate> authorities(Path file, boolean first) throws TlsFilesException {
         List<X509Certificate> authorities = PemFile.read(file).certificates();
         if (authorities.isEmpty() && !first) {

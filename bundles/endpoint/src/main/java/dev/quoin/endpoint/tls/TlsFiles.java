@@ -4,16 +4,16 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Where TLS finds what it needs, and what it accepts.
+ * The files and options of one TLS configuration.
  *
  * @param certificate PEM chain shown to clients; the empty path for no TLS
  * @param key its PEM key: PKCS #8, PKCS #1 or SEC 1
  * @param trusted PEM authorities of client certificates; the empty path for those of the JVM
- * @param clientCertificate whether clients must show a certificate; they must too where {@code trusted} is given
+ * @param clientCertificate whether clients must show a certificate; implied by {@code trusted}
  * @param revoked certificate revocation list, PEM or DER; the empty path for none
  * @param allowedCommonNames common names one of which a client's certificate must have; empty for any
- * @param allowedHostNames host names one of which a client's certificate must be good for; empty for any
- * @param anyOrigin whether a client whose certificate names hosts may come from others
+ * @param allowedHostNames host names one of which a client's certificate must be valid for; empty for any
+ * @param anyOrigin whether to skip comparing a client's address with the hosts in its certificate
  * @param cipherSuites IANA names for TLS 1.2; empty for the JVM's choice
  * @param oldest {@code TLS1.2}, {@code TLS1.3} or empty
  * @param newest {@code TLS1.2}, {@code TLS1.3} or empty
@@ -33,18 +33,18 @@ public record TlsFiles(
 
     private static final List<String> VERSIONS = List.of("TLSv1.2", "TLSv1.3");
 
-    /** TLS with this certificate and nothing asked of clients. */
+    /** A configuration with this certificate that asks nothing of clients. */
     public static TlsFiles of(Path certificate, Path key) {
         Path none = Path.of("");
         return new TlsFiles(certificate, key, none, false, none, List.of(), List.of(), false, List.of(), "", "");
     }
 
-    /** The same with the certificate that others show. */
+    /** A copy with the certificate and key of {@code others}. */
     public TlsFiles with(TlsFiles others) {
         return with(others.certificate, others.key);
     }
 
-    /** The same with another certificate to show. */
+    /** A copy with another certificate and key. */
     public TlsFiles with(Path otherCertificate, Path otherKey) {
         return new TlsFiles(
                 otherCertificate,
@@ -60,7 +60,7 @@ public record TlsFiles(
                 newest);
     }
 
-    /** The same, with a client's source address compared with its certificate or not. */
+    /** A copy with another value of {@link #anyOrigin}. */
     public TlsFiles withAnyOrigin(boolean any) {
         return new TlsFiles(
                 certificate,
@@ -76,7 +76,7 @@ public record TlsFiles(
                 newest);
     }
 
-    /** The same, without the names that a client's certificate must have. */
+    /** A copy without the allowed common names and host names. */
     public TlsFiles withAnyName() {
         return new TlsFiles(
                 certificate,
@@ -92,7 +92,7 @@ public record TlsFiles(
                 newest);
     }
 
-    /** Whether there is no certificate to show. */
+    /** Whether neither certificate nor key is configured. */
     public boolean absent() {
         return isNone(certificate) && isNone(key);
     }
@@ -120,7 +120,7 @@ public record TlsFiles(
         return !isNone(revoked);
     }
 
-    /** The versions of TLS that are spoken. */
+    /** The enabled TLS versions, by their JDK names. */
     List<String> versions() {
         int from = oldest.equals("TLS1.3") ? 1 : 0;
         int to = newest.equals("TLS1.2") ? 1 : 2;

@@ -1,6 +1,6 @@
 package dev.quoin.endpoint.tls;
 
-/** A certificate, key or list cannot be read or does not fit. */
+/** A certificate, key or revocation list cannot be read or is invalid. */
 public final class TlsFilesException extends Exception {
     private static final long serialVersionUID = 1L;
 
