@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Whether a sender may talk to this member: versions first, then the cluster's id, as etcd does. */
+/** Checks the headers of a peer's request: the versions first, then the cluster ID, as etcd does. */
 final class Admission {
     private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
-    /** What a sender without a version is taken for. */
+    /** The version assumed if the header is missing. */
     private static final String OLDEST = "2.0.0";
 
     private final LocalPeer local;
@@ -21,7 +21,7 @@ final class Admission {
         this.local = local;
     }
 
-    /** Why not; null if it may. */
+    /** Returns the reason for refusing the request, or null if it is accepted. */
     @Nullable
     String refusal(HttpRequest request) {
         int server = minor(header(request, RequestHead.SERVER_VERSION));
@@ -49,7 +49,7 @@ final class Admission {
         return values.isEmpty() ? "" : values.get(0);
     }
 
-    /** Major and minor as one number; negative for what is no version. */
+    /** Encodes major and minor version as one comparable number; negative if the text is not a version. */
     private static int minor(String version) {
         String[] parts = (version.isEmpty() ? OLDEST : version).split("[.+-]", 4);
         try {

@@ -17,7 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Opens transports over one set of threads, which start with the first use. Any thread. */
+/** Opens transports that share one set of threads, which start on first use. Thread-safe. */
 final class HttpTransports implements PeerTransports, AutoCloseable {
     /** In a container the member may start before the endpoint, which provides TLS. */
     private static final int FIRST_TLS_SECONDS_MAX = 10;
@@ -34,7 +34,7 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
     private @Nullable HttpTransport open;
     private boolean closed;
 
-    /** {@code gate} is what all connections to other members pass. */
+    /** @param gate the gate that all outgoing peer connections pass */
     HttpTransports(Clock clock, Gate gate) {
         this.clock = clock;
         this.gate = gate;
@@ -103,7 +103,7 @@ final class HttpTransports implements PeerTransports, AutoCloseable {
             loops = null;
         }
         if (ending != null) {
-            // Not left to the loops: one that ends while it is busy forgets its connections, and they stay open.
+            // Closes the connections explicitly: an event loop that shuts down while busy leaves them open.
             var unused = gate.closeAll();
             ending.close();
         }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes what other members send to an open transport; checks and answers in etcd's order. */
+/** Handles the HTTP requests of other members for an open transport, with etcd's checks in etcd's order. */
 final class MessageReceiver {
     private static final Logger LOG = LoggerFactory.getLogger(MessageReceiver.class);
 
@@ -41,7 +41,7 @@ final class MessageReceiver {
         this.headers = ErrorResponses.headers(local);
     }
 
-    /** One message as a request. */
+    /** Handles {@code POST /raft}, which carries one message. */
     void message(HttpRequest request, HttpResponder responder) {
         if (!request.method().equals("POST")) {
             ErrorResponses.notAllowed(responder, "POST");
@@ -67,7 +67,7 @@ final class MessageReceiver {
         }
         if (receiver.removed(message.from())) {
             warn("rejected Raft message from removed member", Long.toHexString(message.from()));
-            // Not 403, which etcd's sender would understand but no etcd answers; the streams' 410 tells it.
+            // etcd answers 500 here too, although its sender understands 403. The stream's 410 reports the removal.
             ErrorResponses.respond(responder, 500, headers, UNPROCESSED);
         } else if (message.type().isLocal() || receiver.received(message)) {
             responder.respond(204, headers, new byte[0]);
@@ -77,7 +77,7 @@ final class MessageReceiver {
         }
     }
 
-    /** A member asks for a stream. */
+    /** Handles {@code GET /raft/stream/TYPE/ID}, whose response is a stream of messages to that member. */
     void stream(HttpRequest request, HttpResponder responder) {
         if (!request.method().equals("GET")) {
             ErrorResponses.notAllowed(responder, "GET");
@@ -128,7 +128,7 @@ final class MessageReceiver {
         peer.attach(type, responder.stream(200, both));
     }
 
-    /** A member begins to send a database. */
+    /** Handles {@code POST /raft/snapshot}. */
     HttpUpload snapshot(HttpRequest request, HttpResponder responder) {
         String refusal = admission.refusal(request);
         if (refusal != null) {
@@ -150,7 +150,7 @@ final class MessageReceiver {
         return null;
     }
 
-    /** Remembers where a sender can be reached that may not be a member yet. */
+    /** Passes on the peer URLs of a sender that is not a known member, so that it can be answered. */
     private void introduce(HttpRequest request) {
         try {
             introduce(id(Admission.header(request, RequestHead.FROM)), request);

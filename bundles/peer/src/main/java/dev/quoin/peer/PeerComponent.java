@@ -21,7 +21,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** Puts {@link HttpTransports} and its handler among the services. */
+/** Registers {@link HttpTransports} and its HTTP handler as services. */
 @Component(
         service = {PeerTransports.class, HttpHandler.class},
         property = {HttpHandler.PATHS + "=/raft", HttpHandler.PATHS + "=/raft/", HttpHandler.LISTENERS + "=peer"})

@@ -4,9 +4,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The other members, and senders that are none yet. Any thread. */
+/** The known members ({@link RemotePeer}), and the senders not yet in the membership ({@link Remote}). Thread-safe. */
 final class PeerTable {
-    /** Whoever knows the cluster's id may introduce itself: beyond this many nobody is remembered. */
+    /** Any sender that knows the cluster ID can add a {@link Remote}, so further ones are ignored. */
     static final int REMOTES_MAX = 64;
 
     private final Map<Long, RemotePeer> peers = new ConcurrentHashMap<>();

@@ -5,7 +5,7 @@ import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.MessageType;
 import dev.quoin.peer.stream.Pipeline;
 
-/** How single requests to a member end, as its own member is told. */
+/** Reports the outcome of the {@link Pipeline} requests to member {@code id} to the local member. */
 record PipelineReports(long id, PeerReceiver receiver) implements Pipeline.Outcome {
     @Override
     public void delivered(Message message) {

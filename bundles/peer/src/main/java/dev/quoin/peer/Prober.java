@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/** Asks another member for its time every few seconds: measures how far it is and how wrong one of the two clocks. */
+/** Asks another member for its time every few seconds, to measure the round-trip time and the clock drift. */
 final class Prober {
     private static final Logger LOG = LoggerFactory.getLogger(Prober.class);
     private static final int INTERVAL_SECONDS = 4;

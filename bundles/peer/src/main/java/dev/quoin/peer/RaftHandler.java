@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What the peer port answers below {@code /raft}. While no member is open, that it is not available. */
+/** Handles the paths below {@code /raft} on the peer listener. While no transport is open, only probes succeed. */
 public final class RaftHandler implements StreamingHttpHandler {
     static final String RAFT = "/raft";
     static final String SNAPSHOT = "/raft/snapshot";
@@ -25,12 +25,12 @@ public final class RaftHandler implements StreamingHttpHandler {
         this.clock = clock;
     }
 
-    /** Who takes what comes; null for nobody. */
+    /** Sets the receiver of requests; null for none. */
     void serve(@Nullable MessageReceiver next) {
         receiver = next;
     }
 
-    /** Ends the service of one that may have been replaced meanwhile. */
+    /** Removes a receiver, unless another has replaced it meanwhile. */
     synchronized void leave(MessageReceiver gone) {
         if (receiver == gone) {
             receiver = null;
@@ -87,7 +87,7 @@ public final class RaftHandler implements StreamingHttpHandler {
                 ("<a href=\"" + STREAMS + "\">Moved Permanently</a>.\n\n").getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The rest of a request that has been answered. */
+    /** Discards the body of a request that has been answered. */
     static final class IgnoredUpload implements HttpUpload {
         @Override
         public boolean part(byte[] bytes, Runnable resume) {

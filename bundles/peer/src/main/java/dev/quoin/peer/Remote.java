@@ -10,7 +10,7 @@ import dev.quoin.peer.stream.PeerStatus;
 import dev.quoin.peer.stream.Pipeline;
 import java.util.List;
 
-/** A sender that is no known member yet: answers to it go by single requests alone. */
+/** A sender that is not a known member yet. Messages to it use only the {@link Pipeline}, never a stream. */
 final class Remote {
     private final Pipeline pipeline;
     private final PeerMeters meters;

@@ -25,10 +25,13 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Another member: two streams in each direction, and single requests as long as there is none. Any thread; does not block. */
+/**
+ * The connections to another member: two streams in each direction, and a {@link Pipeline} for use while a stream is
+ * down. Thread-safe and non-blocking.
+ */
 final class RemotePeer {
     private static final Logger LOG = LoggerFactory.getLogger(RemotePeer.class);
-    /** The other side gives a silent connection up after so many times the time between signs of life. */
+    /** The number of stream heartbeats sent within the other member's read timeout. */
     private static final long HEARTBEATS = 3;
 
     private static final long COMPLAINT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -91,7 +94,7 @@ final class RemotePeer {
                 absence);
     }
 
-    /** Sends a message; one that cannot leave is dropped, and the receiver is told. */
+    /** Sends a message. If its queue is full, drops it and reports the member as unreachable. */
     void send(Outgoing outgoing) {
         Message message = outgoing.message();
         StreamWriter.Offer offer = StreamWriter.Offer.DETACHED;
@@ -114,7 +117,7 @@ final class RemotePeer {
         snapshots.send(message, data, cargo);
     }
 
-    /** Where the other member reads a stream from now on. */
+    /** Writes the stream of this type to {@code body} from now on. */
     void attach(StreamType type, HttpBody body) {
         (type == StreamType.MSG_APP_V2 ? entries : others).attach(body);
     }
@@ -164,7 +167,7 @@ final class RemotePeer {
         }
     }
 
-    /** At most once a second: who drops one message drops many. */
+    /** Logs at most once a second, since messages are dropped in bursts. */
     private void complain(String text, Message message) {
         long now = System.nanoTime();
         if (now - complainedAt < COMPLAINT_NANOS) {

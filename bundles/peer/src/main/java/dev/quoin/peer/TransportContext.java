@@ -7,7 +7,7 @@ import dev.quoin.peer.http.Dialer;
 import dev.quoin.peer.http.PeerLoops;
 import dev.quoin.peer.snapshot.SnapshotSender;
 
-/** What a transport works with. */
+/** The threads and services that a transport uses. */
 record TransportContext(PeerLoops loops, Dialer dialer, PeerRequests requests, Clock clock, Meters meters) {
 
     SnapshotSender.Means sending() {

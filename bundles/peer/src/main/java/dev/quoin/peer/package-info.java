@@ -1,4 +1,4 @@
-/** The way to the other members, as etcd's rafthttp. */
+/** The transport between members, compatible with etcd's rafthttp. */
 @NullMarked
 package dev.quoin.peer;
 

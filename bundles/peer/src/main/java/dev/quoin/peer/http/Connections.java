@@ -15,11 +15,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests to one URL over connections that are used again for a while. A request that meets a connection which the other side
- * has closed meanwhile is sent once more over a new one. Any thread.
+ * A small pool of keep-alive connections to one URL. A request that gets no response on a reused connection is retried
+ * once on a new one. Thread-safe.
  */
 public final class Connections implements AutoCloseable {
-    /** Below the 5 s after which etcd closes a connection that says nothing. */
+    /** Below the 5 s after which etcd closes an idle connection. */
     private static final int IDLE_MILLIS_MAX = 4_000;
 
     private static final int IDLE_MAX = 4;
@@ -42,7 +42,7 @@ public final class Connections implements AutoCloseable {
         return url;
     }
 
-    /** Sends a request and gives the answer, or why there is none within the time. */
+    /** Sends a request. The future fails if no response arrives within the timeout. */
     public CompletableFuture<Response> send(Supplier<FullHttpRequest> request, long timeoutMillis, int bodyBytesMax) {
         Channel kept = take();
         if (kept == null) {

@@ -34,8 +34,8 @@ import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens connections that speak HTTP/1.1. Names are resolved and certificates are read away from the event loops; of several
- * addresses of a host each is tried, in order.
+ * Opens HTTP/1.1 connections. Resolves names and reads certificates off the event loops, and tries each address of a
+ * host in order.
  */
 public final class Dialer {
     private static final int HANDSHAKE_SECONDS_MAX = 10;
@@ -49,7 +49,7 @@ public final class Dialer {
     private final Gate gate;
     private final ProxyRules proxies;
 
-    /** {@code tls} may block for a while, and gives null if nothing provides TLS; all connections pass the gate. */
+    /** @param tls may block for a while, and returns null if no service provides TLS */
     public Dialer(PeerLoops loops, Supplier<@Nullable PeerTls> tls, Gate gate, ProxyRules proxies) {
         this.proxies = proxies;
         this.loops = loops;
@@ -62,8 +62,8 @@ public final class Dialer {
     }
 
     /**
-     * Opens a connection. Completes on its event loop, or exceptionally on any thread with an {@link IOException} that says
-     * what etcd would: who cannot be reached and why.
+     * Opens a connection. The future completes on the connection's event loop, or fails on any thread with an
+     * {@link IOException} in etcd's wording.
      */
     public CompletableFuture<Channel> dial(MemberUrl url, long timeoutMillis) {
         if (gate.isCut()) {
@@ -211,7 +211,7 @@ public final class Dialer {
 
     private static void abandon(Attempt attempt, Channel channel, Throwable cause) {
         attempt.fail(cause);
-        // Later, so that the TLS alert that says why is sent first.
+        // Deferred, so that the TLS alert with the reason is sent first.
         channel.eventLoop().execute(() -> {
             ChannelFuture unused = channel.close();
         });

@@ -4,7 +4,7 @@ import dev.quoin.api.endpoint.MemberUrl;
 import dev.quoin.gocompat.net.Address;
 import java.net.URISyntaxException;
 
-/** Reads the peer URLs of other members. */
+/** Parses the peer URLs of other members. */
 public final class PeerAddresses {
     private PeerAddresses() {}
 

@@ -11,13 +11,13 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The threads of this bundle: event loops, a few that may block on names and certificates, and a few that move databases. */
+/** This bundle's threads: event loops, a pool for DNS and certificate files, and a pool for snapshot transfers. */
 public final class PeerLoops implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLoops.class);
     private static final int LOOPS_MAX = 4;
     private static final int LOOKUP_THREADS = 4;
     private static final int LOOKUPS_WAITING_MAX = 256;
-    /** Databases sent and received at a time. */
+    /** The most snapshots sent and received at a time. */
     private static final int TRANSFERS_MAX = 16;
 
     private static final int IDLE_SECONDS = 5;
@@ -33,7 +33,7 @@ public final class PeerLoops implements AutoCloseable {
         this.transfers = transfers;
     }
 
-    /** Starts the event loops; the other threads come when they are needed and go when they are idle. */
+    /** Starts the event loops. The pools start their threads on demand, and end them when idle. */
     public static PeerLoops start() {
         ThreadPoolExecutor lookups = new ThreadPoolExecutor(
                 LOOKUP_THREADS,
@@ -62,17 +62,17 @@ public final class PeerLoops implements AutoCloseable {
         return loops;
     }
 
-    /** May block shortly; rejects what is too much. */
+    /** The pool for tasks that block briefly. It rejects a task when its queue is full. */
     ThreadPoolExecutor lookups() {
         return lookups;
     }
 
-    /** May block for long; rejects what is too much. */
+    /** The pool for tasks that block for long. It rejects a task when all its threads are busy. */
     public ThreadPoolExecutor transfers() {
         return transfers;
     }
 
-    /** Closes every connection and waits until the threads have ended, but not for ever. */
+    /** Closes every connection, and waits a bounded time for the threads to end. */
     @Override
     public void close() {
         lookups.shutdown();

@@ -9,11 +9,10 @@ import java.net.ConnectException;
 import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.CompletionException;
 
-/** Why a connection failed, in the words that operators of etcd look for. */
+/** Words a connection failure as etcd does, since operators search the logs for those texts. */
 public final class Reasons {
     private Reasons() {}
 
-    /** One line. */
     public static String of(Throwable failure) {
         Throwable cause = cause(failure);
         if (cause instanceof ConnectTimeoutException || cause instanceof TimeoutException) {
@@ -29,7 +28,7 @@ public final class Reasons {
         return cause.getMessage() == null ? cause.getClass().getSimpleName() : TlsAlerts.reworded(text);
     }
 
-    /** Whether nobody listened where a connection was tried last. */
+    /** Whether the last connection attempt failed with "connection refused". */
     public static boolean refused(Throwable failure) {
         Throwable cause = cause(failure);
         return isRefusal(cause instanceof IOException && cause.getCause() != null ? cause.getCause() : cause);

@@ -3,7 +3,7 @@ package dev.quoin.peer.http;
 import dev.quoin.api.peer.LocalPeer;
 import io.netty.handler.codec.http.HttpHeaders;
 
-/** The headers by which members know one another. */
+/** The headers by which members identify themselves. */
 public final class RequestHead {
     public static final String FROM = "X-Server-From";
     public static final String SERVER_VERSION = "X-Server-Version";
@@ -14,7 +14,7 @@ public final class RequestHead {
 
     private RequestHead() {}
 
-    /** Adds what each request of Raft says about its sender. */
+    /** Adds the sender's ID, versions, cluster ID and peer URLs. */
     public static void add(HttpHeaders headers, LocalPeer local) {
         headers.set(FROM, Long.toHexString(local.memberId()));
         headers.set(SERVER_VERSION, local.serverVersion());

@@ -4,11 +4,11 @@ import io.netty.handler.codec.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 
 /**
- * An answer, body and all.
+ * A complete HTTP response.
  *
- * @param reusable whether the connection takes another request
+ * @param reusable whether the connection can be used for another request
  */
-@SuppressWarnings("ArrayRecordComponent") // the body is handed through, never compared
+@SuppressWarnings("ArrayRecordComponent") // the body is passed through, never compared
 public record Response(int status, HttpHeaders headers, byte[] body, boolean reusable) {
 
     /** The body as a line of text. */

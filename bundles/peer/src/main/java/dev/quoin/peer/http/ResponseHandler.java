@@ -16,9 +16,9 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Gathers the answer to one request and leaves the pipeline with it. */
+/** Collects the response to one request, and then removes itself from the pipeline. */
 public final class ResponseHandler extends SimpleChannelInboundHandler<HttpObject> {
-    /** The connection ended before the first byte of an answer. */
+    /** The connection ended before the head of a response arrived. */
     static final class NoAnswerException extends IOException {
         private static final long serialVersionUID = 1L;
 

@@ -18,14 +18,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Plain requests, each over a connection of its own. */
+/** Sends each request over a connection of its own. */
 public final class SingleRequests implements PeerRequests {
     private static final int BODY_BYTES_MAX = 64 << 20;
     private static final long DIAL_MILLIS_MAX = 5_000;
 
     private final Supplier<Dialer> dialer;
 
-    /** The dialer is asked for with the first request. */
+    /** @param dialer called for each request, so that the threads start only on first use */
     public SingleRequests(Supplier<Dialer> dialer) {
         this.dialer = dialer;
     }
@@ -42,7 +42,7 @@ public final class SingleRequests implements PeerRequests {
         try {
             open = dialer.get();
         } catch (IllegalStateException e) {
-            // The bundle is going away under a member that still asks.
+            // The bundle is stopping while a member still sends requests.
             return CompletableFuture.failedFuture(new IOException(e.getMessage(), e));
         }
         long millis = Math.max(1, request.timeout().toMillis());

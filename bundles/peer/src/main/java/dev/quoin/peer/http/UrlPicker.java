@@ -3,7 +3,7 @@ package dev.quoin.peer.http;
 import dev.quoin.api.endpoint.MemberUrl;
 import java.util.List;
 
-/** Which of a member's URLs is tried next: the same one as long as it works. Any thread. */
+/** Chooses among a member's URLs, and keeps to one for as long as it works. Thread-safe. */
 public final class UrlPicker {
     private List<MemberUrl> urls;
     private int picked;
@@ -25,7 +25,7 @@ public final class UrlPicker {
         return urls.size();
     }
 
-    /** Moves on, unless somebody has already. */
+    /** Moves to the next URL, unless another caller has already moved on from this one. */
     public synchronized void unreachable(MemberUrl url) {
         if (urls.get(picked).equals(url)) {
             picked = (picked + 1) % urls.size();

@@ -5,20 +5,21 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * Tells that the process of a member is gone: both streams from it have ended, and since then every connection was refused,
- * at each of its URLs. A time-out says nothing of the kind, since it may be the network that does not answer. One event loop.
+ * Detects that a member's process has ended: both streams from it are down, and each has since been refused a
+ * connection at every one of its URLs. A timeout proves nothing, since it may be a network fault. Confined to one event
+ * loop.
  */
 public final class Absence {
 
     private final Runnable departed;
     private final Map<StreamType, Integer> refusals = new EnumMap<>(StreamType.class);
 
-    /** {@code departed} runs at each refusal as long as the member is gone. */
+    /** @param departed runs on every refused connection while the member's process is considered ended */
     public Absence(Runnable departed) {
         this.departed = departed;
     }
 
-    /** A stream's connection was refused, or failed otherwise; {@code urls} is how many the member has. */
+    /** Records a failed connection attempt. {@code urls} is the number of the member's URLs. */
     void failed(StreamType type, boolean refused, int urls) {
         if (!refused) {
             refusals.remove(type);
@@ -32,7 +33,6 @@ public final class Absence {
         }
     }
 
-    /** Somebody listens. */
     void connected(StreamType type) {
         refusals.remove(type);
     }

@@ -6,7 +6,7 @@ import dev.quoin.api.metrics.Meters;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** What is counted for one other member. Any thread. */
+/** The metrics for one other member. Thread-safe. */
 public final class PeerMeters {
     private static final double ROUND_TRIP_MIN = 0.0001;
     private static final int ROUND_TRIP_BOUNDS = 16;
@@ -89,12 +89,12 @@ public final class PeerMeters {
         disconnects.increment();
     }
 
-    /** The smoothed round-trip time. */
+    /** Records the smoothed round-trip time. */
     public void roundTrip(double seconds) {
         roundTrips.observe(seconds);
     }
 
-    /** Counts databases sent. */
+    /** The metrics of snapshots sent to the member, created on first use. */
     public synchronized TransferMeters sends() {
         TransferMeters known = sends;
         if (known == null) {
@@ -104,7 +104,7 @@ public final class PeerMeters {
         return known;
     }
 
-    /** Counts databases received. */
+    /** The metrics of snapshots received from the member, created on first use. */
     public synchronized TransferMeters receives() {
         TransferMeters known = receives;
         if (known == null) {

@@ -5,7 +5,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Whether another member is reachable, judged by whatever was last tried. Any thread. */
+/** Whether another member is reachable, judged by the last stream or request. Thread-safe. */
 public final class PeerStatus {
     private static final Logger LOG = LoggerFactory.getLogger(PeerStatus.class);
 
@@ -22,7 +22,7 @@ public final class PeerStatus {
         this.meters = meters;
     }
 
-    /** Since when, in nanoseconds of the clock; 0 while it is not reachable. */
+    /** The clock's nanoseconds at which the member became reachable; 0 while it is unreachable. */
     public long activeSince() {
         return since;
     }
@@ -41,7 +41,7 @@ public final class PeerStatus {
         }
     }
 
-    /** {@code action} on {@code source} failed for this reason. */
+    /** Marks the member unreachable, because {@code action} failed on the stream or pipeline {@code source}. */
     public synchronized void deactivate(String source, String action, String reason) {
         String error = "failed to " + action + " " + id + " on " + source + " (" + reason + ")";
         if (since == 0 && !refusalLogged && reason.contains(TlsAlerts.REMOTE_ERROR)) {
@@ -63,7 +63,7 @@ public final class PeerStatus {
         meters.deactivated();
     }
 
-    /** The member is no longer talked to. */
+    /** Marks the member unreachable for good, because its connections are being closed. */
     public synchronized void stop() {
         stopped = true;
         if (since != 0) {

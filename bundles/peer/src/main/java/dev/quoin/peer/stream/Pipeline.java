@@ -19,7 +19,9 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** Messages as single requests, a few at a time: the way as long as there is no stream. Any thread; does not block. */
+/**
+ * Sends messages as separate POST requests, a few at a time, while there is no stream. Thread-safe and non-blocking.
+ */
 public final class Pipeline {
     private static final int REQUESTS_MAX = 4;
     private static final int WAITING_MAX = 64;
@@ -38,7 +40,7 @@ public final class Pipeline {
     private boolean closed;
     private @Nullable Connections connections;
 
-    /** Told how a message ended, on any thread. */
+    /** Receives the outcome of each message, on any thread. */
     public interface Outcome {
         void delivered(Message message);
 
@@ -58,7 +60,7 @@ public final class Pipeline {
         this.outcome = outcome;
     }
 
-    /** Sends a message; false if too many wait. */
+    /** Sends or queues a message. Returns false if the queue is full. */
     public boolean offer(Message message) {
         synchronized (this) {
             if (closed) {
@@ -73,7 +75,7 @@ public final class Pipeline {
         return true;
     }
 
-    /** Forgets what waits and closes the connections. */
+    /** Drops the queued messages and closes the connections. */
     public synchronized void close() {
         closed = true;
         waiting.clear();
@@ -134,7 +136,7 @@ public final class Pipeline {
         post(message);
     }
 
-    /** The connections to the URL of the moment. */
+    /** The connection pool for the currently chosen URL. */
     private synchronized Connections connections() {
         MemberUrl url = picker.pick();
         Connections current = connections;

@@ -2,7 +2,7 @@ package dev.quoin.peer.stream;
 
 import org.jspecify.annotations.Nullable;
 
-/** What the answer to a POST of Raft says. */
+/** Interprets the status of the response to a POST below {@code /raft}. */
 public final class PostRefusal {
     /** The status by which a member says that this one was removed. */
     public static final int REMOVED = 403;
@@ -12,7 +12,7 @@ public final class PostRefusal {
 
     private PostRefusal() {}
 
-    /** Why it was refused, in etcd's words; null if it was not. */
+    /** The reason for the refusal, in etcd's words; null if the request succeeded. */
     public static @Nullable String of(int status, String body, String url) {
         return switch (status) {
             case TAKEN -> null;

@@ -15,19 +15,19 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.ObjLongConsumer;
 
-/** The answer to the request for a stream. On the connection's event loop; tells the listener of one end. */
+/** Decodes the response to a stream request, and reports its end exactly once. Runs on the connection's event loop. */
 final class StreamHandler extends SimpleChannelInboundHandler<HttpObject> {
     private static final int OK = 200;
     private static final int REFUSAL_BYTES_MAX = 1 << 10;
 
-    /** Told of the beginning and of one end, on the connection's event loop. */
+    /** Called on the connection's event loop: either {@link #refused}, or {@link #begun} and then {@link #ended}. */
     interface Listener {
         void begun();
 
-        /** The stream ended; quietly where the other side closed it. */
+        /** The stream ended. {@code quietly} is true if the other member ended the response normally. */
         void ended(boolean quietly, String reason);
 
-        /** There is no stream. */
+        /** The stream never began. {@code code} is the HTTP status, or 0 if there was no response. */
         void refused(int code, String text, String clusterId);
     }
 

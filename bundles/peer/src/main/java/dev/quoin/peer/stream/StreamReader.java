@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One stream from another member: a request that this side sends again and again, and whose answer never ends. All that
- * happens between {@link #start} and {@link #close} runs on one event loop.
+ * Reads one stream from another member: the endless response to a GET request, which is repeated whenever the stream
+ * ends. Its state is confined to one event loop.
  */
 public final class StreamReader {
     private static final Logger LOG = LoggerFactory.getLogger(StreamReader.class);
@@ -47,11 +47,9 @@ public final class StreamReader {
     private volatile boolean closed;
 
     /**
-     * A reader that does not dial yet.
-     *
-     * @param messages told each message and its bytes; on the event loop
-     * @param removed run when the other member says that this one was removed from the cluster
-     * @param absence finds out that the other member's process is gone; on the event loop
+     * @param messages receives each message and its encoded size, on the connection's event loop
+     * @param removed runs when the other member reports that this one was removed from the cluster
+     * @param absence receives the outcome of each connection attempt, on {@code loop}
      */
     public StreamReader(
             StreamType type,
@@ -80,7 +78,7 @@ public final class StreamReader {
         loop.execute(this::dial);
     }
 
-    /** Ends the stream; another thread may. */
+    /** Ends the stream. May be called on any thread. */
     public void close() {
         closed = true;
         loop.execute(() -> {
@@ -132,7 +130,7 @@ public final class StreamReader {
         });
     }
 
-    /** What {@link StreamHandler} finds out, brought to this reader's loop. */
+    /** Moves the events of a {@link StreamHandler} to this reader's event loop. */
     private final class Ends implements StreamHandler.Listener {
         private final MemberUrl url;
 

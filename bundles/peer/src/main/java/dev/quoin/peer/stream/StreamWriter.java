@@ -17,22 +17,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One stream to another member: the answer to a request of its own. Messages wait in a queue until the connection takes them;
- * they are encoded on its event loop, as many at a time as are there. Any thread; does not block.
+ * Writes one stream to another member, as the response to that member's GET request. Messages are queued until the
+ * connection is writable, and encoded in batches on its event loop. Thread-safe and non-blocking.
  */
 public final class StreamWriter {
     private static final Logger LOG = LoggerFactory.getLogger(StreamWriter.class);
     private static final int MESSAGES_WAITING_MAX = 4_096;
     private static final long BYTES_WAITING_MAX = 64L << 20;
-    /** What is encoded before the connection is asked whether it takes more. */
+    /** The bytes encoded between two checks that the connection is writable. */
     private static final int BATCH_BYTES = 256 << 10;
 
-    /** What became of a message. */
+    /** The result of {@link #offer}. */
     public enum Offer {
         TAKEN,
-        /** Nobody reads this stream. */
+        /** No connection is attached to this stream. */
         DETACHED,
-        /** Too many messages wait. */
+        /** The queue is full. */
         FULL
     }
 
@@ -40,7 +40,7 @@ public final class StreamWriter {
         final HttpBody body;
         final FrameEncoder encoder;
 
-        /** Since when the connection takes nothing; 0 while it does. Its event loop's. */
+        /** When the connection became unwritable; 0 while it is writable. Confined to its event loop. */
         long stuckSinceNanos;
 
         Attached(HttpBody body, FrameEncoder encoder) {
@@ -63,7 +63,7 @@ public final class StreamWriter {
     private @Nullable Attached attached;
     private boolean closed;
 
-    /** {@code unreachable} is told that messages were lost. */
+    /** @param unreachable runs when the connection is lost with messages still queued */
     public StreamWriter(
             StreamType type, LocalPeer local, long remote, PeerStatus status, PeerMeters meters, Runnable unreachable) {
         this.type = type;
@@ -75,7 +75,7 @@ public final class StreamWriter {
         this.unreachable = unreachable;
     }
 
-    /** Sends a message, in order with those before. */
+    /** Queues a message behind the earlier ones. */
     public Offer offer(Outgoing message) {
         Attached to;
         synchronized (queue) {
@@ -99,7 +99,7 @@ public final class StreamWriter {
         return Offer.TAKEN;
     }
 
-    /** Writes to this connection from now on; one that was there before ends. */
+    /** Writes to this connection from now on, and ends the previous one. */
     public void attach(HttpBody body) {
         Attached next = new Attached(body, type.encoder());
         Attached before;
@@ -124,14 +124,13 @@ public final class StreamWriter {
         log("established TCP streaming connection with remote peer");
     }
 
-    /** Whether somebody reads this stream. */
     public boolean isAttached() {
         synchronized (queue) {
             return attached != null;
         }
     }
 
-    /** Says that this side is alive; to be called more often than the other side waits. */
+    /** Sends a stream heartbeat. Must be called more often than the other member's read timeout. */
     public void heartbeat() {
         Attached to;
         synchronized (queue) {
@@ -142,7 +141,7 @@ public final class StreamWriter {
         }
     }
 
-    /** Ends the stream; what waits is lost. */
+    /** Ends the stream and drops the queued messages. */
     public void close() {
         Attached last;
         synchronized (queue) {
@@ -212,7 +211,7 @@ public final class StreamWriter {
             }
             meters.sent(chunk.size());
             if (!to.body.write(chunk.take())) {
-                // Never 0, which stands for a connection that takes what it is given.
+                // Never 0, which means that the connection is writable.
                 to.stuckSinceNanos = System.nanoTime() | 1;
                 to.body.onWritable(() -> drain(to));
                 return;
@@ -259,7 +258,7 @@ public final class StreamWriter {
         }
     }
 
-    /** Drops what waits; says whether there was something. */
+    /** Drops the queued messages. Returns whether any were queued or being written. */
     private boolean clear() {
         boolean some = !queue.isEmpty() || draining;
         queue.clear();

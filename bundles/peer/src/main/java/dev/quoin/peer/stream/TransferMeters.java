@@ -5,7 +5,7 @@ import dev.quoin.api.metrics.Histogram;
 import dev.quoin.api.metrics.Meters;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** What is counted for databases that go one way. Any thread. */
+/** The metrics of snapshot transfers in one direction. Thread-safe. */
 public final class TransferMeters {
     private static final double TRANSFER_MIN = 0.1;
     private static final int TRANSFER_BOUNDS = 10;
@@ -34,7 +34,7 @@ public final class TransferMeters {
                 id);
     }
 
-    /** Those received from senders that are no members: they could choose as many ids as they like. */
+    /** One shared set for all senders that are not members, since they could choose any number of IDs. */
     public static TransferMeters fromUnknown(Meters meters) {
         return new TransferMeters(meters, "receive", "From", "UNKNOWN_SNAPSHOT_SENDER");
     }
@@ -43,7 +43,7 @@ public final class TransferMeters {
         inFlight.incrementAndGet();
     }
 
-    /** One that had not begun was refused. */
+    /** Records a transfer that was refused before {@link #begin}. */
     public void refused() {
         failures.increment();
     }

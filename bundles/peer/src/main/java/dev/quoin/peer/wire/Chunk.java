@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Bytes on their way out: small ones are put together, large ones stay the arrays they are. Not thread-safe. */
+/** A buffer of outgoing bytes. Small writes are copied together; large arrays are referenced. Not thread-safe. */
 public final class Chunk {
-    /** From here on a copy costs more than one more part to write. */
+    /** From this size on, copying an array costs more than writing it as a separate part. */
     private static final int SHARED_BYTES_MIN = 4 << 10;
 
     private static final int HEAD_BYTES = 64;
@@ -17,22 +17,21 @@ public final class Chunk {
     private int size;
     private long total;
 
-    /** {@code expected} bytes fit without growing. */
+    /** @param expected the initial capacity in bytes */
     public Chunk(int expected) {
         this.bytes = new byte[expected];
     }
 
-    /** How much a message of so many bytes takes that is not shared. */
+    /** Estimates how many bytes of a message are copied into the buffer, rather than referenced. */
     public static long expected(long messageBytes) {
         return messageBytes < SHARED_BYTES_MIN ? messageBytes : HEAD_BYTES;
     }
 
-    /** How many bytes were put. */
     public long size() {
         return total + size;
     }
 
-    /** What was put, in parts that are the caller's to keep; the chunk is of no use afterwards. */
+    /** Returns the content as buffers that the caller then owns. The chunk must not be used afterwards. */
     public List<ByteBuffer> take() {
         seal();
         return parts;
@@ -42,7 +41,7 @@ public final class Chunk {
         return bytes;
     }
 
-    /** Makes room for so many bytes, which the caller fills, and gives their position. */
+    /** Reserves {@code count} bytes of {@link #array} for the caller to fill, and returns their offset. */
     int claim(int count) {
         int at = size;
         int end = Math.addExact(size, count);
@@ -58,13 +57,13 @@ public final class Chunk {
         bytes[at] = (byte) value;
     }
 
-    /** Eight bytes, the highest first. */
+    /** Writes eight bytes, big-endian. */
     void putLong(long value) {
         int at = claim(Long.BYTES);
         putLong(bytes, at, value);
     }
 
-    /** Puts an array that does not change any more. */
+    /** Appends an array, by reference if it is large. The caller must not change it afterwards. */
     void putShared(byte[] source) {
         if (source.length >= SHARED_BYTES_MIN) {
             seal();

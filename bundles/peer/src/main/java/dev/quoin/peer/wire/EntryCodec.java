@@ -21,7 +21,7 @@ final class EntryCodec {
                 + (data == 0 ? 0 : 1 + Varint.size(data) + data);
     }
 
-    /** Puts an entry at {@code at} and gives the position behind it. */
+    /** Encodes an entry at offset {@code at}, and returns the offset after it. */
     static int put(byte[] target, int at, Entry entry) {
         int position = at;
         target[position++] = 1 << 3;

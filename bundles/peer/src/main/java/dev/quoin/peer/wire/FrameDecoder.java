@@ -7,15 +7,15 @@ import java.util.Arrays;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Takes frames out of the bytes of one connection as they come. Holds what has come of the part that is being read, so that
- * memory grows with what a peer has sent and not with what it announces. Not thread-safe.
+ * Decodes frames incrementally from the bytes of one connection. The buffer grows with the bytes that a peer has sent,
+ * not with the length that it announces. Not thread-safe.
  */
 public abstract class FrameDecoder {
     /** etcd's limit for a frame. */
     public static final long FRAME_BYTES_MAX = 512L << 20;
 
     private static final int BUFFER_BYTES = 8 << 10;
-    /** A buffer that grew beyond it for one large part is let go of. */
+    /** A buffer that has grown beyond this size is dropped once it is empty. */
     private static final int BUFFER_BYTES_KEPT = 1 << 20;
 
     private byte[] buffer = new byte[BUFFER_BYTES];
@@ -23,15 +23,15 @@ public abstract class FrameDecoder {
     private int end;
     private int needed = 1;
 
-    /** Begins with a part of so many bytes. */
+    /** @param first the length of the first part that {@link #read} gets */
     FrameDecoder(int first) {
         needed = first;
     }
 
     /**
-     * Reads all of the bytes.
+     * Consumes all readable bytes.
      *
-     * @param messages told each message and the bytes that its frame took; not those that only say that the peer is alive
+     * @param messages receives each message and the size of its frame, except for stream heartbeats
      */
     public void feed(ByteBuf in, ObjLongConsumer<Message> messages) throws MalformedMessageException {
         while (in.isReadable()) {
@@ -54,11 +54,11 @@ public abstract class FrameDecoder {
         }
     }
 
-    /** Reads the part that was asked for, and gives the length of the next: at least 1. */
+    /** Decodes one part of a frame, and returns the length of the next part, which is at least 1. */
     abstract int read(byte[] bytes, int start, int stop, ObjLongConsumer<Message> messages)
             throws MalformedMessageException;
 
-    /** Checks a length that a peer announces. */
+    /** Reads an announced length, and checks that it fits into a frame that already has {@code before} bytes. */
     static int length(byte[] bytes, int at, long before) throws MalformedMessageException {
         long length = number(bytes, at);
         if (length < 0 || length > FRAME_BYTES_MAX - before) {
@@ -76,7 +76,7 @@ public abstract class FrameDecoder {
         return value;
     }
 
-    /** Makes room behind what is there and gives how much there is. */
+    /** Compacts or grows the buffer if it is full, and returns its free space. */
     private int room() {
         if (from > 0 && (end == buffer.length || from == end)) {
             System.arraycopy(buffer, from, buffer, 0, end - from);

@@ -6,6 +6,6 @@ public interface FrameEncoder {
     /** Appends the frame of a message. */
     void encode(Outgoing outgoing, Chunk target);
 
-    /** Appends the frame that only says that this side is alive. */
+    /** Appends a stream heartbeat frame. */
     void heartbeat(Chunk target);
 }

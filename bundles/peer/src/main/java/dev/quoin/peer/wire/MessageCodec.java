@@ -17,8 +17,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code raftpb.Message} as etcd up to 3.5 writes it: every scalar, zero or not, and a snapshot, if only an empty one. Reads
- * the form of 3.7 too, which leaves out what is zero, and ignores fields that it does not know.
+ * Encodes {@code raftpb.Message} as etcd up to 3.5 does: with every scalar, even if zero, and always with a snapshot
+ * field. Also decodes the form of 3.7, which omits zero values, and ignores unknown fields.
  */
 public final class MessageCodec {
     private static final byte[] NO_CONTEXT = {};
@@ -26,7 +26,6 @@ public final class MessageCodec {
 
     private MessageCodec() {}
 
-    /** The bytes of a message. */
     public static byte[] encode(Message message) {
         byte[] snapshot = SnapshotCodec.field(message.snapshot());
         byte[] bytes = new byte[size(message, snapshot)];
@@ -34,7 +33,7 @@ public final class MessageCodec {
         return bytes;
     }
 
-    /** Writes a SNAP message behind its length of eight bytes, with {@code data} as its snapshot's data. */
+    /** Writes a SNAP message after its eight-byte length, with {@code data} as its snapshot's data. */
     public static void write(OutputStream target, Message message, ByteSource data) throws IOException {
         long dataSize = data.size();
         byte[] after = SnapshotCodec.afterData(
@@ -51,7 +50,7 @@ public final class MessageCodec {
         target.write(others, dataAt, others.length - dataAt);
     }
 
-    /** Appends a message behind its length of eight bytes. */
+    /** Appends a message's eight-byte length, and then the message. */
     static void append(Chunk target, Message message) {
         byte[] snapshot = SnapshotCodec.field(message.snapshot());
         int size = size(message, snapshot);
@@ -115,7 +114,6 @@ public final class MessageCodec {
         return Varint.put(target, at + 1, value);
     }
 
-    /** Reads a message. */
     public static Message decode(byte[] bytes, int from, int end) throws MalformedMessageException {
         FieldReader fields = new FieldReader(bytes, from, end);
         long type = 0;

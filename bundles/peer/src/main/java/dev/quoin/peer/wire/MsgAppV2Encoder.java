@@ -5,8 +5,8 @@ import dev.quoin.api.raft.Message;
 import java.util.List;
 
 /**
- * Frames of the stream {@code msgapp}. Both sides know term and index of the last entry that passed; a message that goes on
- * from there in the same term is told by its entries and its commit index alone.
+ * Frames of the stream {@code msgapp}. Both sides remember the term and index of the last entry sent, so a message that
+ * continues from there in the same term is encoded as its entries and commit index alone.
  */
 final class MsgAppV2Encoder implements FrameEncoder {
     static final int ALIVE = 0;

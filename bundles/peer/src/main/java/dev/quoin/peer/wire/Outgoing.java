@@ -6,11 +6,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message on its way out. Messages that carry the same entries to several members share their encoding, which the first
- * stream makes that needs it. Any thread.
+ * An outgoing message. Messages that carry the same entries to several members share one encoding of them, which is
+ * made on first use. Thread-safe.
  */
 public final class Outgoing {
-    /** What a message takes beyond its entries and its snapshot, roughly. */
+    /** The approximate size of a message without its entries and snapshot. */
     private static final int HEAD_BYTES = 64;
 
     private final Message message;
@@ -35,12 +35,12 @@ public final class Outgoing {
         return message;
     }
 
-    /** About how much memory it holds. */
+    /** The approximate memory that the message holds. */
     public long bytes() {
         return bytes;
     }
 
-    /** The entries as the stream {@code msgapp} carries them: each behind its length of eight bytes. */
+    /** The entries as the stream {@code msgapp} carries them: each after its eight-byte length. */
     byte[] entries() {
         return entries.encoded();
     }
@@ -48,7 +48,7 @@ public final class Outgoing {
     private static final class SharedEntries {
         private final List<Entry> entries;
         private final long bytes;
-        /** Made at most once a thread; which of two equal arrays stays does not matter. */
+        /** Threads may race to compute it; their results are equal. */
         private volatile byte @Nullable [] encoded;
 
         SharedEntries(List<Entry> entries) {
@@ -60,7 +60,7 @@ public final class Outgoing {
             this.bytes = sum;
         }
 
-        @SuppressWarnings("ReferenceEquality") // the very same entries: consecutive ones, so the ends decide
+        @SuppressWarnings("ReferenceEquality") // entries are consecutive, so the same first and last suffice
         boolean isFor(List<Entry> others) {
             int size = entries.size();
             return size == others.size()

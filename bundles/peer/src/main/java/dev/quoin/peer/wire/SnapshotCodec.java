@@ -10,7 +10,7 @@ import dev.quoin.rpc.wire.Varint;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** {@code raftpb.Snapshot}: up to etcd 3.5 every message carries one, if only an empty one. */
+/** {@code raftpb.Snapshot}. Up to etcd 3.5 every message carries one, which may be empty. */
 final class SnapshotCodec {
     private static final byte[] NO_DATA = {};
     /** What a message without a snapshot carries, tag and length included. */
@@ -18,7 +18,7 @@ final class SnapshotCodec {
 
     private SnapshotCodec() {}
 
-    /** The field of a message, tag and length included. */
+    /** Encodes the snapshot field of a message, including tag and length. */
     static byte[] field(@Nullable Snapshot snapshot) {
         return snapshot == null ? NONE : encode(snapshot);
     }
@@ -60,7 +60,7 @@ final class SnapshotCodec {
         return new Snapshot(metadata, data);
     }
 
-    /** Whether this is what stands for none. */
+    /** Whether this is the empty snapshot that stands for no snapshot. */
     static boolean isNone(Snapshot snapshot) {
         return snapshot.index() == 0 && snapshot.term() == 0 && snapshot.data().length == 0;
     }

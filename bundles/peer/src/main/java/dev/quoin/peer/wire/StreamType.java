@@ -1,6 +1,6 @@
 package dev.quoin.peer.wire;
 
-/** The two streams that each member asks each other member for. */
+/** The two streams that each member requests from every other member. */
 public enum StreamType {
     /** Entries from the leader, in short frames where they follow one another. */
     MSG_APP_V2("msgapp", "stream MsgApp v2"),
@@ -15,7 +15,7 @@ public enum StreamType {
         this.title = title;
     }
 
-    /** Last element but one of the path. */
+    /** The TYPE in {@code /raft/stream/TYPE/ID}. */
     public String path() {
         return path;
     }
@@ -25,7 +25,6 @@ public enum StreamType {
         return title;
     }
 
-    /** An encoder for a new connection. */
     public FrameEncoder encoder() {
         return this == MSG_APP_V2 ? new MsgAppV2Encoder() : new MessageEncoder();
     }
