@@ -6,6 +6,7 @@ import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.settings.SettingsCheck;
 import dev.quoin.calls.CallScopes;
+import dev.quoin.gocompat.netty.Gate;
 import io.grpc.BindableService;
 import java.util.function.BooleanSupplier;
 import org.osgi.framework.BundleContext;
@@ -28,13 +29,13 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
         configurationPid = EndpointConfig.PID + SettingsCheck.EFFECTIVE,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class EndpointComponent implements PortsOpen {
+    private final Gate peers = new Gate();
     private final LiveEndpoint endpoint;
     private final CallScopes scopes;
 
     @Activate
     public EndpointComponent(
             BundleContext context,
-            @Reference Isolation isolation,
             @Reference CallMetering calls,
             @Reference ClientGate clients,
             @Reference LeadershipTransfer leadershipTransfer,
@@ -43,13 +44,7 @@ public final class EndpointComponent implements PortsOpen {
             @Reference FailureReport failure) {
         scopes = new CallScopes(context);
         endpoint = new LiveEndpoint(
-                isolation.gate(),
-                calls.metering(),
-                leadershipTransfer::begin,
-                clients.gate,
-                sockets,
-                readiness,
-                failure);
+                peers, calls.metering(), leadershipTransfer::begin, clients.gate, sockets, readiness, failure);
     }
 
     @Activate
@@ -67,6 +62,20 @@ public final class EndpointComponent implements PortsOpen {
     void deactivate() {
         endpoint.close();
         scopes.close();
+    }
+
+    /** A fault for tests: cuts the incoming peer connections while the marker service is registered. */
+    @Reference(
+            target = "(quoin.role=" + ServiceRoles.ISOLATED + ")",
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    void bindIsolated(Runnable marker) {
+        peers.cut();
+    }
+
+    void unbindIsolated(Runnable marker) {
+        peers.open();
     }
 
     @Reference(

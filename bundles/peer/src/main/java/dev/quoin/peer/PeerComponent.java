@@ -5,6 +5,7 @@ import dev.quoin.api.endpoint.HttpRequest;
 import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.endpoint.HttpUpload;
 import dev.quoin.api.endpoint.PeerTls;
+import dev.quoin.api.endpoint.ServiceRoles;
 import dev.quoin.api.endpoint.StreamingHttpHandler;
 import dev.quoin.api.env.Clock;
 import dev.quoin.api.metrics.Meters;
@@ -13,6 +14,7 @@ import dev.quoin.api.peer.PeerReceiver;
 import dev.quoin.api.peer.PeerRequests;
 import dev.quoin.api.peer.PeerTransport;
 import dev.quoin.api.peer.PeerTransports;
+import dev.quoin.gocompat.netty.Gate;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -26,16 +28,31 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
         service = {PeerTransports.class, HttpHandler.class},
         property = {HttpHandler.PATHS + "=/raft", HttpHandler.PATHS + "=/raft/", HttpHandler.LISTENERS + "=peer"})
 public final class PeerComponent implements PeerTransports, StreamingHttpHandler {
+    private final Gate gate = new Gate();
     private final HttpTransports transports;
 
     @Activate
-    public PeerComponent(@Reference Clock clock, @Reference Isolation isolation) {
-        transports = new HttpTransports(clock, isolation.gate());
+    public PeerComponent(@Reference Clock clock) {
+        transports = new HttpTransports(clock, gate);
     }
 
     @Deactivate
     void deactivate() {
         transports.close();
+    }
+
+    /** A fault for tests: cuts the outgoing peer connections while the marker service is registered. */
+    @Reference(
+            target = "(quoin.role=" + ServiceRoles.ISOLATED + ")",
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    void bindIsolated(Runnable marker) {
+        gate.cut();
+    }
+
+    void unbindIsolated(Runnable marker) {
+        gate.open();
     }
 
     @Reference(

@@ -2,8 +2,8 @@ package dev.quoin.endpoint.http;
 
 import dev.quoin.api.endpoint.HttpHandler;
 import dev.quoin.api.metrics.Meters;
-import dev.quoin.calls.CallScope;
 import dev.quoin.calls.AbsentServices;
+import dev.quoin.calls.CallScope;
 import dev.quoin.calls.ReadinessGate;
 import java.util.ArrayList;
 import java.util.HashMap;
