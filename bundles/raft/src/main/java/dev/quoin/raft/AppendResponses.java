@@ -60,8 +60,8 @@ final class AppendResponses {
                 }
             }
         }
-        if (!commitment.maybeCommit() && progress.awaitsCommit(node.log.committed())) {
-            replication.sendAppend(answer.from(), progress);
+        if (!commitment.maybeCommit() && progress.canBumpCommit(node.log.committed())) {
+            replication.broadcastAppend(); // this follower was paused when the commit index advanced
         }
         replication.sendAll(answer.from(), progress);
         if (answer.from() == node.leadership.transferee && progress.match() == node.log.lastIndex()) {

@@ -17,21 +17,15 @@ final class Commitment {
 
     /**
      * Commits what a quorum has, if it is of this term: entries of earlier terms only count when one of this term does
-     * (paper Figure 8). Followers hear of it by what they are sent next, or when {@link Replication#broadcastCommit} is due.
+     * (paper Figure 8). The next Ready sends the new commit index to the followers.
      */
     boolean maybeCommit() {
         long index = node.tracker.committed();
         if (index <= node.log.committed() || !node.log.matches(index, node.term)) {
             return false;
         }
-        // Whom a change leaves out is sent nothing any more once it is applied here.
-        boolean changing = node.log.committed() < node.leadership.pendingConfIndex;
         node.log.commitTo(index);
-        if (changing) {
-            replication.broadcastCommit();
-        } else {
-            replication.broadcastAppend();
-        }
+        replication.broadcastAppend();
         reads.releasePostponed();
         return true;
     }

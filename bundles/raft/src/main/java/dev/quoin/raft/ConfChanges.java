@@ -41,13 +41,13 @@ final class ConfChanges {
         Membership membership = node.tracker.membership();
         Progress self = node.tracker.progress(node.id);
         if ((self == null || self.isLearner()) && node.config.stepDownOnRemoval()) {
-            replication.broadcastCommit(); // the others are on their own now
+            replication.broadcastAppend(); // the others are on their own now
             replication.flush();
             node.becomeFollower(node.term, Raft.NONE);
             return;
         }
         if (!commitment.maybeCommit()) {
-            replication.broadcastCommit(); // who is new is probed without waiting for a heartbeat
+            replication.broadcastAppend(); // who is new is probed without waiting for a heartbeat
         }
         reads.answerConfirmed();
         if (!membership.quorum().contains(node.leadership.transferee)) {

@@ -92,7 +92,6 @@ final class Inbox {
         try {
             if (!message.entries().isEmpty()) {
                 proposals.proposeEntries(message.entries());
-                replication.awaits(message.from(), node.log.lastIndex());
             }
         } catch (ProposalDroppedException e) {
             // A forwarded proposal may be lost like any message; its proposer waits for it to be applied.

@@ -20,10 +20,6 @@ final class Leadership {
     long uncommittedBytes;
     /** Whether everybody is due an append: entries were appended or the commit index rose. */
     boolean appendDue;
-    /** Whether everybody is due the commit index, also by an append without entries. */
-    boolean commitDue;
-    /** The commit index of which everybody was told that can be, at the last time when it was due. */
-    long commitTold;
     /** Whether everybody is due a heartbeat. */
     boolean heartbeatDue;
 }

@@ -115,7 +115,7 @@ final class RaftCore implements Raft {
 
     @Override
     public void tellCommit() {
-        inbox.replication.broadcastCommit();
+        inbox.replication.broadcastAppend();
     }
 
     @Override

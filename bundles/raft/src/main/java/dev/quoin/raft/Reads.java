@@ -60,7 +60,6 @@ final class Reads {
         }
         byte[] context = request.entries().get(0).data();
         ReadQueue.Waiting read = new ReadQueue.Waiting(request.from(), node.log.committed(), context);
-        replication.awaits(request.from(), read.index());
         boolean alone = node.tracker.membership().quorum().isOnly(node.id);
         if (alone || node.config.readOnlyOption() == ReadOnlyOption.LEASE_BASED) {
             answer(read);

@@ -23,29 +23,14 @@ final class Replication {
         this.snapshots = snapshots;
     }
 
+    /** Schedules an append to each follower that has not been sent all entries, or the commit index. */
     void broadcastAppend() {
         node.leadership.appendDue = true;
     }
 
-    /** Tells everybody the commit index, also where there is nothing else to send. */
-    void broadcastCommit() {
-        node.leadership.appendDue = true;
-        node.leadership.commitDue = true;
-        node.leadership.commitTold = node.log.committed();
-    }
-
-    /** Notes that somebody waits for a member to apply up to an index: it hears of its commitment at once. */
-    void awaits(long member, long index) {
-        Progress progress = node.tracker.progress(member);
-        if (progress != null) {
-            progress.awaited(index);
-            node.leadership.appendDue = true;
-        }
-    }
-
-    /** Whether a follower that takes appends has not been told that an index is committed. */
+    /** Whether a follower that is not paused has not been sent a commit index as high as {@code index}. */
     boolean owesCommit(long index) {
-        if (!node.isLeader() || index <= node.leadership.commitTold) {
+        if (!node.isLeader()) {
             return false;
         }
         for (int i = 0; i < node.tracker.size(); i++) {
@@ -72,10 +57,8 @@ final class Replication {
             sendHeartbeats(leadership.reads.heartbeatContext());
         }
         if (leadership.appendDue) {
-            boolean commitDue = leadership.commitDue;
             leadership.appendDue = false;
-            leadership.commitDue = false;
-            sendAppends(commitDue);
+            sendAppends();
         }
     }
 
@@ -92,16 +75,12 @@ final class Replication {
         }
     }
 
-    private void sendAppends(boolean commitDue) {
+    private void sendAppends() {
         for (int i = 0; i < node.tracker.size(); i++) {
             long to = node.tracker.idAt(i);
             if (to != node.id) {
                 Progress progress = node.tracker.progressAt(i);
-                long committed = node.log.committed();
-                maybeSendAppend(
-                        to,
-                        progress,
-                        progress.awaitsCommit(committed) || (commitDue && progress.canBumpCommit(committed)));
+                maybeSendAppend(to, progress, progress.canBumpCommit(node.log.committed()));
                 sendAll(to, progress);
             }
         }

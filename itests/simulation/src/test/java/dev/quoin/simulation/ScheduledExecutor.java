@@ -2,11 +2,9 @@ package dev.quoin.simulation;
 
 import dev.quoin.server.loop.SerialExecutor;
 import java.util.ArrayDeque;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** An executor whose bursts are events. Raft's takes all that waits; the others take one task at a time, each its own while. */
 final class ScheduledExecutor implements SerialExecutor {
@@ -24,7 +22,6 @@ final class ScheduledExecutor implements SerialExecutor {
     private boolean scheduled;
     private boolean running;
     private boolean ended;
-    private @Nullable Runnable timed;
 
     ScheduledExecutor(String name, Runnable afterBurst, Scheduler scheduler, MemberProcess process, Pace pace) {
         this.name = name;
@@ -47,17 +44,6 @@ final class ScheduledExecutor implements SerialExecutor {
             inbox.add(task);
             schedule();
         }
-    }
-
-    @Override
-    public void later(long millis, Runnable task) {
-        timed = task;
-        scheduler.at(scheduler.now() + TimeUnit.MILLISECONDS.toNanos(millis), process, () -> {
-            if (timed == task) {
-                timed = null;
-                submit(task);
-            }
-        });
     }
 
     private void schedule() {

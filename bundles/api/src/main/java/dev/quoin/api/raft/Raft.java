@@ -84,12 +84,12 @@ public interface Raft {
     void reportSnapshot(long id, boolean received);
 
     /**
-     * Whether this member leads, and a follower that could be has not been told that an index is committed. The next append or
-     * heartbeat tells it; at once it is told only where somebody there waits for it, or while the configuration changes.
+     * Whether this member leads, and has not sent a commit index as high as {@code index} to a follower that is not paused.
+     * The next {@link Ready} or {@link Urgent} sends it, so an owner need not ask.
      */
     boolean owesCommit(long index);
 
-    /** Tells followers the commit index with the next Ready, also where there is nothing else to send them. */
+    /** Sends the commit index with the next Ready to each follower that lacks it. A leader does so without this call too. */
     void tellCommit();
 
     /** Makes a follower forget its leader, so that it may vote for another within the lease (checkQuorum). */

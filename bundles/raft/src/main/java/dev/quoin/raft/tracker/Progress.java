@@ -19,9 +19,6 @@ public final class Progress {
     /** The highest commit index sent; may fall back when messages are likely lost. */
     private long sentCommit;
 
-    /** Somebody waits for the follower to apply up to here. */
-    private long awaited;
-
     private boolean recentActive;
     private boolean flowPaused;
     private boolean learner;
@@ -88,22 +85,12 @@ public final class Progress {
 
     /** Notes a commit index on its way. */
     public void sentCommit(long commit) {
-        sentCommit = commit;
+        sentCommit = Math.max(sentCommit, commit);
     }
 
     /** Whether sending the commit index now could advance the follower's. */
     public boolean canBumpCommit(long commit) {
         return commit > sentCommit && sentCommit < next - 1;
-    }
-
-    /** Notes that somebody waits for the follower to apply up to an index. */
-    public void awaited(long index) {
-        awaited = Math.max(awaited, index);
-    }
-
-    /** Whether the commit index would be news to the follower, and somebody waits for it there. */
-    public boolean awaitsCommit(long commit) {
-        return awaited > sentCommit && canBumpCommit(commit);
     }
 
     /** Takes an acknowledgement; false if it says nothing new. */

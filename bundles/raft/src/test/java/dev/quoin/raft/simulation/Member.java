@@ -31,13 +31,10 @@ final class Member {
     private final ArrayDeque<Ready> applyQueue = new ArrayDeque<>();
     private final boolean hurries;
     private final int applyLagMax;
-    /** How long a commit index may wait for an append that takes it along. */
-    private final int commitWaitMax;
 
     private StateMachine state = new StateMachine();
     private @Nullable Raft raft;
     private int life;
-    private boolean commitWaits;
     private int diskLatencyMin = 1;
     private int diskLatencyMax = 4;
     private int crashAfterWrites;
@@ -51,7 +48,6 @@ final class Member {
         this.tickPeriod = TICK - 1 + random.nextInt(3); // clocks differ
         this.hurries = random.nextBoolean();
         this.applyLagMax = random.nextBoolean() ? 0 : 1 + random.nextInt(100);
-        this.commitWaitMax = 1 + random.nextInt(3 * TICK);
     }
 
     void start() {
@@ -72,7 +68,6 @@ final class Member {
             raft = rafts.start(config, disk.replay(), this::currentSnapshot);
         }
         life++;
-        commitWaits = false;
         int thisLife = life;
         simulation.scheduler().after(random.nextInt(TICK), () -> tick(thisLife));
         pump();
@@ -104,14 +99,6 @@ final class Member {
         }
     }
 
-    private void tellCommit(int ofLife) {
-        if (raft != null && life == ofLife) {
-            commitWaits = false;
-            raft.tellCommit();
-            pump();
-        }
-    }
-
     void receive(Message message) {
         if (raft != null) {
             simulation.touch(this);
@@ -139,11 +126,6 @@ final class Member {
     void pump() {
         if (raft == null) {
             return;
-        }
-        if (!commitWaits && raft.owesCommit(raft.committed())) {
-            commitWaits = true;
-            int thisLife = life;
-            simulation.scheduler().after(random.nextInt(commitWaitMax), () -> tellCommit(thisLife));
         }
         if (hurries) {
             Urgent urgent = raft.urgent();

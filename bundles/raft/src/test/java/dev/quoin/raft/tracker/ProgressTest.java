@@ -39,16 +39,14 @@ class ProgressTest {
     }
 
     @Test
-    void whoWaitsForALaterEntryIsNotForgottenForOneWhoWaitsForAnEarlier() {
+    void aHeartbeatWithALowerCommitIndexDoesNotMakeTheHigherOneDueAgain() {
         Progress progress = progress(8);
         progress.sentCommit(5);
-        progress.awaited(7);
-        progress.awaited(4);
+        assertThat(progress.canBumpCommit(7)).isTrue();
 
-        assertThat(progress.awaitsCommit(5)).as("known there").isFalse();
-        assertThat(progress.awaitsCommit(7)).isTrue();
         progress.sentCommit(7);
-        assertThat(progress.awaitsCommit(7)).isFalse();
+        progress.sentCommit(5);
+        assertThat(progress.canBumpCommit(7)).isFalse();
     }
 
     @Test

@@ -44,7 +44,6 @@ final class Group {
                 case "propose" -> propose(words);
                 case "change" -> change(words);
                 case "read" -> done(() -> raft(words).readIndex(bytes(words.word(1))));
-                case "tell-commit" -> done(() -> raft(words).tellCommit());
                 case "transfer" -> done(() -> raft(words).transferLeadership(words.number(1)));
                 case "forget-leader" -> done(() -> raft(words).forgetLeader());
                 case "unreachable" -> done(() -> raft(words).reportUnreachable(words.number(1)));
@@ -227,19 +226,8 @@ final class Group {
                     }
                 }
             }
-            busy = busy || tellCommit(working);
         }
         return String.join("\n", lines);
-    }
-
-    /** Whether somebody had not been told how far the log is committed. */
-    private boolean tellCommit(List<Long> ids) {
-        List<Raft> owing = ids.stream()
-                .map(members::get)
-                .filter(raft -> raft != null && raft.owesCommit(raft.committed()))
-                .toList();
-        owing.forEach(Raft::tellCommit);
-        return !owing.isEmpty();
     }
 
     /** As stabilize, without a word. */

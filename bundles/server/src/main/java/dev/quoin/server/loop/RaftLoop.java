@@ -43,7 +43,6 @@ public final class RaftLoop {
     private final DepartedLeader departedLeader;
     private final RaftStatus status;
     private final RaftClock clock;
-    private final CommitNotice commitNotice;
     private volatile boolean timeWaits;
     private @Nullable RaftListener listener;
     private boolean outstanding;
@@ -75,7 +74,6 @@ public final class RaftLoop {
         this.departedLeader = new DepartedLeader(id);
         this.status = new RaftStatus(id);
         this.clock = new RaftClock(raft, status, settings.electionTicks(), new FirstContact(transport), departedLeader);
-        this.commitNotice = new CommitNotice(executor);
         status.observe(raft, softState);
     }
 
@@ -298,7 +296,6 @@ public final class RaftLoop {
             sendUrgent();
         }
         status.observe(raft, softState);
-        commitNotice.observe(raft);
     }
 
     /** What need not wait for the write that is going on, also that somebody else leads by now. */

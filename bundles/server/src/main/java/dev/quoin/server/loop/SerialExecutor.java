@@ -19,9 +19,6 @@ public interface SerialExecutor extends AutoCloseable {
     /** Hands a task over; it is dropped silently once the executor is closed. */
     void submit(Runnable task);
 
-    /** Runs a task so many milliseconds from now, in place of one that waits for its time already. On the executor. */
-    void later(long millis, Runnable task);
-
     /** Whether nothing waits to be run. */
     boolean quiet();
 

@@ -24,8 +24,6 @@ final class ThreadSerialExecutor implements SerialExecutor {
     private volatile Consumer<Throwable> failed = e -> {};
     private volatile boolean parked;
     private volatile boolean closing;
-    private @Nullable Runnable timed;
-    private long timedNanos;
 
     ThreadSerialExecutor(String name, Runnable afterBurst, Duration closeMax) {
         this.closeMax = closeMax;
@@ -47,12 +45,6 @@ final class ThreadSerialExecutor implements SerialExecutor {
             parked = false;
             LockSupport.unpark(thread);
         }
-    }
-
-    @Override
-    public void later(long millis, Runnable task) {
-        timed = task;
-        timedNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
     @Override
@@ -126,7 +118,7 @@ final class ThreadSerialExecutor implements SerialExecutor {
         try {
             afterBurst.run();
             while (true) {
-                Runnable task = next();
+                Runnable task = inbox.poll();
                 if (task == null) {
                     if (closing) {
                         return;
@@ -141,15 +133,6 @@ final class ThreadSerialExecutor implements SerialExecutor {
         }
     }
 
-    private @Nullable Runnable next() {
-        Runnable due = timed;
-        if (due != null && timedNanos - System.nanoTime() <= 0) {
-            timed = null;
-            return due;
-        }
-        return inbox.poll();
-    }
-
     private void runBurst(Runnable first) {
         @Nullable Runnable task = first;
         while (task != null) {
@@ -162,11 +145,7 @@ final class ThreadSerialExecutor implements SerialExecutor {
     private void awaitWork() {
         parked = true;
         if (inbox.isEmpty() && !closing) {
-            if (timed == null) {
-                LockSupport.park(this);
-            } else {
-                LockSupport.parkNanos(this, timedNanos - System.nanoTime());
-            }
+            LockSupport.park(this);
         }
         parked = false;
     }

@@ -91,11 +91,6 @@ class MessageInboxTest {
         }
 
         @Override
-        public void later(long millis, Runnable task) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
         public boolean quiet() {
             return waiting.isEmpty();
         }

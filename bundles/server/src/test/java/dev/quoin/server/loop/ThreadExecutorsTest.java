@@ -69,22 +69,6 @@ class ThreadExecutorsTest {
                 .allSatisfy(failure -> assertThat(failure.text()).contains("see the member's log"));
     }
 
-    @Test
-    void anExecutorRunsTheLastTimedTaskWhenItsTimeHasComeAndNothingElseDoes() throws Exception {
-        LinkedBlockingQueue<Run> runs = new LinkedBlockingQueue<>();
-        try (SerialExecutor executor = new ThreadExecutors().serial("executor", () -> {})) {
-            executor.start(e -> {});
-            long asked = System.nanoTime();
-            executor.submit(() -> {
-                executor.later(1, () -> runs.add(new Run(0, 0)));
-                executor.later(INTERVAL_MILLIS, () -> runs.add(new Run(asked, System.nanoTime())));
-            });
-            Run run = next(runs);
-            assertThat(run.begun()).as("the first was replaced").isEqualTo(asked);
-            assertThat(run.ended() - asked).isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(INTERVAL_MILLIS));
-        }
-    }
-
     private static Run next(LinkedBlockingQueue<Run> runs) throws InterruptedException {
         Run run = runs.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
         assertThat(run).isNotNull();
