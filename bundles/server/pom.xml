@@ -148,6 +148,7 @@
                 <include>dev/quoin/backend/MemoryBackends*.class</include>
                 <include>dev/quoin/mvcc/SmallStores*.class</include>
                 <include>dev/quoin/server/Flags*.class</include>
+                <include>dev/quoin/server/UngatedMember*.class</include>
                 <include>dev/quoin/server/fixture/FutureReply*.class</include>
               </includes>
             </configuration>

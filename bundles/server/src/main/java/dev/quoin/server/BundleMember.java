@@ -12,8 +12,8 @@ import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.V2Requests;
 import dev.quoin.api.server.WatchRequests;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
+import dev.quoin.server.scope.Dispatcher;
 import dev.quoin.server.scope.Scope;
-import dev.quoin.server.scope.ScopedRequests;
 import dev.quoin.server.scope.ScopedV2;
 import dev.quoin.server.scope.ScopedWatches;
 import java.util.Optional;
@@ -24,14 +24,14 @@ final class BundleMember implements Member, AutoCloseable {
     private final MemberSupervisor supervisor;
     private final LongSupplier warningUnaryMillis;
     private final Scope scope;
-    private final ScopedRequests requests;
+    private final Dispatcher requests;
     private final ScopedWatches watches;
 
     BundleMember(MemberSupervisor supervisor, LongSupplier warningUnaryMillis, String bundle) {
         this.supervisor = supervisor;
         this.warningUnaryMillis = warningUnaryMillis;
         this.scope = new Scope(supervisor.status, bundle);
-        this.requests = new ScopedRequests(scope);
+        this.requests = new Dispatcher(scope);
         this.watches = new ScopedWatches(scope);
     }
 

@@ -7,13 +7,8 @@ import dev.quoin.api.metrics.Meters;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.peer.PeerRequests;
 import dev.quoin.api.peer.PeerTransport;
-import dev.quoin.api.server.ClusterRequests;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
-import dev.quoin.api.server.KeyValueRequests;
-import dev.quoin.api.server.LeaseRequests;
-import dev.quoin.api.server.MaintenanceRequests;
-import dev.quoin.api.server.WatchRequests;
 import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.server.apply.ApplyTimes;
 import dev.quoin.server.apply.Headers;
@@ -24,11 +19,6 @@ import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.enforcement.AuthCalls;
 import dev.quoin.server.enforcement.AuthorizationFilter;
-import dev.quoin.server.enforcement.AuthorizedCluster;
-import dev.quoin.server.enforcement.AuthorizedKeyValues;
-import dev.quoin.server.enforcement.AuthorizedLeases;
-import dev.quoin.server.enforcement.AuthorizedMaintenance;
-import dev.quoin.server.enforcement.AuthorizedWatches;
 import dev.quoin.server.enforcement.FilterSettings;
 import dev.quoin.server.http.PeerAuthorization;
 import dev.quoin.server.http.PeerHandlers;
@@ -71,6 +61,7 @@ import dev.quoin.server.request.Watches;
 import dev.quoin.server.request.Workers;
 import dev.quoin.server.scope.MemberRequests;
 import java.time.Duration;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /** From a request to the log or to a read, and from its outcome to the answer. */
@@ -92,11 +83,6 @@ final class RequestPath {
     final Transfers transfers;
     final V2Service v2;
     final AppendTraffic traffic;
-    final KeyValueRequests keyValues;
-    final LeaseRequests leases;
-    final WatchRequests watches;
-    final ClusterRequests cluster;
-    final MaintenanceRequests maintenance;
     final EarlierReleasePeers earlierPeers;
     final AuthCalls auth;
     final AuthorizationFilter filter;
@@ -146,7 +132,13 @@ final class RequestPath {
         proposals = new Proposals(loop, state.applied(), ids, clock, timeoutMillis, sizes, entries, timeouts, meters);
         reads = new ReadIndexes(loop, state.applied(), ids, clock, timeoutMillis, meters);
         filter = new AuthorizationFilter(
-                authorizer, reads, state.applied()::get, dependencies.filters(), dependencies.executors(), meters);
+                authorizer,
+                reads,
+                state.applied()::get,
+                dependencies.filters(),
+                new FilterSettings(store),
+                dependencies.executors(),
+                meters);
         MemberInquiry inquiry =
                 new MemberInquiry(peers.requests(), headers.clusterId(), Duration.ofMillis(timeoutMillis));
         earlierPeers = new EarlierReleasePeers(
@@ -162,31 +154,36 @@ final class RequestPath {
                 loop, membership, connections, ticker, clock, options.raft().heartbeatMillis(), timeoutMillis);
         QuotaCheck room = new QuotaCheck(quota, noSpace);
         room.guard(proposals);
-        keyValues = new AuthorizedKeyValues(
-                filter,
-                new FilterSettings(store),
-                new KeyValues(store, proposals, reads, guard, headers, txns, room, workers, slow));
+        KeyValues keyValues = new KeyValues(store, proposals, reads, guard, headers, txns, room, workers, slow);
         CaughtUp caughtUp = new CaughtUp(loop, state.applied(), ticker);
         leaseCheckpoints = new LeaseCheckpoints(
                 () -> store.get().lessor(), proposals, options.cluster().leaseCheckpoint());
         Renewals renewals = new Renewals(() -> store.get().lessor(), primacy, reads, leaseCheckpoints);
         LeaseCalls calls = new LeaseCalls(() -> store.get().lessor(), leader, renewals);
-        leases = new AuthorizedLeases(
-                filter, new Leases(store, proposals, caughtUp, calls, guard, headers, room, ids, workers));
+        Leases leases = new Leases(store, proposals, caughtUp, calls, guard, headers, room, ids, workers);
         streams = new Watches(state.current()::watch, guard);
-        watches = new AuthorizedWatches(filter, streams);
         Reconfiguration rules = new Reconfiguration(options.cluster().strictReconfigCheck(), membership, connections);
         Promotions promotions = new Promotions(loop, membership, rules, proposals, leader, meters);
         ClusterService members = new ClusterService(
                 membership, rules, promotions, proposals, reads, guard, headers, () -> clock.wallMillis() / 1_000);
-        cluster = new AuthorizedCluster(filter, members);
         pages = new PeerHandlers(
                 membership, promotions, store, caughtUp, renewals, reads, workers, level, headers.clusterId());
         quoinHandlers = new QuoinHandlers(state.hashes(), state::store, conditions, headers.clusterId());
         traffic = peers.traffic();
         v2 = new V2Service(state::tree, membership, proposals, reads, workers, loop, headers.clusterId(), traffic);
-        maintenance = new AuthorizedMaintenance(filter, maintenance(dependencies, level, state, headers, quota), level);
-        offered = new MemberRequests(keyValues, leases, watches, cluster, maintenance, auth, v2, ticker::now);
+        MaintenanceService maintenance = maintenance(dependencies, level, state, headers, quota);
+        offered = new MemberRequests(
+                filter,
+                keyValues,
+                leases,
+                streams,
+                new ConcurrentHashMap<>(),
+                members,
+                maintenance,
+                auth,
+                v2,
+                level,
+                ticker::now);
     }
 
     private AuthCalls authCalls(

@@ -332,10 +332,11 @@ final class ClusterTest {
         startThree();
         WiredMember removed = WiredMember.leaderOf(members);
         FutureReply<MemberRemoveResponse> answer = new FutureReply<>();
-        removed.member.requests.cluster.remove(
-                Caller.ANONYMOUS,
-                MemberRemoveRequest.newBuilder().setID(removed.id()).build(),
-                answer);
+        removed.requests()
+                .remove(
+                        Caller.ANONYMOUS,
+                        MemberRemoveRequest.newBuilder().setID(removed.id()).build(),
+                        answer);
         assertThat(answer.get(PATIENCE_SECONDS, TimeUnit.SECONDS).getMembersCount())
                 .isEqualTo(2);
         assertThat(removed.fatal.get(PATIENCE_SECONDS, TimeUnit.SECONDS))
@@ -366,7 +367,7 @@ final class ClusterTest {
         // Before a leader has applied an entry of its own term it may refuse.
         await(() -> {
             FutureReply<MemberAddResponse> answer = new FutureReply<>();
-            WiredMember.leaderOf(members).member.requests.cluster.add(Caller.ANONYMOUS, request, answer);
+            WiredMember.leaderOf(members).requests().add(Caller.ANONYMOUS, request, answer);
             return answer.handle((added, refusal) -> refusal == null).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         });
         // The list of a member that lags behind its leader lacks the new one, as etcd's does.

@@ -40,6 +40,8 @@ import dev.quoin.rpc.etcdserverpb.TxnResponse;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.server.fixture.FutureReply;
 import dev.quoin.server.fixture.WiredPeers;
+import dev.quoin.server.scope.Dispatcher;
+import dev.quoin.server.scope.ScopedWatches;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -68,6 +70,8 @@ class KnownBypassesTest {
 
     private WiredMember wired;
     private RequestPath member;
+    private Dispatcher requests;
+    private ScopedWatches watches;
     private Caller user;
 
     @BeforeParameterizedClassInvocation
@@ -78,6 +82,8 @@ class KnownBypassesTest {
         wired = WiredMember.startWithAuth(new CrashableDisk(), new WiredPeers(new SystemClock()), settings);
         wired.ready.get(60, TimeUnit.SECONDS);
         member = wired.member.requests;
+        requests = wired.requests();
+        watches = new ScopedWatches(UngatedMember.scope(wired.member));
         manage(AuthUserAddRequest.class, "name: 'root' password: 'r'", AuthUserAddResponse.getDefaultInstance());
         manage(AuthUserAddRequest.class, "name: 'u' password: 'p'", AuthUserAddResponse.getDefaultInstance());
         manage(AuthRoleAddRequest.class, "name: 'r'", AuthRoleAddResponse.getDefaultInstance());
@@ -91,7 +97,7 @@ class KnownBypassesTest {
             manage(AuthUserGrantRoleRequest.class, grant, AuthUserGrantRoleResponse.getDefaultInstance());
         }
         manage(AuthEnableRequest.class, "", AuthEnableResponse.getDefaultInstance());
-        assertThat(call(member.leases::grant, Caller.LOCAL, LeaseGrantRequest.class, "ID: 1 TTL: 600"))
+        assertThat(call(requests::grant, Caller.LOCAL, LeaseGrantRequest.class, "ID: 1 TTL: 600"))
                 .isEqualTo(OK);
         assertThat(put(Caller.LOCAL, "key: 'secret' value: 's' lease: 1")).isEqualTo(OK);
         user = new Caller(login(), "");
@@ -137,7 +143,7 @@ class KnownBypassesTest {
     void previousValues() throws Exception {
         assertThat(put(user, "key: 'drop'")).isEqualTo(OK);
         assertThat(put(user, "key: 'drop' prev_kv: true")).isEqualTo(DENIED);
-        assertThat(call(member.keyValues::deleteRange, user, DeleteRangeRequest.class, "key: 'drop' prev_kv: true"))
+        assertThat(call(requests::deleteRange, user, DeleteRangeRequest.class, "key: 'drop' prev_kv: true"))
                 .isEqualTo(DENIED);
         assertThat(txn(user, "success { request_put { key: 'drop' prev_kv: true } }"))
                 .isEqualTo(DENIED);
@@ -161,55 +167,54 @@ class KnownBypassesTest {
         assertThat(put(user, "key: 'mine' lease: 1")).isEqualTo(DENIED);
         assertThat(txn(user, "success { request_put { key: 'mine' lease: 1 } }"))
                 .isEqualTo(DENIED);
-        assertThat(call(member.leases::revoke, user, LeaseRevokeRequest.class, "ID: 1"))
+        assertThat(call(requests::revoke, user, LeaseRevokeRequest.class, "ID: 1"))
                 .isEqualTo(DENIED);
-        assertThat(call(member.leases::keepAlive, user, LeaseKeepAliveRequest.class, "ID: 1"))
+        assertThat(call(requests::keepAlive, user, LeaseKeepAliveRequest.class, "ID: 1"))
                 .isEqualTo(DENIED);
-        assertThat(call(member.leases::timeToLive, user, LeaseTimeToLiveRequest.class, "ID: 1"))
+        assertThat(call(requests::timeToLive, user, LeaseTimeToLiveRequest.class, "ID: 1"))
                 .isEqualTo(OK);
-        assertThat(call(member.leases::timeToLive, user, LeaseTimeToLiveRequest.class, "ID: 1 keys: true"))
+        assertThat(call(requests::timeToLive, user, LeaseTimeToLiveRequest.class, "ID: 1 keys: true"))
                 .isEqualTo(DENIED);
-        assertThat(call(member.leases::leases, user, LeaseLeasesRequest.class, ""))
-                .isEqualTo(DENIED);
-        assertThat(call(member.leases::grant, Caller.ANONYMOUS, LeaseGrantRequest.class, "TTL: 9"))
+        assertThat(call(requests::leases, user, LeaseLeasesRequest.class, "")).isEqualTo(DENIED);
+        assertThat(call(requests::grant, Caller.ANONYMOUS, LeaseGrantRequest.class, "TTL: 9"))
                 .isEqualTo(NOBODY);
     }
 
     @Test
     void openEndedWatches() throws Exception {
-        assertThat(call(member.watches::authorize, user, WatchCreateRequest.class, "key: 'mine'"))
+        assertThat(call(watches::authorize, user, WatchCreateRequest.class, "key: 'mine'"))
                 .isEqualTo(OK);
         for (String watch : List.of("key: 'mine' range_end: '\\000'", "range_end: '\\000'", "range_end: 'z'", "")) {
-            assertThat(call(member.watches::authorize, user, WatchCreateRequest.class, watch))
+            assertThat(call(watches::authorize, user, WatchCreateRequest.class, watch))
                     .isEqualTo(DENIED);
-            assertThat(member.watches.mayWatch(user, TextFormat.parse(watch, WatchCreateRequest.class)))
+            assertThat(watches.mayWatch(user, TextFormat.parse(watch, WatchCreateRequest.class)))
                     .isFalse();
         }
     }
 
     @Test
     void maintenanceCalls() throws Exception {
-        assertThat(call(member.keyValues::compact, user, CompactionRequest.class, "revision: 1"))
+        assertThat(call(requests::compact, user, CompactionRequest.class, "revision: 1"))
                 .isEqualTo(DENIED);
-        assertThat(call(member.maintenance::alarm, user, AlarmRequest.class, "action: ACTIVATE alarm: NOSPACE"))
+        assertThat(call(requests::alarm, user, AlarmRequest.class, "action: ACTIVATE alarm: NOSPACE"))
                 .isEqualTo(DENIED);
-        assertThat(call(member.maintenance::moveLeader, user, MoveLeaderRequest.class, ""))
+        assertThat(call(requests::moveLeader, user, MoveLeaderRequest.class, ""))
                 .isEqualTo(DENIED);
-        assertThat(call(member.maintenance::alarm, Caller.ANONYMOUS, AlarmRequest.class, ""))
+        assertThat(call(requests::alarm, Caller.ANONYMOUS, AlarmRequest.class, ""))
                 .isEqualTo(NOBODY);
-        assertThat(call(member.maintenance::status, Caller.ANONYMOUS, StatusRequest.class, ""))
+        assertThat(call(requests::status, Caller.ANONYMOUS, StatusRequest.class, ""))
                 .isEqualTo(NOBODY);
-        assertThat(call(member.cluster::list, Caller.ANONYMOUS, MemberListRequest.class, ""))
+        assertThat(call(requests::list, Caller.ANONYMOUS, MemberListRequest.class, ""))
                 .isEqualTo(NOBODY);
     }
 
     @Test
     void deletionsUnderTheSpaceAlarm() throws Exception {
         String alarm = " alarm: NOSPACE memberID: 1";
-        assertThat(call(member.maintenance::alarm, Caller.LOCAL, AlarmRequest.class, "action: ACTIVATE" + alarm))
+        assertThat(call(requests::alarm, Caller.LOCAL, AlarmRequest.class, "action: ACTIVATE" + alarm))
                 .isEqualTo(OK);
-        String outcome = call(member.leases::revoke, user, LeaseRevokeRequest.class, "ID: 1");
-        assertThat(call(member.maintenance::alarm, Caller.LOCAL, AlarmRequest.class, "action: DEACTIVATE" + alarm))
+        String outcome = call(requests::revoke, user, LeaseRevokeRequest.class, "ID: 1");
+        assertThat(call(requests::alarm, Caller.LOCAL, AlarmRequest.class, "action: DEACTIVATE" + alarm))
                 .isEqualTo(OK);
         assertThat(outcome).isEqualTo(DENIED);
     }
@@ -239,11 +244,11 @@ class KnownBypassesTest {
     }
 
     private String put(Caller caller, String text) throws Exception {
-        return call(member.keyValues::put, caller, PutRequest.class, text);
+        return call(requests::put, caller, PutRequest.class, text);
     }
 
     private String txn(Caller caller, String text) throws Exception {
-        return call(member.keyValues::txn, caller, TxnRequest.class, text);
+        return call(requests::txn, caller, TxnRequest.class, text);
     }
 
     private <Q extends Message, R extends Message> void manage(Class<Q> type, String text, R response)

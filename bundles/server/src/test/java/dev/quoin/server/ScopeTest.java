@@ -29,8 +29,8 @@ import dev.quoin.server.fixture.FutureReply;
 import dev.quoin.server.fixture.WiredPeers;
 import dev.quoin.server.http.Versions;
 import dev.quoin.server.membership.EtcdRelease;
+import dev.quoin.server.scope.Dispatcher;
 import dev.quoin.server.scope.Scope;
-import dev.quoin.server.scope.ScopedRequests;
 import dev.quoin.server.scope.ScopedV2;
 import dev.quoin.server.scope.ScopedWatches;
 import java.util.ArrayList;
@@ -53,7 +53,7 @@ final class ScopeTest {
     private final List<WiredMember> members = new ArrayList<>();
     private final MemberStatus status = new MemberStatus(Flags.options(Map.of()));
     private final Scope scope = new Scope(status, "com.example");
-    private final ScopedRequests requests = new ScopedRequests(scope);
+    private final Dispatcher requests = new Dispatcher(scope);
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
     @AfterEach

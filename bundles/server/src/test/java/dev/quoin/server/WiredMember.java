@@ -22,12 +22,14 @@ import dev.quoin.raft.RaftCores;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
 import dev.quoin.server.bootstrap.BootException;
+import dev.quoin.server.config.MemberConfig;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.fixture.CountedMeters;
 import dev.quoin.server.fixture.FutureReply;
 import dev.quoin.server.fixture.StallingDisk;
 import dev.quoin.server.fixture.WiredPeers;
 import dev.quoin.server.loop.ThreadExecutors;
+import dev.quoin.server.scope.Dispatcher;
 import dev.quoin.snapshot.BboltImages;
 import dev.quoin.snapshot.DurableSnapshotFiles;
 import dev.quoin.v2store.ReplicatedTrees;
@@ -181,6 +183,10 @@ final class WiredMember implements AutoCloseable {
         return member.state.applied().get();
     }
 
+    Dispatcher requests() {
+        return new Dispatcher(UngatedMember.scope(member));
+    }
+
     /** Puts a key; completes with the revision, or with why not. */
     CompletableFuture<Long> put(String key, String value) {
         PutRequest request = PutRequest.newBuilder()
@@ -188,7 +194,7 @@ final class WiredMember implements AutoCloseable {
                 .setValue(ByteString.copyFromUtf8(value))
                 .build();
         FutureReply<PutResponse> reply = new FutureReply<>();
-        member.requests.keyValues.put(Caller.ANONYMOUS, request, reply);
+        requests().put(Caller.ANONYMOUS, request, reply);
         return reply.thenApply(response -> response.getHeader().getRevision());
     }
 

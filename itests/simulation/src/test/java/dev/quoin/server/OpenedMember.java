@@ -28,11 +28,14 @@ import dev.quoin.rpc.etcdserverpb.AlarmMember;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
 import dev.quoin.server.bootstrap.BootException;
 import dev.quoin.server.bootstrap.KeptIndex;
+import dev.quoin.server.config.MemberConfig;
 import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.http.VersionHandler;
 import dev.quoin.server.loop.MemberExecutors;
 import dev.quoin.server.membership.ClusterMember;
+import dev.quoin.server.scope.Dispatcher;
+import dev.quoin.server.scope.ScopedWatches;
 import dev.quoin.snapshot.BboltImages;
 import dev.quoin.snapshot.DurableSnapshotFiles;
 import dev.quoin.v2store.ReplicatedTrees;
@@ -54,6 +57,7 @@ public final class OpenedMember {
 
     private final EtcdServer member;
     private final KeptIndex index;
+    private final Dispatcher requests;
 
     /** What a world gives a member. */
     public record Context(
@@ -70,6 +74,7 @@ public final class OpenedMember {
     private OpenedMember(EtcdServer member, KeptIndex index) {
         this.member = member;
         this.index = index;
+        this.requests = new Dispatcher(UngatedMember.scope(member));
     }
 
     /** The logs of one process. */
@@ -167,7 +172,7 @@ public final class OpenedMember {
     }
 
     public KeyValueRequests keyValues() {
-        return member.requests.keyValues;
+        return requests;
     }
 
     public Optional<V2Requests> v2() {
@@ -179,11 +184,11 @@ public final class OpenedMember {
     }
 
     public LeaseRequests leases() {
-        return member.requests.leases;
+        return requests;
     }
 
     public WatchRequests watches() {
-        return member.requests.watches;
+        return new ScopedWatches(UngatedMember.scope(member));
     }
 
     /** Answers a request of another member to the peer port. */
@@ -196,11 +201,11 @@ public final class OpenedMember {
     }
 
     public ClusterRequests cluster() {
-        return member.requests.cluster;
+        return requests;
     }
 
     public MaintenanceRequests maintenance() {
-        return member.requests.maintenance;
+        return requests;
     }
 
     public List<AlarmMember> alarms() {

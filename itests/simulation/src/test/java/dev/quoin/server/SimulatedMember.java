@@ -17,6 +17,7 @@ import dev.quoin.server.config.MemberDependencies;
 import dev.quoin.server.config.MemberOptions;
 import dev.quoin.server.fixture.FutureReply;
 import dev.quoin.server.loop.ThreadExecutors;
+import dev.quoin.server.scope.Dispatcher;
 import dev.quoin.snapshot.BboltImages;
 import dev.quoin.snapshot.DurableSnapshotFiles;
 import dev.quoin.v2store.ReplicatedTrees;
@@ -105,7 +106,7 @@ public final class SimulatedMember implements AutoCloseable {
                 .setValue(ByteString.copyFromUtf8(value))
                 .build();
         FutureReply<PutResponse> reply = new FutureReply<>();
-        member.requests.keyValues.put(Caller.ANONYMOUS, request, reply);
+        new Dispatcher(UngatedMember.scope(member)).put(Caller.ANONYMOUS, request, reply);
         return reply.thenApply(response -> response.getHeader().getRevision());
     }
 

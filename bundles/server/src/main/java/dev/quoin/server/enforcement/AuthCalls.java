@@ -103,7 +103,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
 
     @Override
     public void authenticate(AuthenticateRequest request, Reply<AuthenticateResponse> reply) {
-        if (!refused(reply)) {
+        if (!guard.refused(Guard.Action.ADMINISTER, reply)) {
             Reply<AuthenticateResponse> recorded = new RecordedLogin(request.getName(), reply);
             afterReadIndex(recorded, () -> {
                 if (!enabled()) {
@@ -158,7 +158,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
     public <T extends Message> void manage(Caller caller, Message request, T response, Reply<T> reply) {
         FieldDescriptor field = AuthEntries.field(request);
         String method = request.getDescriptorForType().getName().replaceAll("^Auth(?=User|Role)|Request$", "");
-        if (refused(reply)) {
+        if (guard.refused(Guard.Action.ADMINISTER, reply)) {
             return;
         }
         if (!authorizer.installed() && !(request instanceof AuthStatusRequest)) {
@@ -249,14 +249,6 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
             reply.failed(new MemberException(
                     EtcdError.Code.INTERNAL, "etcdserver: auth request failed; see the member's log"));
         }
-    }
-
-    private boolean refused(Reply<?> reply) {
-        EtcdError refusal = guard.refusal(Caller.ANONYMOUS, Guard.Action.ADMINISTER);
-        if (refusal != null) {
-            reply.failed(new MemberException(refusal));
-        }
-        return refusal != null;
     }
 
     @Override

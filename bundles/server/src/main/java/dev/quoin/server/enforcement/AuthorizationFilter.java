@@ -1,5 +1,6 @@
 package dev.quoin.server.enforcement;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.quoin.api.auth.AuditLog;
 import dev.quoin.api.auth.AuthState;
@@ -10,6 +11,7 @@ import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
+import dev.quoin.rpc.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.quoin.server.filter.ClientRequest;
 import dev.quoin.server.filter.FilterChain;
 import dev.quoin.server.loop.MemberExecutors;
@@ -17,6 +19,7 @@ import dev.quoin.server.policy.Authorizer;
 import dev.quoin.server.policy.Requirement;
 import dev.quoin.server.request.ReadIndexes;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -39,6 +42,7 @@ public final class AuthorizationFilter implements AutoCloseable {
     private final ReadIndexes reads;
     private final LongSupplier appliedIndex;
     private final FilterChain filters;
+    private final FilterSettings settings;
     private final MemberExecutors.Pool verifier;
     private final AtomicBoolean reloading = new AtomicBoolean();
     private final Counter refusals;
@@ -49,6 +53,7 @@ public final class AuthorizationFilter implements AutoCloseable {
             ReadIndexes reads,
             LongSupplier appliedIndex,
             FilterChain filters,
+            FilterSettings settings,
             MemberExecutors executors,
             Meters meters) {
         this.authorizer = authorizer;
@@ -56,6 +61,7 @@ public final class AuthorizationFilter implements AutoCloseable {
         this.reads = reads;
         this.appliedIndex = appliedIndex;
         this.filters = filters;
+        this.settings = settings;
         this.verifier = executors.pool("quoin-jwt", 1, VERIFICATIONS_WAITING_MAX);
         this.refusals = meters.counter(
                 "quoin_auth_refused_requests_total",
@@ -67,13 +73,13 @@ public final class AuthorizationFilter implements AutoCloseable {
     }
 
     /** Passes a reply to {@code serve} if the call is permitted, and fails the reply otherwise. */
-    <T> void admit(Call call, Reply<T> reply, Consumer<Reply<T>> serve) {
+    public <T> void admit(Call call, Reply<T> reply, Consumer<Reply<T>> serve) {
         AuthState state = store.state();
         Caller caller = call.caller();
         if (!state.enabled() && tokenIsAhead(caller)) {
             // Authentication may have been enabled by entries that this member has yet to apply.
             reads.whenLinearizable(failure -> decide(call, reply, serve));
-        } else if (authorizer.refusal(state, caller, call.requirement()) == null) {
+        } else if (refusal(state, call) == null) {
             permitted(call, state, reply, serve);
         } else if (!unverified(caller)) {
             catchUp(call, reply, serve);
@@ -83,13 +89,33 @@ public final class AuthorizationFilter implements AutoCloseable {
     }
 
     /** Why the caller is refused on this member's present state, or null. */
-    @Nullable
-    MemberException refusal(Caller caller, Requirement requirement) {
-        return authorizer.refusal(store.state(), caller, requirement);
+    public @Nullable MemberException refusal(Call call) {
+        return refusal(store.state(), call);
+    }
+
+    private @Nullable MemberException refusal(AuthState state, Call call) {
+        MemberException refusal = authorizer.refusal(state, call.caller(), call.requirement());
+        return refusal == null && settings.needRoot(state, call)
+                ? authorizer.refusal(state, call.caller(), Requirement.ROOT)
+                : refusal;
+    }
+
+    /** Refuses a response that lists a key which the caller may not read. The leader may know more keys than this member. */
+    public Reply<LeaseTimeToLiveResponse> readableKeys(Call call, Reply<LeaseTimeToLiveResponse> reply) {
+        return new FilteredReply<>(reply) {
+            @Override
+            @Nullable
+            MemberException succeeded(@Nullable LeaseTimeToLiveResponse response) {
+                List<ByteString> keys = Objects.requireNonNull(response).getKeysList();
+                MemberException refusal =
+                        authorizer.refusal(store.state(), call.caller(), access -> access.readEach(keys));
+                return refusal == null ? null : refused(call, refusal);
+            }
+        };
     }
 
     /** Records a refusal that was decided after the call was admitted. */
-    MemberException refused(Call call, MemberException refusal) {
+    private MemberException refused(Call call, MemberException refusal) {
         countRefusal();
         audit(authorizer.identity(call.caller()).user(), call.method(), call.request(), refusal.text());
         return refusal;
@@ -140,7 +166,7 @@ public final class AuthorizationFilter implements AutoCloseable {
             return;
         }
         store.verify(Authorizer.token(call.caller()));
-        if (unverified(call.caller()) || refusal(call.caller(), call.requirement()) == null) {
+        if (unverified(call.caller()) || refusal(call) == null) {
             decide(call, reply, serve);
         } else {
             catchUp(call, reply, serve);
@@ -163,7 +189,7 @@ public final class AuthorizationFilter implements AutoCloseable {
 
     private <T> void decide(Call call, Reply<T> reply, Consumer<Reply<T>> serve) {
         AuthState state = store.state();
-        MemberException refusal = authorizer.refusal(state, call.caller(), call.requirement());
+        MemberException refusal = refusal(state, call);
         if (refusal == null) {
             permitted(call, state, reply, serve);
         } else {
@@ -184,7 +210,7 @@ public final class AuthorizationFilter implements AutoCloseable {
         }
         filters.check(request, checked, () -> {
             // Not every write is checked in full when it is applied.
-            MemberException refusal = store.state() == state ? null : refusal(call.caller(), call.requirement());
+            MemberException refusal = store.state() == state ? null : refusal(call);
             if (refusal == null) {
                 serve.accept(checked);
             } else {
@@ -235,8 +261,7 @@ public final class AuthorizationFilter implements AutoCloseable {
         @Nullable
         MemberException succeeded(@Nullable T response) {
             AuthState now = store.state();
-            MemberException refusal =
-                    now == admitted ? null : authorizer.refusal(now, call.caller(), call.requirement());
+            MemberException refusal = now == admitted ? null : refusal(now, call);
             return refusal == null ? null : refused(call, refusal);
         }
     }

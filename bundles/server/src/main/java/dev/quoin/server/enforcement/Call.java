@@ -2,6 +2,9 @@ package dev.quoin.server.enforcement;
 
 import com.google.protobuf.Message;
 import dev.quoin.api.server.Caller;
+import dev.quoin.rpc.etcdserverpb.RangeRequest;
+import dev.quoin.rpc.etcdserverpb.RequestOp;
+import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.server.policy.Requirement;
 import org.jspecify.annotations.Nullable;
 
@@ -12,19 +15,24 @@ import org.jspecify.annotations.Nullable;
  * @param request for the same; null for an action that is no v3 request, which no filter sees
  * @param stream where the call creates a watcher that is counted
  */
-record Call(
+public record Call(
         Caller caller,
         String method,
         @Nullable Message request,
         Kind kind,
         Requirement requirement,
         @Nullable CountedWatchStream stream) {
-    Call(Caller caller, String method, @Nullable Message request, Kind kind, Requirement requirement) {
+    public Call(Caller caller, String method, @Nullable Message request, Kind kind, Requirement requirement) {
         this(caller, method, request, kind, requirement, null);
     }
 
+    public static Call range(Caller caller, String method, RangeRequest request) {
+        Kind kind = request.getSerializable() ? Kind.LOCAL_READ : Kind.READ;
+        return new Call(caller, method, request, kind, access -> access.read(request.getKey(), request.getRangeEnd()));
+    }
+
     /** How a request is served. */
-    enum Kind {
+    public enum Kind {
         /** Reads the cluster's current state. */
         READ,
         /** Reads this member's state, also without a quorum. */
@@ -33,6 +41,22 @@ record Call(
         WRITE,
         /** Is worth an audit record, and is decided on this member's state. */
         LOCAL_ACTION;
+
+        /** A transaction that writes at no depth is a read, whether or not it goes through the log. */
+        public static Kind of(TxnRequest txn) {
+            Kind kind = LOCAL_READ;
+            int successes = txn.getSuccessCount();
+            for (int i = 0; i < successes + txn.getFailureCount(); i++) {
+                RequestOp op = i < successes ? txn.getSuccess(i) : txn.getFailure(i - successes);
+                if (op.hasRequestTxn() ? of(op.getRequestTxn()) == WRITE : !op.hasRequestRange()) {
+                    return WRITE;
+                }
+                if (!op.getRequestRange().getSerializable()) {
+                    kind = READ;
+                }
+            }
+            return kind;
+        }
 
         boolean linearizable() {
             return this == READ || this == WRITE;

@@ -7,7 +7,9 @@ import dev.quoin.api.mvcc.WatchListener;
 import dev.quoin.api.mvcc.WatchSpec;
 import dev.quoin.api.mvcc.WatchStream;
 import dev.quoin.api.server.MemberException;
-import dev.quoin.api.server.WatchRequests;
+import dev.quoin.api.server.Reply;
+import dev.quoin.server.request.ForwardingWatchStream;
+import dev.quoin.server.request.Watches;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The store calls the listener with its lock held, so this one's lock is never held while the store is called.
  */
-final class CountedWatchStream implements WatchStream, WatchListener {
+public final class CountedWatchStream extends ForwardingWatchStream implements WatchListener {
     private final Map<String, Integer> counts;
     private final WatchListener listener;
     private final WatchStream stream;
@@ -36,7 +38,7 @@ final class CountedWatchStream implements WatchStream, WatchListener {
     private boolean closed;
 
     /** @param counts the watchers of each user that has any; a concurrent map that all streams share */
-    CountedWatchStream(Map<String, Integer> counts, WatchRequests next, WatchListener listener, Runnable stopped)
+    public CountedWatchStream(Map<String, Integer> counts, Watches next, WatchListener listener, Runnable stopped)
             throws MemberException {
         this.counts = counts;
         this.listener = listener;
@@ -53,7 +55,18 @@ final class CountedWatchStream implements WatchStream, WatchListener {
         return counts.merge(user, 1, Integer::sum);
     }
 
-    synchronized void cancelReservation() {
+    /** Wraps the reply to a watcher's authorisation, so that a refusal cancels its reservation. */
+    public <T> Reply<T> releasingOnRefusal(Reply<T> reply) {
+        return new FilteredReply<>(reply) {
+            @Override
+            MemberException failure(MemberException failure) {
+                cancelReservation();
+                return failure;
+            }
+        };
+    }
+
+    private synchronized void cancelReservation() {
         release(reserved);
         reserved = null;
     }
@@ -88,13 +101,8 @@ final class CountedWatchStream implements WatchStream, WatchListener {
     }
 
     @Override
-    public void requestProgress(long watchId) {
-        stream.requestProgress(watchId);
-    }
-
-    @Override
-    public void resume() {
-        stream.resume();
+    protected WatchStream delegate() {
+        return stream;
     }
 
     @Override

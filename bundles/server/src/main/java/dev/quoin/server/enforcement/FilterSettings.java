@@ -2,13 +2,13 @@ package dev.quoin.server.enforcement;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.quoin.api.auth.AuthState;
 import dev.quoin.api.backend.BackendException;
 import dev.quoin.api.filter.RequestFilter;
 import dev.quoin.api.mvcc.CompactedException;
 import dev.quoin.api.mvcc.FutureRevisionException;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.mvcc.RangeContent;
-import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.etcdserverpb.AuthRoleAddRequest;
 import dev.quoin.rpc.etcdserverpb.AuthRoleDeleteRequest;
 import dev.quoin.rpc.etcdserverpb.AuthRoleGetRequest;
@@ -17,11 +17,11 @@ import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
-import dev.quoin.server.policy.Access;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys under {@link RequestFilter#SETTINGS_PREFIX}, which only root may write while {@link RequestFilter#SETTINGS_ROLE} exists.
@@ -39,36 +39,36 @@ public record FilterSettings(Supplier<MvccStore> store) {
     private static final ByteString UNBOUNDED = ByteString.copyFrom(new byte[1]);
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
-    void check(Access access, PutRequest put) throws MemberException {
-        if (put.getKey().startsWith(PREFIX) && access.roleExists(RequestFilter.SETTINGS_ROLE)) {
-            access.root();
-        }
+    /** Whether the call may write these keys while they are reserved for root. */
+    boolean needRoot(AuthState state, Call call) {
+        return state.enabled()
+                && call.kind() == Call.Kind.WRITE
+                && state.permissionsOf(RequestFilter.SETTINGS_ROLE) != null
+                && areWrittenBy(call.request());
     }
 
-    /** While there are no settings, anybody may delete a range that includes the prefix, as in etcd. */
-    void check(Access access, DeleteRangeRequest delete) throws MemberException {
-        if (!access.roleExists(RequestFilter.SETTINGS_ROLE)) {
-            return;
+    private boolean areWrittenBy(@Nullable Message request) {
+        if (request instanceof PutRequest put) {
+            return put.getKey().startsWith(PREFIX);
+        } else if (request instanceof DeleteRangeRequest delete) {
+            ByteString key = delete.getKey();
+            ByteString end = delete.getRangeEnd();
+            boolean reachesIn =
+                    ORDER.compare(key, PREFIX) < 0 && (end.equals(UNBOUNDED) || ORDER.compare(end, PREFIX) > 0);
+            // While there are no settings, any user may delete a range that includes the prefix, as in etcd.
+            return key.startsWith(PREFIX) || (reachesIn && exist());
         }
-        ByteString key = delete.getKey();
-        ByteString end = delete.getRangeEnd();
-        boolean reachesIn = ORDER.compare(key, PREFIX) < 0 && (end.equals(UNBOUNDED) || ORDER.compare(end, PREFIX) > 0);
-        if (key.startsWith(PREFIX) || (reachesIn && exist())) {
-            access.root();
-        }
+        return request instanceof TxnRequest txn
+                && (areWrittenBy(txn.getSuccessList()) || areWrittenBy(txn.getFailureList()));
     }
 
-    void check(Access access, TxnRequest txn) throws MemberException {
-        for (List<RequestOp> branch : List.of(txn.getSuccessList(), txn.getFailureList())) {
-            for (RequestOp op : branch) {
-                switch (op.getRequestCase()) {
-                    case REQUEST_PUT -> check(access, op.getRequestPut());
-                    case REQUEST_DELETE_RANGE -> check(access, op.getRequestDeleteRange());
-                    case REQUEST_TXN -> check(access, op.getRequestTxn());
-                    case REQUEST_RANGE, REQUEST_NOT_SET -> {}
-                }
+    private boolean areWrittenBy(List<RequestOp> branch) {
+        for (RequestOp op : branch) {
+            if (areWrittenBy(request(op))) {
+                return true;
             }
         }
+        return false;
     }
 
     private boolean exist() {

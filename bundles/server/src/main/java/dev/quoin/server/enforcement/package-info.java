@@ -1,7 +1,4 @@
-/**
- * The request interfaces as edges get them: each method states what it needs and passes the {@code AuthorizationFilter} before the request
- * is served. Also the Auth service.
- */
+/** Checks each client request against the auth state and the request filters before it is served. Also the Auth service. */
 @NullMarked
 package dev.quoin.server.enforcement;
 

@@ -64,11 +64,6 @@ public final class Access {
         }
     }
 
-    /** Whether a role exists in the state that requests are checked against. */
-    public boolean roleExists(String name) {
-        return state.permissionsOf(name) != null;
-    }
-
     /** Users may look at themselves. */
     public void user(String name) throws MemberException {
         authenticated();

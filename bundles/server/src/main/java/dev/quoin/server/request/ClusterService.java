@@ -3,7 +3,6 @@ package dev.quoin.server.request;
 import dev.quoin.api.raft.ConfChange;
 import dev.quoin.api.raft.ConfChangeType;
 import dev.quoin.api.server.Caller;
-import dev.quoin.api.server.ClusterRequests;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
@@ -30,13 +29,14 @@ import dev.quoin.server.request.Guard.Action;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The Cluster requests. A change is refused here where it could cost the quorum; whether it fits the members that there are
  * is decided when its entry is applied, by every member alike.
  */
-public final class ClusterService implements ClusterRequests {
+public final class ClusterService {
 
     private static final byte[] NO_CONTEXT = {};
 
@@ -68,9 +68,8 @@ public final class ClusterService implements ClusterRequests {
         this.unixSeconds = unixSeconds;
     }
 
-    @Override
-    public void list(Caller caller, MemberListRequest request, Reply<MemberListResponse> reply) {
-        if (refused(caller, reply)) {
+    public void list(MemberListRequest request, Reply<MemberListResponse> reply) {
+        if (guard.refused(Action.ADMINISTER, reply)) {
             return;
         }
         if (request.getLinearizable()) {
@@ -86,9 +85,8 @@ public final class ClusterService implements ClusterRequests {
         }
     }
 
-    @Override
-    public void add(Caller caller, MemberAddRequest request, Reply<MemberAddResponse> reply) {
-        if (refused(caller, reply)) {
+    public void add(MemberAddRequest request, Reply<MemberAddResponse> reply) {
+        if (guard.refused(Action.ADMINISTER, reply)) {
             return;
         }
         if (!PeerUrls.valid(request.getPeerURLsList(), membership.clusterVersion())) {
@@ -118,10 +116,9 @@ public final class ClusterService implements ClusterRequests {
                 reply);
     }
 
-    @Override
-    public void remove(Caller caller, MemberRemoveRequest request, Reply<MemberRemoveResponse> reply) {
+    public void remove(MemberRemoveRequest request, Reply<MemberRemoveResponse> reply) {
         long id = request.getID();
-        if (refused(caller, reply) || refused(rules.removalRefusal(id), reply)) {
+        if (guard.refused(Action.ADMINISTER, reply) || refused(rules.removalRefusal(id), reply)) {
             return;
         }
         propose(
@@ -135,9 +132,8 @@ public final class ClusterService implements ClusterRequests {
                 reply);
     }
 
-    @Override
-    public void update(Caller caller, MemberUpdateRequest request, Reply<MemberUpdateResponse> reply) {
-        if (refused(caller, reply)) {
+    public void update(MemberUpdateRequest request, Reply<MemberUpdateResponse> reply) {
+        if (guard.refused(Action.ADMINISTER, reply)) {
             return;
         }
         long id = request.getID();
@@ -165,9 +161,8 @@ public final class ClusterService implements ClusterRequests {
                 reply);
     }
 
-    @Override
     public void promote(Caller caller, MemberPromoteRequest request, Reply<MemberPromoteResponse> reply) {
-        if (refused(caller, reply)) {
+        if (guard.refused(Action.ADMINISTER, reply)) {
             return;
         }
         promotions.promote(request.getID(), caller.token(), (members, failure) -> {
@@ -183,25 +178,15 @@ public final class ClusterService implements ClusterRequests {
         });
     }
 
-    /** Makes the response of a change that was applied. */
-    @FunctionalInterface
-    private interface Applied<T> {
-        T response();
-    }
-
-    private <T> void propose(ConfChangeType type, long id, byte[] context, Applied<T> applied, Reply<T> reply) {
+    private <T> void propose(ConfChangeType type, long id, byte[] context, Supplier<T> response, Reply<T> reply) {
         proposals.propose(proposal -> ConfChange.single(proposal, type, id, context), outcome -> {
             MemberException failure = outcome.failure();
             if (failure == null) {
-                reply.done(applied.response());
+                reply.done(response.get());
             } else {
                 reply.failed(failure);
             }
         });
-    }
-
-    private boolean refused(Caller caller, Reply<?> reply) {
-        return refused(guard.refusal(caller, Action.ADMINISTER), reply);
     }
 
     private static boolean refused(@Nullable EtcdError refusal, Reply<?> reply) {

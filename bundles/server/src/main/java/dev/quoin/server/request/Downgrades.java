@@ -1,8 +1,6 @@
 package dev.quoin.server.request;
 
-import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.CompatibilityLevel;
-import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.EtcdError.Code;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
@@ -50,15 +48,13 @@ public final class Downgrades {
                         .setVer(target.map(Version::toString).orElse("")));
     }
 
-    void handle(Caller caller, DowngradeRequest request, Reply<DowngradeResponse> reply) {
+    void handle(DowngradeRequest request, Reply<DowngradeResponse> reply) {
         if (!from(CompatibilityLevel.V3_5)) {
             reply.failed(new MemberException(
                     Code.UNIMPLEMENTED, "unknown method Downgrade for service etcdserverpb.Maintenance"));
             return;
         }
-        EtcdError refusal = guard.refusal(caller, Action.ADMINISTER);
-        if (refusal != null) {
-            reply.failed(new MemberException(refusal));
+        if (guard.refused(Action.ADMINISTER, reply)) {
             return;
         }
         switch (request.getAction()) {

@@ -4,6 +4,8 @@ import dev.quoin.api.auth.Identity;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
+import dev.quoin.api.server.MemberException;
+import dev.quoin.api.server.Reply;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.RequestHeader;
 import java.util.function.BooleanSupplier;
@@ -59,7 +61,7 @@ public final class Guard {
     }
 
     /** Why the request is refused, or null. A learner answers for itself only. */
-    public @Nullable EtcdError refusal(Caller caller, Action action) {
+    public @Nullable EtcdError refusal(Action action) {
         if (stopped) {
             return EtcdError.STOPPED;
         }
@@ -70,6 +72,15 @@ public final class Guard {
                 || action == Action.STATUS
                 || (action == Action.SNAPSHOT && learnerServesSnapshots);
         return !own && learner.getAsBoolean() ? learnerRefusal : null;
+    }
+
+    /** Fails the reply and returns true if there is a {@link #refusal}. */
+    public boolean refused(Action action, Reply<?> reply) {
+        EtcdError refusal = refusal(action);
+        if (refusal != null) {
+            reply.failed(new MemberException(refusal));
+        }
+        return refusal != null;
     }
 
     /** An empty log entry whose header names the caller, for the check that every member makes when it is applied. */

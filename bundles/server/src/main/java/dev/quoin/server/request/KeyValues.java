@@ -7,7 +7,6 @@ import dev.quoin.api.backend.CorruptRecordException;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.EtcdError;
-import dev.quoin.api.server.KeyValueRequests;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.Reply;
@@ -41,7 +40,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The KV requests. */
-public final class KeyValues implements KeyValueRequests {
+public final class KeyValues {
 
     private static final Logger LOG = LoggerFactory.getLogger(KeyValues.class);
 
@@ -74,54 +73,43 @@ public final class KeyValues implements KeyValueRequests {
         this.slow = slow;
     }
 
-    @Override
-    public void range(Caller caller, RangeRequest request, Reply<RangeResponse> reply) {
-        if (refused(caller, request.getSerializable() ? Action.SERIALIZABLE_READ : Action.READ, reply)) {
+    public void range(RangeRequest request, Reply<RangeResponse> reply) {
+        if (guard.refused(request.getSerializable() ? Action.SERIALIZABLE_READ : Action.READ, reply)) {
             return;
         }
         long began = slow.readBegins();
         read(request, request.getSerializable(), reply, began, () -> responses.range(request, reply, began));
     }
 
-    @Override
-    public void rangeStream(Caller caller, RangeRequest request, Reply<Pieces<RangeStreamResponse>> reply) {
-        if (refused(caller, request.getSerializable() ? Action.SERIALIZABLE_READ : Action.READ, reply)) {
+    public void rangeStream(RangeRequest request, Reply<Pieces<RangeStreamResponse>> reply) {
+        if (guard.refused(request.getSerializable() ? Action.SERIALIZABLE_READ : Action.READ, reply)) {
             return;
         }
         read(request, request.getSerializable(), reply, slow.readBegins(), () -> responses.rangeStream(request, reply));
     }
 
-    @Override
     public void put(Caller caller, PutRequest request, Reply<PutResponse> reply) {
-        if (refused(caller, Action.WRITE, reply)) {
-            return;
-        }
-        if (quota.refused(request, reply)) {
+        if (guard.refused(Action.WRITE, reply) || quota.refused(request, reply)) {
             return;
         }
         write(guard.entry(caller).setPut(request), PutResponse.class, reply);
     }
 
-    @Override
     public void deleteRange(Caller caller, DeleteRangeRequest request, Reply<DeleteRangeResponse> reply) {
-        if (!refused(caller, Action.WRITE, reply)) {
+        if (!guard.refused(Action.WRITE, reply)) {
             write(guard.entry(caller).setDeleteRange(request), DeleteRangeResponse.class, reply);
         }
     }
 
-    @Override
     public void txn(Caller caller, TxnRequest request, Reply<TxnResponse> reply) {
         if (isReadOnly(request)) {
-            if (!refused(caller, Action.READ, reply)) {
+            if (!guard.refused(Action.READ, reply)) {
                 long began = slow.readBegins();
                 read(request, isSerializable(request), reply, began, () -> responses.txn(request, reply, began));
             }
             return;
         }
-        if (refused(caller, Action.WRITE, reply)) {
-            return;
-        }
-        if (quota.refused(request, reply)) {
+        if (guard.refused(Action.WRITE, reply) || quota.refused(request, reply)) {
             return;
         }
         try {
@@ -137,9 +125,8 @@ public final class KeyValues implements KeyValueRequests {
         write(guard.entry(caller).setTxn(request), TxnResponse.class, reply);
     }
 
-    @Override
     public void compact(Caller caller, CompactionRequest request, Reply<CompactionResponse> reply) {
-        if (refused(caller, Action.WRITE, reply)) {
+        if (guard.refused(Action.WRITE, reply)) {
             return;
         }
         proposals.propose(guard.entry(caller).setCompaction(request), outcome -> {
@@ -229,13 +216,5 @@ public final class KeyValues implements KeyValueRequests {
 
     private static boolean allRanges(List<RequestOp> ops) {
         return ops.stream().allMatch(RequestOp::hasRequestRange);
-    }
-
-    private boolean refused(Caller caller, Action action, Reply<?> reply) {
-        EtcdError refusal = guard.refusal(caller, action);
-        if (refusal != null) {
-            reply.failed(new MemberException(refusal));
-        }
-        return refusal != null;
     }
 }

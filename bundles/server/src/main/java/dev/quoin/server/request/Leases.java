@@ -3,15 +3,11 @@ package dev.quoin.server.request;
 import dev.quoin.api.mvcc.Lease;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.server.Caller;
-import dev.quoin.api.server.EtcdError;
-import dev.quoin.api.server.LeaseRequests;
-import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseGrantResponse;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseKeepAliveResponse;
-import dev.quoin.rpc.etcdserverpb.LeaseLeasesRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseLeasesResponse;
 import dev.quoin.rpc.etcdserverpb.LeaseRevokeRequest;
 import dev.quoin.rpc.etcdserverpb.LeaseRevokeResponse;
@@ -23,7 +19,7 @@ import dev.quoin.server.request.Guard.Action;
 import java.util.function.Supplier;
 
 /** The Lease requests. */
-public final class Leases implements LeaseRequests {
+public final class Leases {
 
     private final Supplier<MvccStore> store;
     private final Proposals proposals;
@@ -56,12 +52,8 @@ public final class Leases implements LeaseRequests {
         this.workers = workers;
     }
 
-    @Override
     public void grant(Caller caller, LeaseGrantRequest request, Reply<LeaseGrantResponse> reply) {
-        if (refused(caller, reply)) {
-            return;
-        }
-        if (quota.leaseRefused(reply)) {
+        if (guard.refused(Action.ADMINISTER, reply) || quota.leaseRefused(reply)) {
             return;
         }
         LeaseGrantRequest withId = request.getID() != 0
@@ -70,16 +62,14 @@ public final class Leases implements LeaseRequests {
         proposals.propose(guard.entry(caller).setLeaseGrant(withId), LeaseGrantResponse.class, reply);
     }
 
-    @Override
     public void revoke(Caller caller, LeaseRevokeRequest request, Reply<LeaseRevokeResponse> reply) {
-        if (!refused(caller, reply)) {
+        if (!guard.refused(Action.ADMINISTER, reply)) {
             proposals.propose(guard.revocationEntry(caller).setLeaseRevoke(request), LeaseRevokeResponse.class, reply);
         }
     }
 
-    @Override
-    public void keepAlive(Caller caller, LeaseKeepAliveRequest request, Reply<LeaseKeepAliveResponse> reply) {
-        if (refused(caller, reply)) {
+    public void keepAlive(LeaseKeepAliveRequest request, Reply<LeaseKeepAliveResponse> reply) {
+        if (guard.refused(Action.ADMINISTER, reply)) {
             return;
         }
         // Before it is renewed: a header that is older than the renewal promises nothing that the lease does not keep.
@@ -92,9 +82,8 @@ public final class Leases implements LeaseRequests {
                 reply);
     }
 
-    @Override
-    public void timeToLive(Caller caller, LeaseTimeToLiveRequest request, Reply<LeaseTimeToLiveResponse> reply) {
-        if (refused(caller, reply)) {
+    public void timeToLive(LeaseTimeToLiveRequest request, Reply<LeaseTimeToLiveResponse> reply) {
+        if (guard.refused(Action.ADMINISTER, reply)) {
             return;
         }
         Runnable answer = () -> calls.timeToLive(
@@ -106,9 +95,8 @@ public final class Leases implements LeaseRequests {
         caughtUp.thenAsLeader(request.getKeys() ? () -> workers.read(reply, answer) : answer, reply);
     }
 
-    @Override
-    public void leases(Caller caller, LeaseLeasesRequest request, Reply<LeaseLeasesResponse> reply) {
-        if (refused(caller, reply)) {
+    public void leases(Reply<LeaseLeasesResponse> reply) {
+        if (guard.refused(Action.ADMINISTER, reply)) {
             return;
         }
         LeaseLeasesResponse.Builder response = LeaseLeasesResponse.newBuilder()
@@ -117,13 +105,5 @@ public final class Leases implements LeaseRequests {
             response.addLeases(LeaseStatus.newBuilder().setID(lease.id()));
         }
         reply.done(response.build());
-    }
-
-    private boolean refused(Caller caller, Reply<?> reply) {
-        EtcdError refusal = guard.refusal(caller, Action.ADMINISTER);
-        if (refusal != null) {
-            reply.failed(new MemberException(refusal));
-        }
-        return refusal != null;
     }
 }

@@ -15,7 +15,6 @@ import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
-import dev.quoin.api.server.MaintenanceRequests;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.PinnedImage;
 import dev.quoin.api.server.Reply;
@@ -26,18 +25,15 @@ import dev.quoin.rpc.etcdserverpb.AlarmMember;
 import dev.quoin.rpc.etcdserverpb.AlarmRequest;
 import dev.quoin.rpc.etcdserverpb.AlarmResponse;
 import dev.quoin.rpc.etcdserverpb.AlarmType;
-import dev.quoin.rpc.etcdserverpb.DefragmentRequest;
 import dev.quoin.rpc.etcdserverpb.DefragmentResponse;
 import dev.quoin.rpc.etcdserverpb.DowngradeInfo;
 import dev.quoin.rpc.etcdserverpb.DowngradeRequest;
 import dev.quoin.rpc.etcdserverpb.DowngradeResponse;
 import dev.quoin.rpc.etcdserverpb.HashKVRequest;
 import dev.quoin.rpc.etcdserverpb.HashKVResponse;
-import dev.quoin.rpc.etcdserverpb.HashRequest;
 import dev.quoin.rpc.etcdserverpb.HashResponse;
 import dev.quoin.rpc.etcdserverpb.MoveLeaderRequest;
 import dev.quoin.rpc.etcdserverpb.MoveLeaderResponse;
-import dev.quoin.rpc.etcdserverpb.StatusRequest;
 import dev.quoin.rpc.etcdserverpb.StatusResponse;
 import dev.quoin.server.apply.Alarms;
 import dev.quoin.server.apply.AppliedIndex;
@@ -55,7 +51,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The Maintenance requests. */
-public final class MaintenanceService implements MaintenanceRequests {
+public final class MaintenanceService {
 
     private static final Logger LOG = LoggerFactory.getLogger(MaintenanceService.class);
 
@@ -104,9 +100,8 @@ public final class MaintenanceService implements MaintenanceRequests {
                 Meters.exponential(0.01, 2, 17));
     }
 
-    @Override
     public void alarm(Caller caller, AlarmRequest request, Reply<AlarmResponse> reply) {
-        if (refused(caller, reply)) {
+        if (guard.refused(Action.ADMINISTER, reply)) {
             return;
         }
         boolean withHeader = state.level().atLeast(CompatibilityLevel.V3_5);
@@ -116,9 +111,8 @@ public final class MaintenanceService implements MaintenanceRequests {
                 withHeader ? reply : new WithoutHeader(reply));
     }
 
-    @Override
-    public void status(Caller caller, StatusRequest request, Reply<StatusResponse> reply) {
-        if (refused(caller, Action.STATUS, reply)) {
+    public void status(Reply<StatusResponse> reply) {
+        if (guard.refused(Action.STATUS, reply)) {
             return;
         }
         ClusterMember self = state.membership().member(headers.memberId());
@@ -154,9 +148,8 @@ public final class MaintenanceService implements MaintenanceRequests {
         reply.done(response.build());
     }
 
-    @Override
-    public void defragment(Caller caller, DefragmentRequest request, Reply<DefragmentResponse> reply) {
-        if (refused(caller, reply)) {
+    public void defragment(Reply<DefragmentResponse> reply) {
+        if (guard.refused(Action.ADMINISTER, reply)) {
             return;
         }
         workers.maintain(reply, () -> {
@@ -173,9 +166,8 @@ public final class MaintenanceService implements MaintenanceRequests {
         });
     }
 
-    @Override
-    public void hash(Caller caller, HashRequest request, Reply<HashResponse> reply) {
-        if (refused(caller, reply)) {
+    public void hash(Reply<HashResponse> reply) {
+        if (guard.refused(Action.ADMINISTER, reply)) {
             return;
         }
         workers.maintain(reply, () -> {
@@ -188,23 +180,20 @@ public final class MaintenanceService implements MaintenanceRequests {
         });
     }
 
-    @Override
-    public void hashKv(Caller caller, HashKVRequest request, Reply<HashKVResponse> reply) {
-        if (!refused(caller, reply)) {
+    public void hashKv(HashKVRequest request, Reply<HashKVResponse> reply) {
+        if (!guard.refused(Action.ADMINISTER, reply)) {
             workers.maintain(reply, () -> hashKv(request.getRevision()));
         }
     }
 
-    @Override
-    public void snapshot(Caller caller, Reply<PinnedImage> reply) {
-        if (!refused(caller, Action.SNAPSHOT, reply)) {
+    public void snapshot(Reply<PinnedImage> reply) {
+        if (!guard.refused(Action.SNAPSHOT, reply)) {
             workers.maintain(reply, () -> stream(reply));
         }
     }
 
-    @Override
-    public void moveLeader(Caller caller, MoveLeaderRequest request, Reply<MoveLeaderResponse> reply) {
-        if (refused(caller, reply)) {
+    public void moveLeader(MoveLeaderRequest request, Reply<MoveLeaderResponse> reply) {
+        if (guard.refused(Action.ADMINISTER, reply)) {
             return;
         }
         transfers.to(request.getTargetID(), failure -> {
@@ -216,19 +205,16 @@ public final class MaintenanceService implements MaintenanceRequests {
         });
     }
 
-    @Override
-    public void downgrade(Caller caller, DowngradeRequest request, Reply<DowngradeResponse> reply) {
-        state.downgrades().handle(caller, request, reply);
+    public void downgrade(DowngradeRequest request, Reply<DowngradeResponse> reply) {
+        state.downgrades().handle(request, reply);
     }
 
-    @Override
-    public void readLog(Caller caller, ReadLogRequest request, Reply<ReadLogResponse> reply) {
-        if (!refused(caller, Action.READ, reply)) {
+    public void readLog(ReadLogRequest request, Reply<ReadLogResponse> reply) {
+        if (!guard.refused(Action.READ, reply)) {
             state.logReads().read(request, reply);
         }
     }
 
-    @Override
     public String snapshotVersion() {
         return state.level().atLeast(CompatibilityLevel.V3_6)
                 ? state.membership().versions().recordedStorageVersion()
@@ -266,18 +252,6 @@ public final class MaintenanceService implements MaintenanceRequests {
         } catch (IOException e) {
             reply.failed(Workers.failure(e));
         }
-    }
-
-    private boolean refused(Caller caller, Reply<?> reply) {
-        return refused(caller, Action.ADMINISTER, reply);
-    }
-
-    private boolean refused(Caller caller, Action action, Reply<?> reply) {
-        EtcdError refusal = guard.refusal(caller, action);
-        if (refusal != null) {
-            reply.failed(new MemberException(refusal));
-        }
-        return refusal != null;
     }
 
     /** What etcd 3.4 answers to alarms. */

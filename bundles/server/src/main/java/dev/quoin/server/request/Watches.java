@@ -1,15 +1,10 @@
 package dev.quoin.server.request;
 
-import dev.quoin.api.mvcc.DuplicateWatchIdException;
-import dev.quoin.api.mvcc.EmptyWatchRangeException;
 import dev.quoin.api.mvcc.WatchListener;
-import dev.quoin.api.mvcc.WatchSpec;
 import dev.quoin.api.mvcc.WatchStream;
-import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
-import dev.quoin.api.server.WatchRequests;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
 import dev.quoin.server.request.Guard.Action;
 import java.util.ArrayList;
@@ -19,7 +14,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /** The watch streams, which end when the member stops. */
-public final class Watches implements WatchRequests {
+public final class Watches {
 
     private final Function<WatchListener, WatchStream> opener;
     private final Guard guard;
@@ -31,9 +26,8 @@ public final class Watches implements WatchRequests {
         this.guard = guard;
     }
 
-    @Override
     public WatchStream open(WatchListener listener, Runnable whenStopped) throws MemberException {
-        EtcdError refusal = guard.refusal(Caller.ANONYMOUS, Action.READ);
+        EtcdError refusal = guard.refusal(Action.READ);
         if (refusal != null) {
             throw new MemberException(refusal);
         }
@@ -43,21 +37,31 @@ public final class Watches implements WatchRequests {
             }
             open.add(whenStopped);
         }
-        return new Registered(opener.apply(listener), whenStopped);
+        WatchStream stream = opener.apply(listener);
+        return new ForwardingWatchStream() {
+            @Override
+            protected WatchStream delegate() {
+                return stream;
+            }
+
+            @Override
+            public void close() {
+                synchronized (open) {
+                    open.remove(whenStopped);
+                }
+                stream.close();
+            }
+        };
     }
 
-    @Override
-    public boolean mayWatch(Caller caller, WatchCreateRequest request) {
-        return guard.refusal(caller, Action.ADMINISTER) == null;
+    /** Whether this member's state allows a new watcher. */
+    public boolean mayWatch() {
+        return guard.refusal(Action.ADMINISTER) == null;
     }
 
-    @Override
-    public void authorize(Caller caller, WatchCreateRequest request, Reply<WatchCreateRequest> reply) {
-        EtcdError refusal = guard.refusal(caller, Action.ADMINISTER);
-        if (refusal == null) {
+    public void authorize(WatchCreateRequest request, Reply<WatchCreateRequest> reply) {
+        if (!guard.refused(Action.ADMINISTER, reply)) {
             reply.done(request);
-        } else {
-            reply.failed(new MemberException(refusal));
         }
     }
 
@@ -70,48 +74,5 @@ public final class Watches implements WatchRequests {
             open.clear();
         }
         ended.forEach(Runnable::run);
-    }
-
-    private void closed(Runnable whenStopped) {
-        synchronized (open) {
-            open.remove(whenStopped);
-        }
-    }
-
-    /** A stream that takes itself off the list when it is closed. */
-    private final class Registered implements WatchStream {
-        private final WatchStream stream;
-        private final Runnable whenStopped;
-
-        Registered(WatchStream stream, Runnable whenStopped) {
-            this.stream = stream;
-            this.whenStopped = whenStopped;
-        }
-
-        @Override
-        public long create(WatchSpec spec) throws DuplicateWatchIdException, EmptyWatchRangeException {
-            return stream.create(spec);
-        }
-
-        @Override
-        public boolean cancel(long watchId) {
-            return stream.cancel(watchId);
-        }
-
-        @Override
-        public void requestProgress(long watchId) {
-            stream.requestProgress(watchId);
-        }
-
-        @Override
-        public void resume() {
-            stream.resume();
-        }
-
-        @Override
-        public void close() {
-            closed(whenStopped);
-            stream.close();
-        }
     }
 }

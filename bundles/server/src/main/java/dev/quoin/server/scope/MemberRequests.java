@@ -1,25 +1,32 @@
 package dev.quoin.server.scope;
 
 import dev.quoin.api.server.AuthRequests;
-import dev.quoin.api.server.ClusterRequests;
-import dev.quoin.api.server.KeyValueRequests;
-import dev.quoin.api.server.LeaseRequests;
-import dev.quoin.api.server.MaintenanceRequests;
+import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.V2Requests;
-import dev.quoin.api.server.WatchRequests;
+import dev.quoin.server.enforcement.AuthorizationFilter;
+import dev.quoin.server.request.ClusterService;
+import dev.quoin.server.request.KeyValues;
+import dev.quoin.server.request.Leases;
+import dev.quoin.server.request.MaintenanceService;
+import dev.quoin.server.request.Watches;
+import java.util.Map;
 import java.util.concurrent.Executor;
 
 /**
- * The requests of one run of the member.
+ * The services of one run of the member. A client request reaches one only after {@code filter} has admitted it.
  *
+ * @param watcherCounts the number of watchers of each user that has any; a concurrent map
  * @param executor closes watches whose listener failed, which cannot be done under the lock that listeners are called with
  */
 public record MemberRequests(
-        KeyValueRequests keyValues,
-        LeaseRequests leases,
-        WatchRequests watches,
-        ClusterRequests cluster,
-        MaintenanceRequests maintenance,
+        AuthorizationFilter filter,
+        KeyValues keyValues,
+        Leases leases,
+        Watches watches,
+        Map<String, Integer> watcherCounts,
+        ClusterService cluster,
+        MaintenanceService maintenance,
         AuthRequests auth,
         V2Requests v2,
+        CompatibilityLevel level,
         Executor executor) {}

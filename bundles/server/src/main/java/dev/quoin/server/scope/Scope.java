@@ -5,6 +5,7 @@ import dev.quoin.api.server.MemberException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,14 +20,24 @@ public final class Scope implements AutoCloseable {
     }
 
     private final RequestSource source;
-    private final String bundle;
+    private final Consumer<Throwable> failures;
     private final Set<Registration> registrations = new LinkedHashSet<>();
     private boolean closed;
 
     /** @param bundle the bundle's name, for the log */
     public Scope(RequestSource source, String bundle) {
+        this(
+                source,
+                failure -> LOG.atError()
+                        .addKeyValue("bundle", bundle)
+                        .setCause(failure)
+                        .log("a bundle's callback failed; ended its call"));
+    }
+
+    /** @param failures takes what the bundle's callbacks throw */
+    public Scope(RequestSource source, Consumer<Throwable> failures) {
         this.source = source;
-        this.bundle = bundle;
+        this.failures = failures;
     }
 
     RequestSource source() {
@@ -72,7 +83,7 @@ public final class Scope implements AutoCloseable {
     }
 
     void failed(Throwable failure) {
-        LOG.atError().addKeyValue("bundle", bundle).setCause(failure).log("a bundle's callback failed; ended its call");
+        failures.accept(failure);
     }
 
     /** Ends all registrations, and refuses new ones. Requests in progress are still answered. */

@@ -1,21 +1,34 @@
 package dev.quoin.server.scope;
 
-import dev.quoin.api.mvcc.DuplicateWatchIdException;
-import dev.quoin.api.mvcc.EmptyWatchRangeException;
+import com.google.protobuf.ByteString;
 import dev.quoin.api.mvcc.WatchEvents;
 import dev.quoin.api.mvcc.WatchListener;
-import dev.quoin.api.mvcc.WatchSpec;
 import dev.quoin.api.mvcc.WatchStream;
 import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.api.server.WatchRequests;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
+import dev.quoin.server.enforcement.Call;
+import dev.quoin.server.enforcement.Call.Kind;
+import dev.quoin.server.enforcement.CountedWatchStream;
+import dev.quoin.server.request.ForwardingWatchStream;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /** One bundle's watch streams. A stream ends with the member, with the scope, or when its listener throws. */
-public record ScopedWatches(Scope scope) implements WatchRequests {
+public final class ScopedWatches implements WatchRequests {
+    private static final ByteString LEAST_KEY = ByteString.copyFrom(new byte[1]);
+
+    private final Scope scope;
+    private final Dispatcher dispatcher;
+
+    public ScopedWatches(Scope scope) {
+        this.scope = scope;
+        this.dispatcher = new Dispatcher(scope);
+    }
+
     @Override
     public WatchStream open(WatchListener listener, Runnable stopped) throws MemberException {
         Stream stream = new Stream(scope, scope.require(), listener, stopped);
@@ -31,31 +44,36 @@ public record ScopedWatches(Scope scope) implements WatchRequests {
     @Override
     public boolean mayWatch(Caller caller, WatchCreateRequest request) {
         MemberRequests member = scope.source().serving();
-        return member != null && member.watches().mayWatch(caller, request);
+        return member != null
+                && member.filter().refusal(call(caller, request, null)) == null
+                && member.watches().mayWatch();
     }
 
     @Override
     public void authorize(Caller caller, WatchCreateRequest request, Reply<WatchCreateRequest> reply) {
-        Reply<WatchCreateRequest> isolated = new IsolatedReply<>(scope, reply);
-        try {
-            scope.require().watches().authorize(caller, request, isolated);
-        } catch (MemberException e) {
-            isolated.failed(e);
-        }
+        dispatcher.dispatch(
+                call(caller, request, null),
+                reply,
+                (member, checked) -> member.watches().authorize(request, checked));
     }
 
     @Override
     public void authorizeCounted(
             Caller caller, WatchCreateRequest request, WatchStream stream, Reply<WatchCreateRequest> reply) {
-        Reply<WatchCreateRequest> isolated = new IsolatedReply<>(scope, reply);
-        try {
-            scope.require().watches().authorizeCounted(caller, request, ((Stream) stream).stream, isolated);
-        } catch (MemberException e) {
-            isolated.failed(e);
-        }
+        CountedWatchStream counted = ((Stream) stream).stream;
+        dispatcher.dispatch(
+                call(caller, request, counted),
+                counted.releasingOnRefusal(reply),
+                (member, checked) -> member.watches().authorize(request, checked));
     }
 
-    private static final class Stream implements WatchStream, WatchListener, Scope.Registration {
+    /** As in etcd, permissions are checked only when a watcher is created. */
+    private static Call call(Caller caller, WatchCreateRequest request, @Nullable CountedWatchStream stream) {
+        ByteString key = request.getKey().isEmpty() ? LEAST_KEY : request.getKey();
+        return new Call(caller, "Watch", request, Kind.READ, access -> access.read(key, request.getRangeEnd()), stream);
+    }
+
+    private static final class Stream extends ForwardingWatchStream implements WatchListener, Scope.Registration {
         private final Scope scope;
         private final Executor executor;
         private final WatchListener listener;
@@ -64,14 +82,14 @@ public record ScopedWatches(Scope scope) implements WatchRequests {
         /** Whether the listener is no longer called. */
         private final AtomicBoolean over = new AtomicBoolean();
 
-        private final WatchStream stream;
+        private final CountedWatchStream stream;
 
         Stream(Scope scope, MemberRequests member, WatchListener listener, Runnable stopped) throws MemberException {
             this.scope = scope;
             this.executor = member.executor();
             this.listener = listener;
             this.stopped = stopped;
-            this.stream = member.watches().open(this, this::notifyStopped);
+            this.stream = new CountedWatchStream(member.watcherCounts(), member.watches(), this, this::notifyStopped);
         }
 
         @Override
@@ -114,23 +132,8 @@ public record ScopedWatches(Scope scope) implements WatchRequests {
         }
 
         @Override
-        public long create(WatchSpec spec) throws DuplicateWatchIdException, EmptyWatchRangeException {
-            return stream.create(spec);
-        }
-
-        @Override
-        public boolean cancel(long watchId) {
-            return stream.cancel(watchId);
-        }
-
-        @Override
-        public void requestProgress(long watchId) {
-            stream.requestProgress(watchId);
-        }
-
-        @Override
-        public void resume() {
-            stream.resume();
+        protected WatchStream delegate() {
+            return stream;
         }
 
         @Override

@@ -26,6 +26,8 @@ import dev.quoin.server.fixture.MapStore;
 import dev.quoin.server.loop.ThreadExecutors;
 import dev.quoin.server.policy.Authorizer;
 import dev.quoin.server.policy.Requirement;
+import dev.quoin.server.scope.Dispatcher;
+import dev.quoin.server.scope.ScopedWatches;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,6 +59,7 @@ class AuthorizationFilterTest {
                 null,
                 () -> 0,
                 filters,
+                new FilterSettings(() -> null),
                 new ThreadExecutors(),
                 Meters.NONE);
         for (String name : List.of("root", "alice")) {
@@ -137,6 +140,21 @@ class AuthorizationFilterTest {
         assertThat(write).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("permission denied");
     }
 
+    @Test
+    void onlyRootWritesFilterSettingsWhileTheirRoleExists() throws Exception {
+        apply("auth_enable {}");
+        apply("auth_user_revoke_role { name: 'alice' role: 'root' }");
+        String nested = "failure { request_txn { success { request_put { key: '_quoin/filters/a' } } } }";
+        TxnRequest txn = TextFormat.parse(nested, TxnRequest.class);
+        Call ofAlice = new Call(new Caller("", "alice"), "Txn", txn, Kind.of(txn), Requirement.USER);
+        assertThat(filter.refusal(ofAlice)).isNull();
+
+        apply("auth_role_add { name: 'quoin-filters' }");
+        assertThat(filter.refusal(ofAlice)).hasMessageContaining("permission denied");
+        assertThat(filter.refusal(new Call(new Caller("", "root"), "Txn", txn, Kind.of(txn), Requirement.USER)))
+                .isNull();
+    }
+
     private FutureReply<String> write(Caller caller, @Nullable Message request) {
         FutureReply<String> reply = new FutureReply<>();
         filter.admit(
@@ -148,16 +166,9 @@ class AuthorizationFilterTest {
 
     /** A default method that was left to the interface would never reach the member. */
     @ParameterizedTest
-    @ValueSource(
-            classes = {
-                AuthorizedKeyValues.class,
-                AuthorizedLeases.class,
-                AuthorizedWatches.class,
-                AuthorizedCluster.class,
-                AuthorizedMaintenance.class
-            })
-    void everyMethodOfARequestInterfaceIsDecorated(Class<?> decorator) {
-        assertThat(decorator.getMethods()).noneMatch(java.lang.reflect.Method::isDefault);
+    @ValueSource(classes = {Dispatcher.class, ScopedWatches.class})
+    void everyMethodOfARequestInterfaceIsDispatched(Class<?> dispatcher) {
+        assertThat(dispatcher.getMethods()).noneMatch(java.lang.reflect.Method::isDefault);
     }
 
     private Reply<String> beginRead(Caller caller) {

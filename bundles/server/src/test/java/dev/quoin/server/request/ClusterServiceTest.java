@@ -142,7 +142,7 @@ class ClusterServiceTest {
                 .setID(2)
                 .addPeerURLs("http://x:1")
                 .build();
-        clusters.update(Caller.ANONYMOUS, update, new RecordedReply<>());
+        clusters.update(update, new RecordedReply<>());
         scripted.leads(ScriptedLoop.ID);
         scripted.raft.matches.put(1L, 1_000L);
         scripted.raft.matches.put(4L, 1_000L);
@@ -158,7 +158,6 @@ class ClusterServiceTest {
     void keepsALearnerOneWhenItsUrlsChange() throws Exception {
         RecordedReply<MemberUpdateResponse> answer = new RecordedReply<>();
         clusters.update(
-                Caller.ANONYMOUS,
                 MemberUpdateRequest.newBuilder()
                         .setID(4)
                         .addPeerURLs("http://x:1")
@@ -256,14 +255,13 @@ class ClusterServiceTest {
         for (String url : urls) {
             request.addPeerURLs(url);
         }
-        clusters.add(Caller.ANONYMOUS, request.build(), answer);
+        clusters.add(request.build(), answer);
         return answer;
     }
 
     private RecordedReply<MemberRemoveResponse> remove(long id) {
         RecordedReply<MemberRemoveResponse> answer = new RecordedReply<>();
-        clusters.remove(
-                Caller.ANONYMOUS, MemberRemoveRequest.newBuilder().setID(id).build(), answer);
+        clusters.remove(MemberRemoveRequest.newBuilder().setID(id).build(), answer);
         return answer;
     }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.mvcc.WatchEvents;
 import dev.quoin.api.mvcc.WatchListener;
-import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.rpc.etcdserverpb.WatchCreateRequest;
@@ -30,8 +29,7 @@ class FencedWatchesTest {
             Guard guard = new Guard(() -> false, CompatibilityLevel.V3_5);
             guard.stop();
             FutureReply<WatchCreateRequest> reply = new FutureReply<>();
-            new Watches(state.keyValues::watch, guard)
-                    .authorize(Caller.ANONYMOUS, WatchCreateRequest.getDefaultInstance(), reply);
+            new Watches(state.keyValues::watch, guard).authorize(WatchCreateRequest.getDefaultInstance(), reply);
             assertThatThrownBy(reply::get).hasMessageContaining(EtcdError.STOPPED.text());
         }
     }

@@ -2,7 +2,6 @@ package dev.quoin.server.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quoin.api.server.Caller;
 import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.server.request.Guard.Action;
 import java.util.Arrays;
@@ -24,7 +23,7 @@ class GuardTest {
     private static List<Action> servedByLearner(CompatibilityLevel level) {
         Guard guard = new Guard(() -> true, level);
         return Arrays.stream(Action.values())
-                .filter(action -> guard.refusal(Caller.ANONYMOUS, action) == null)
+                .filter(action -> guard.refusal(action) == null)
                 .toList();
     }
 }

@@ -189,7 +189,7 @@ class KeyValuesTest {
                 .setSerializable(true)
                 .build();
         FutureReply<Pieces<RangeStreamResponse>> answer = new FutureReply<>();
-        keyValues.rangeStream(Caller.ANONYMOUS, request, answer);
+        keyValues.rangeStream(request, answer);
         FutureReply<RangeStreamResponse> chunk = new FutureReply<>();
         try (Pieces<RangeStreamResponse> chunks = answer.join()) {
             chunks.next(chunk);
@@ -204,7 +204,6 @@ class KeyValuesTest {
         state.put("k", "v");
         RecordedReply<RangeResponse> answer = new RecordedReply<>();
         keyValues.range(
-                Caller.ANONYMOUS,
                 RangeRequest.newBuilder()
                         .setKey(PUT.getKey())
                         .setSerializable(true)
@@ -219,8 +218,7 @@ class KeyValuesTest {
     void aReadThatLacksAClassFailsAndSparesTheThreadThatConfirmsIt() throws Exception {
         classIsMissing = true;
         RecordedReply<RangeResponse> answer = new RecordedReply<>();
-        keyValues.range(
-                Caller.ANONYMOUS, RangeRequest.newBuilder().setKey(PUT.getKey()).build(), answer);
+        keyValues.range(RangeRequest.newBuilder().setKey(PUT.getKey()).build(), answer);
         scripted.settle();
         reads.confirmed(new ReadState(0, scripted.raft.readContexts.get(0)));
         assertThat(answer.failure()).contains("request failed; see the member's log");

@@ -120,9 +120,7 @@ class LeasesTest {
     private RecordedReply<LeaseTimeToLiveResponse> timeToLive(boolean keys) {
         RecordedReply<LeaseTimeToLiveResponse> answer = new RecordedReply<>();
         leases.timeToLive(
-                Caller.ANONYMOUS,
-                LeaseTimeToLiveRequest.newBuilder().setID(LEASE).setKeys(keys).build(),
-                answer);
+                LeaseTimeToLiveRequest.newBuilder().setID(LEASE).setKeys(keys).build(), answer);
         return answer;
     }
 }
