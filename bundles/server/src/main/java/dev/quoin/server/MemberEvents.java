@@ -92,7 +92,11 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
         this.requests = requests;
         this.electionMillis = options.raft().electionMillis();
         this.versions = new ClusterVersions(
-                headers.memberId(), state.membership(), new MemberVersions(peers), consensus.loop(), publication);
+                headers.memberId(),
+                state.membership(),
+                new MemberVersions(peers, headers.clusterId()),
+                consensus.loop(),
+                publication);
         this.leaderChanges =
                 meters.counter("etcd_server_leader_changes_seen_total", "The number of leader changes seen.");
     }

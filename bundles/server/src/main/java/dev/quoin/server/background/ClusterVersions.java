@@ -1,7 +1,6 @@
 package dev.quoin.server.background;
 
 import dev.quoin.server.loop.RaftLoop;
-import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.MemberVersions;
 import dev.quoin.server.membership.Membership;
 import dev.quoin.server.membership.Version;
@@ -80,14 +79,12 @@ public final class ClusterVersions {
         if (!loop.leading() || !busy.compareAndSet(false, true)) {
             return;
         }
-        List<ClusterMember> others = membership.members().stream()
-                .filter(member -> member.id() != self)
-                .toList();
-        versions.all(others, membership.versions().own().version()).whenComplete((all, failure) -> {
-            if (all == null || !loop.leading() || !step.test(all, () -> busy.set(false))) {
-                busy.set(false);
-            }
-        });
+        versions.all(membership.members(), self, membership.versions().own().version())
+                .whenComplete((all, failure) -> {
+                    if (all == null || !loop.leading() || !step.test(all, () -> busy.set(false))) {
+                        busy.set(false);
+                    }
+                });
     }
 
     /**

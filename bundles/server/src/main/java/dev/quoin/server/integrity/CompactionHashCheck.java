@@ -6,7 +6,7 @@ import dev.quoin.server.integrity.PeerHashes.PeerHash;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.membership.MemberIds;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -20,15 +20,14 @@ public final class CompactionHashCheck implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(CompactionHashCheck.class);
 
-    /** Who is wrong, where that is not known. */
-    private static final long NOBODY_IN_PARTICULAR = 0;
+    private static final long UNKNOWN_MEMBER = 0;
 
     private final Supplier<MvccStore> store;
     private final PeerHashes peers;
     private final RaftLoop loop;
     private final boolean namesMembers;
     private final LongConsumer alarm;
-    private final AtomicBoolean running = new AtomicBoolean();
+    private final CheckRounds rounds = new CheckRounds("failed to check compaction hashes");
     private volatile long agreedUpTo;
 
     /**
@@ -47,30 +46,29 @@ public final class CompactionHashCheck implements Runnable {
     /** Begins a comparison where this member leads, and returns at once; nothing while the last one goes on. */
     @Override
     public void run() {
-        if (loop.leading() && peers.others() > 0 && running.compareAndSet(false, true)) {
-            List<KvHash> unchecked = store.get().compactionHashes().stream()
-                    .filter(hash -> hash.hashRevision() > agreedUpTo)
-                    .toList();
-            check(unchecked, 0);
+        if (loop.leading() && peers.others() > 0) {
+            rounds.start(() -> check(unchecked(), 0)
+                    .thenAccept(checked -> LOG.atInfo()
+                            .addKeyValue("number-of-hashes-checked", checked)
+                            .log("finished compaction hash check")));
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // a check that fails is a check that is made again later
-    private void check(List<KvHash> hashes, int at) {
+    private List<KvHash> unchecked() {
+        return store.get().compactionHashes().stream()
+                .filter(hash -> hash.hashRevision() > agreedUpTo)
+                .toList();
+    }
+
+    /** Completes with the number of hashes that were checked. */
+    private CompletableFuture<Integer> check(List<KvHash> hashes, int at) {
         if (at == hashes.size()) {
-            LOG.atInfo().addKeyValue("number-of-hashes-checked", at).log("finished compaction hash check");
-            running.set(false);
-            return;
+            return CompletableFuture.completedFuture(at);
         }
         KvHash own = hashes.get(at);
-        peers.ask(own.hashRevision()).whenComplete((answers, failure) -> {
-            if (answers == null || !conclude(own, answers)) {
-                check(hashes, at + 1);
-            } else {
-                LOG.atInfo().addKeyValue("number-of-hashes-checked", at + 1).log("finished compaction hash check");
-                running.set(false);
-            }
-        });
+        return peers.ask(own.hashRevision())
+                .thenCompose(answers ->
+                        conclude(own, answers) ? CompletableFuture.completedFuture(at + 1) : check(hashes, at + 1));
     }
 
     /** Whether no older compaction has to be looked at. */
@@ -86,7 +84,7 @@ public final class CompactionHashCheck implements Runnable {
                             verdict.wrong().stream().map(MemberIds::hex).toList())
                     .log("Detected compaction hash mismatch");
             if (!namesMembers || verdict.wrong().isEmpty()) {
-                alarm.accept(NOBODY_IN_PARTICULAR);
+                alarm.accept(UNKNOWN_MEMBER);
             } else {
                 verdict.wrong().forEach(alarm::accept);
             }

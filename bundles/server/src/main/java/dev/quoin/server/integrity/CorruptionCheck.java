@@ -11,7 +11,7 @@ import dev.quoin.server.request.ReadIndexes;
 import dev.quoin.server.request.Workers;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -25,8 +25,7 @@ public final class CorruptionCheck implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(CorruptionCheck.class);
 
-    /** No member has this id. */
-    private static final long NOBODY = 0;
+    private static final long NO_MEMBER = 0;
 
     private final Supplier<MvccStore> store;
     private final PeerHashes peers;
@@ -34,7 +33,7 @@ public final class CorruptionCheck implements Runnable {
     private final ReadIndexes reads;
     private final Workers workers;
     private final LongConsumer alarm;
-    private final AtomicBoolean running = new AtomicBoolean();
+    private final CheckRounds rounds = new CheckRounds("failed to check hash KV");
 
     /**
      * @param alarm raises CORRUPT; gets the first member that differs, which need not be the wrong one
@@ -87,55 +86,41 @@ public final class CorruptionCheck implements Runnable {
     /** Compares on the leader; returns at once, and does nothing while the last comparison goes on. */
     @Override
     public void run() {
-        if (loop.leading() && running.compareAndSet(false, true) && !workers.maintain(this::begin)) {
-            running.set(false);
+        if (loop.leading()) {
+            rounds.start(() -> workers.compute(this::newest).thenCompose(this::compareWithPeers));
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // a check that fails is a check that is made again later
-    private void begin() {
-        KvHash before;
-        try {
-            before = newest();
-        } catch (IOException e) {
-            end(e);
-            return;
-        }
-        peers.ask(before.currentRevision()).whenComplete((hashes, failure) -> {
-            if (hashes == null) {
-                end(failure);
+    /** Hashes again after a read index, so that this member has applied all that a follower may have reported. */
+    private CompletableFuture<Void> compareWithPeers(KvHash before) {
+        return peers.ask(before.currentRevision())
+                .thenCompose(hashes -> readIndex()
+                        .thenCompose(confirmed -> workers.compute(this::newest))
+                        .thenAccept(after -> compare(before, after, hashes)));
+    }
+
+    private CompletableFuture<Boolean> readIndex() {
+        CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
+        reads.whenLinearizable(failure -> {
+            if (failure == null) {
+                confirmed.complete(true);
             } else {
-                confirm(before, hashes);
+                confirmed.completeExceptionally(failure);
             }
         });
+        return confirmed;
     }
 
-    private void confirm(KvHash before, List<PeerHash> hashes) {
-        reads.whenLinearizable(refused -> {
-            if (refused != null) {
-                end(refused);
-            } else if (!workers.maintain(() -> compare(before, hashes))) {
-                running.set(false);
+    private void compare(KvHash before, KvHash after, List<PeerHash> hashes) {
+        long differs = agreesWithItself(before, after) ? NO_MEMBER : peers.self();
+        for (PeerHash peer : hashes) {
+            if (!agrees(before, after, peer) && differs == NO_MEMBER) {
+                differs = peer.memberId();
             }
-        });
-    }
-
-    private void compare(KvHash before, List<PeerHash> hashes) {
-        try {
-            KvHash after = newest();
-            long differs = agreesWithItself(before, after) ? NOBODY : peers.self();
-            for (PeerHash peer : hashes) {
-                if (!agrees(before, after, peer) && differs == NOBODY) {
-                    differs = peer.memberId();
-                }
-            }
-            LOG.atInfo().addKeyValue("number-of-peers-checked", hashes.size()).log("finished peer corruption check");
-            if (differs != NOBODY) {
-                alarm.accept(differs);
-            }
-            running.set(false);
-        } catch (IOException e) {
-            end(e);
+        }
+        LOG.atInfo().addKeyValue("number-of-peers-checked", hashes.size()).log("finished peer corruption check");
+        if (differs != NO_MEMBER) {
+            alarm.accept(differs);
         }
     }
 
@@ -175,11 +160,6 @@ public final class CorruptionCheck implements Runnable {
                     .log(what);
         }
         return what.isEmpty();
-    }
-
-    private void end(Throwable failure) {
-        LOG.atWarn().setCause(failure).log("failed to check hash KV");
-        running.set(false);
     }
 
     private KvHash newest() throws IOException {

@@ -1,29 +1,22 @@
 package dev.quoin.server.integrity;
 
 import dev.quoin.api.env.Clock;
-import dev.quoin.api.mvcc.CompactedException;
-import dev.quoin.api.mvcc.FutureRevisionException;
 import dev.quoin.api.mvcc.KvHash;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.server.integrity.PeerHashes.PeerHash;
 import dev.quoin.server.request.Workers;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Whether it is this member whose data is wrong: most members have one history at a revision, as their stores hold it, and
  * this one has another. Then it is fenced; nothing that it applies makes it right again.
  */
 public final class DivergenceCheck {
-
-    private static final Logger LOG = LoggerFactory.getLogger(DivergenceCheck.class);
 
     /** The whole history is read on every member, and etcd's write nothing meanwhile: not in each round. */
     private static final Duration PAUSE_MIN = Duration.ofSeconds(30);
@@ -41,9 +34,9 @@ public final class DivergenceCheck {
     private final Workers workers;
     private final Clock clock;
     private final Fencing fencing;
-    private final AtomicBoolean running = new AtomicBoolean();
+    private final CheckRounds rounds = new CheckRounds("failed to hash the local history for the divergence check");
 
-    // Only while running is held.
+    // Touched only by rounds.
     private final Backoff backoff;
     private long consideredNanos;
 
@@ -67,11 +60,8 @@ public final class DivergenceCheck {
      * @param revision where to compare
      */
     void consider(long revision) {
-        if (fencing.fenced() || peers.voters().size() < VOTERS_MIN || !running.compareAndSet(false, true)) {
-            return;
-        }
-        if (!due() || !workers.maintain(() -> judge(revision))) {
-            running.set(false);
+        if (!fencing.fenced() && peers.voters().size() >= VOTERS_MIN) {
+            rounds.start(() -> due() ? compare(revision) : CheckRounds.DONE);
         }
     }
 
@@ -84,26 +74,14 @@ public final class DivergenceCheck {
         return backoff.due();
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // ends by itself
-    private void judge(long revision) {
-        KvHash own;
-        try {
-            own = store.get().hashKv(revision);
-        } catch (IOException | CompactedException | FutureRevisionException | RuntimeException e) {
-            LOG.atWarn().setCause(e).log("failed to hash the local history for the divergence check");
-            running.set(false);
-            return;
-        }
-        peers.ask(revision).whenComplete((answers, failure) -> {
-            try {
-                if (answers != null && majorityDiffers(own, answers, peers.voters())) {
-                    fencing.fence("this member's data differs from the majority's at revision " + revision
-                            + "; its hash is " + Integer.toUnsignedString(own.hash()));
-                }
-            } finally {
-                running.set(false);
-            }
-        });
+    private CompletableFuture<Void> compare(long revision) {
+        return workers.compute(() -> store.get().hashKv(revision))
+                .thenCompose(own -> peers.ask(revision).thenAccept(answers -> {
+                    if (majorityDiffers(own, answers, peers.voters())) {
+                        fencing.fence("this member's data differs from the majority's at revision " + revision
+                                + "; its hash is " + Integer.toUnsignedString(own.hash()));
+                    }
+                }));
     }
 
     /**

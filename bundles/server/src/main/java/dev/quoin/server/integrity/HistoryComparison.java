@@ -13,9 +13,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,9 +37,9 @@ public final class HistoryComparison {
     private final Supplier<MvccStore> store;
     private final PeerHashes peers;
     private final Workers workers;
-    private final AtomicBoolean running = new AtomicBoolean();
+    private final CheckRounds rounds = new CheckRounds("failed to hash the local history for comparison");
 
-    // Only while running is held.
+    // Touched only by rounds.
     private final Backoff backoff;
     private long begun;
     private long asked;
@@ -67,17 +67,14 @@ public final class HistoryComparison {
      * @param others the states of members of Quoin that have come as far; one at least
      */
     void consider(RunningHash own, SortedMap<Long, RunningHash> others) {
-        if (!running.compareAndSet(false, true)) {
-            return;
-        }
+
         // Not all ask the same one when all have been started.
         SortedMap<Long, RunningHash> above = others.tailMap(peers.self());
         Map.Entry<Long, RunningHash> next =
                 (above.isEmpty() ? others : above).entrySet().iterator().next();
-        if (!due(own, next.getKey(), next.getValue().since())
-                || !workers.maintain(() -> compare(own.revision(), next.getKey()))) {
-            running.set(false);
-        }
+        rounds.start(() -> due(own, next.getKey(), next.getValue().since())
+                ? compare(own.revision(), next.getKey())
+                : CheckRounds.DONE);
     }
 
     private boolean due(RunningHash own, long next, long nextBegun) {
@@ -96,23 +93,22 @@ public final class HistoryComparison {
         return true;
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // ends by itself
-    private void compare(long revision, long member) {
+    private CompletableFuture<Void> compare(long revision, long member) {
+        return workers.compute(() -> hash(revision))
+                .thenCompose(own -> peers.ask(member, revision)
+                        .thenAccept(answer -> answer.ifPresent(other -> conclude(own, other))));
+    }
+
+    private KvHash hash(long revision) throws IOException {
         try {
-            KvHash own = store.get().hashKv(revision);
-            peers.ask(member, revision)
-                    .whenComplete((answer, failure) -> learn(own, answer == null ? null : answer.orElse(null)));
+            return store.get().hashKv(revision);
         } catch (CompactedException | FutureRevisionException e) {
-            // A newer one is compared in the next round.
-            running.set(false);
-        } catch (IOException | RuntimeException e) {
-            LOG.atWarn().setCause(e).log("failed to hash the local history for comparison");
-            learn(null, null);
+            throw new CancellationException("a later round compares a newer revision");
         }
     }
 
-    private void learn(@Nullable KvHash own, @Nullable PeerHash other) {
-        if (own != null && other != null && own.compactRevision() == other.compactRevision()) {
+    private void conclude(KvHash own, PeerHash other) {
+        if (own.compactRevision() == other.compactRevision()) {
             differs = own.hash() != other.hash();
             settled = !differs;
             (differs ? LOG.atError() : LOG.atInfo())
@@ -120,6 +116,5 @@ public final class HistoryComparison {
                     .addKeyValue("remote-peer-id", MemberIds.hex(other.memberId()))
                     .log(differs ? "history differs from another member's" : "history matches another member's");
         }
-        running.set(false);
     }
 }

@@ -10,7 +10,6 @@ import dev.quoin.server.membership.MemberInquiry;
 import dev.quoin.server.membership.MemberInquiry.Question;
 import dev.quoin.server.membership.Membership;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,16 +62,8 @@ public final class PeerHashes {
 
     /** The answers for a revision of those that gave one. */
     public CompletableFuture<List<PeerHash>> ask(long revision) {
-        CompletableFuture<List<PeerHash>> all = CompletableFuture.completedFuture(new ArrayList<>());
-        for (ClusterMember member : membership.members()) {
-            if (member.id() != self) {
-                all = all.thenCombine(ask(member, revision), (answers, answer) -> {
-                    answer.ifPresent(answers::add);
-                    return answers;
-                });
-            }
-        }
-        return all;
+        return MemberInquiry.askOthers(membership.members(), self, member -> ask(member, revision))
+                .thenApply(answers -> List.copyOf(answers.values()));
     }
 
     /** The answer of one member; nothing where it gives none, or is none any more. */

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,9 +36,9 @@ public final class ReplicaComparison implements Runnable {
     private final HistoryComparison histories;
     private final DivergenceCheck judgement;
     private final Counter comparisons;
-    private final AtomicBoolean running = new AtomicBoolean();
+    private final CheckRounds rounds = new CheckRounds("failed to compare key-value hashes");
 
-    // Only while running is held.
+    // Touched only by rounds.
     private final Map<Long, Distance> distances = new HashMap<>();
     private @Nullable Applied noted;
     private long compared;
@@ -86,27 +85,16 @@ public final class ReplicaComparison implements Runnable {
 
     /** Begins a round, and returns at once; nothing while the last one goes on. */
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // it never fails
     public void run() {
         judgement.enforce();
-        if (!running.compareAndSet(false, true)) {
-            return;
-        }
-        Applied chosen = noted;
-        noted = hashes.comparable(compared);
-        if (chosen == null) {
-            running.set(false);
-            return;
-        }
-        compared = chosen.index();
-        peers.ask(chosen.index()).whenComplete((answers, failure) -> {
-            try {
-                if (answers != null) {
-                    compare(chosen, answers);
-                }
-            } finally {
-                running.set(false);
+        rounds.start(() -> {
+            Applied chosen = noted;
+            noted = hashes.comparable(compared);
+            if (chosen == null) {
+                return CheckRounds.DONE;
             }
+            compared = chosen.index();
+            return peers.ask(chosen.index()).thenAccept(answers -> compare(chosen, answers));
         });
     }
 

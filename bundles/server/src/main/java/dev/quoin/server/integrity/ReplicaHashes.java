@@ -14,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
@@ -49,16 +48,7 @@ public final class ReplicaHashes {
     public CompletableFuture<Map<Long, RunningHash>> ask(long index) {
         Question question = Question.of(PATH + index);
         Reading<RunningHash> reading = Reading.ofGood(response -> parse(response, index));
-        CompletableFuture<Map<Long, RunningHash>> all = CompletableFuture.completedFuture(new TreeMap<>());
-        for (ClusterMember member : membership.members()) {
-            if (member.id() != self) {
-                all = all.thenCombine(inquiry.ask(member, question, reading), (answers, answer) -> {
-                    answer.ifPresent(hash -> answers.put(member.id(), hash));
-                    return answers;
-                });
-            }
-        }
-        return all;
+        return MemberInquiry.askOthers(membership.members(), self, member -> inquiry.ask(member, question, reading));
     }
 
     private static Optional<RunningHash> parse(PeerResponse response, long index) {

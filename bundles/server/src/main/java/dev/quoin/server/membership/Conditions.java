@@ -2,7 +2,9 @@ package dev.quoin.server.membership;
 
 import dev.quoin.api.peer.PeerResponse;
 import dev.quoin.server.membership.MemberInquiry.Question;
+import dev.quoin.server.membership.MemberInquiry.Reading;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -56,15 +58,9 @@ public final class Conditions {
     /** Whether the other voters that answer, and do not have the condition, are a quorum. Never fails. */
     public CompletableFuture<Boolean> quorumWithout(Condition condition) {
         List<ClusterMember> voters = membership.voters();
-        CompletableFuture<Integer> free = CompletableFuture.completedFuture(0);
-        for (ClusterMember voter : voters) {
-            if (voter.id() != self) {
-                free = free.thenCombine(
-                        inquiry.ask(voter, Question.of(PATH), (url, response, failure) -> isFree(response, condition)),
-                        (count, answer) -> answer.orElse(false) ? count + 1 : count);
-            }
-        }
-        return free.thenApply(count -> 2 * count > voters.size());
+        Reading<Boolean> reading = (url, response, failure) -> isFree(response, condition);
+        return MemberInquiry.askOthers(voters, self, voter -> inquiry.ask(voter, Question.of(PATH), reading))
+                .thenApply(free -> 2 * Collections.frequency(free.values(), true) > voters.size());
     }
 
     /** etcd and earlier releases lack the page, and count as free of every condition. */

@@ -5,6 +5,7 @@ import dev.quoin.api.peer.PeerRequests;
 import dev.quoin.api.peer.PeerResponse;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,6 +68,21 @@ public final class MemberInquiry {
     /** The first answer that says something, or nothing. */
     public <T> CompletableFuture<Optional<T>> ask(ClusterMember member, Question question, Reading<T> reading) {
         return ask(member.peerUrls(), 0, question, reading);
+    }
+
+    /** Asks the members other than {@code self} at the same time. Their answers by member id, in the order of the list. */
+    public static <T> CompletableFuture<Map<Long, T>> askOthers(
+            List<ClusterMember> members, long self, Function<ClusterMember, CompletableFuture<Optional<T>>> ask) {
+        CompletableFuture<Map<Long, T>> all = CompletableFuture.completedFuture(new LinkedHashMap<>());
+        for (ClusterMember member : members) {
+            if (member.id() != self) {
+                all = all.thenCombine(ask.apply(member), (answers, answer) -> {
+                    answer.ifPresent(value -> answers.put(member.id(), value));
+                    return answers;
+                });
+            }
+        }
+        return all;
     }
 
     private <T> CompletableFuture<Optional<T>> ask(List<String> urls, int at, Question question, Reading<T> reading) {

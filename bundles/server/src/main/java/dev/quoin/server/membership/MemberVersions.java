@@ -1,13 +1,15 @@
 package dev.quoin.server.membership;
 
-import dev.quoin.api.peer.PeerRequest;
 import dev.quoin.api.peer.PeerRequests;
 import dev.quoin.api.peer.PeerResponse;
+import dev.quoin.server.membership.MemberInquiry.Question;
+import dev.quoin.server.membership.MemberInquiry.Reading;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,26 +20,25 @@ public final class MemberVersions {
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
     private static final int OK = 200;
 
-    private final PeerRequests peers;
+    private final MemberInquiry inquiry;
 
-    public MemberVersions(PeerRequests peers) {
-        this.peers = peers;
+    public MemberVersions(PeerRequests peers, long clusterId) {
+        this.inquiry = new MemberInquiry(peers, clusterId, TIMEOUT);
     }
 
-    /** The versions of all members, {@code own} included; empty if one of them did not answer. */
-    public CompletableFuture<List<Version>> all(List<ClusterMember> others, Version own) {
-        List<CompletableFuture<Optional<Version>>> answers =
-                others.stream().map(member -> version(member, own)).toList();
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> {
-                    List<Version> all = new ArrayList<>(List.of(own));
-                    answers.forEach(answer -> answer.join().ifPresent(all::add));
-                    return all.size() > others.size() ? all : List.of();
-                });
+    /** The versions of all members, {@code own} for {@code self} included; empty if one of them did not answer. */
+    public CompletableFuture<List<Version>> all(List<ClusterMember> members, long self, Version own) {
+        long others = members.stream().filter(member -> member.id() != self).count();
+        return MemberInquiry.askOthers(members, self, member -> version(member, own))
+                .thenApply(answers -> answers.size() < others
+                        ? List.of()
+                        : Stream.concat(Stream.of(own), answers.values().stream())
+                                .toList());
     }
 
     private CompletableFuture<Optional<Version>> version(ClusterMember member, Version own) {
-        return ask(member, 0).thenApply(answer -> {
+        Reading<String> reading = (url, response, failure) -> read(member, url, response, failure);
+        return inquiry.ask(member, Question.of("/version"), reading).thenApply(answer -> {
             Optional<Version> version = answer.flatMap(Version::parse);
             if (version.isEmpty()) {
                 LOG.atWarn()
@@ -55,28 +56,18 @@ public final class MemberVersions {
         });
     }
 
-    /** Asks one URL after the other; what the first one answers that can be reached. */
-    private CompletableFuture<Optional<String>> ask(ClusterMember member, int at) {
-        if (at == member.peerUrls().size()) {
-            return CompletableFuture.completedFuture(Optional.empty());
+    /** The server version in a response, or the empty string if it is malformed. Empty if the next URL is to be tried. */
+    private static Optional<String> read(
+            ClusterMember member, String url, @Nullable PeerResponse response, @Nullable Throwable failure) {
+        if (response != null && response.status() == OK) {
+            return Optional.of(
+                    MembershipJson.versionField(response.body(), "etcdserver").orElse(""));
         }
-        String url = member.peerUrls().get(at);
-        return peers.send(PeerRequest.get(url, "/version", TIMEOUT))
-                .handle((response, failure) -> {
-                    Optional<PeerResponse> answer =
-                            Optional.ofNullable(response).filter(present -> present.status() == OK);
-                    if (answer.isEmpty()) {
-                        LOG.atWarn()
-                                .addKeyValue("address", url + "/version")
-                                .addKeyValue("remote-member-id", MemberIds.hex(member.id()))
-                                .setCause(failure)
-                                .log("failed to reach the peer URL");
-                    }
-                    return answer;
-                })
-                .thenCompose(answer -> answer.isPresent()
-                        ? CompletableFuture.completedFuture(
-                                MembershipJson.versionField(answer.get().body(), "etcdserver"))
-                        : ask(member, at + 1));
+        LOG.atWarn()
+                .addKeyValue("address", url + "/version")
+                .addKeyValue("remote-member-id", MemberIds.hex(member.id()))
+                .setCause(failure)
+                .log("failed to reach the peer URL");
+        return Optional.empty();
     }
 }

@@ -9,7 +9,6 @@ import dev.quoin.api.mvcc.FutureRevisionException;
 import dev.quoin.api.mvcc.KeyRange;
 import dev.quoin.api.mvcc.MvccStore;
 import dev.quoin.api.mvcc.RangeResult;
-import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.Reply;
@@ -68,14 +67,8 @@ final class KeyReads {
                 return;
             }
             range = store.get().openRange(request.getKey(), end, request.getRevision());
-        } catch (CompactedException e) {
-            failed(request, reply, began, new MemberException(EtcdError.COMPACTED));
-            return;
-        } catch (FutureRevisionException e) {
-            failed(request, reply, began, new MemberException(EtcdError.FUTURE_REVISION));
-            return;
-        } catch (BackendException e) {
-            failed(request, reply, began, Workers.failure(e));
+        } catch (CompactedException | FutureRevisionException | BackendException e) {
+            failed(request, reply, began, ReadFailures.of(e));
             return;
         }
         LazyResponse answer = Listing.of(range, query, headers.at(range.revision()));
@@ -127,11 +120,8 @@ final class KeyReads {
             LazyResponse answer;
             try {
                 answer = txns.read(request);
-            } catch (MemberException e) {
-                failed(request, reply, began, e);
-                return;
-            } catch (BackendException | RuntimeException e) {
-                failed(request, reply, began, Workers.failure(e));
+            } catch (MemberException | BackendException | RuntimeException e) {
+                failed(request, reply, began, ReadFailures.of(e));
                 return;
             }
             new Delivery<>(answer, TxnResponse.class, reply, readers, observer(request, began)).run();

@@ -28,6 +28,7 @@ import dev.quoin.server.apply.HeapLimit;
 import dev.quoin.server.apply.Outcome;
 import dev.quoin.server.apply.SlowRequests;
 import dev.quoin.server.apply.TxnApplier;
+import dev.quoin.server.read.ReadFailures;
 import dev.quoin.server.request.Guard.Action;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -119,7 +120,7 @@ public final class KeyValues {
                 return;
             }
         } catch (BackendException e) {
-            reply.failed(Workers.failure(e));
+            reply.failed(ReadFailures.of(e));
             return;
         }
         write(guard.entry(caller).setTxn(request), TxnResponse.class, reply);

@@ -44,6 +44,7 @@ import dev.quoin.server.membership.ClusterMember;
 import dev.quoin.server.membership.Membership;
 import dev.quoin.server.membership.Version;
 import dev.quoin.server.membership.VersionState;
+import dev.quoin.server.read.ReadFailures;
 import dev.quoin.server.request.Guard.Action;
 import java.io.IOException;
 import java.util.function.Supplier;
@@ -221,22 +222,16 @@ public final class MaintenanceService {
                 : "";
     }
 
-    private HashKVResponse hashKv(long revision) throws MemberException, IOException {
-        try {
-            KvHash hash = state.keyValues().get().hashKv(revision);
-            HashKVResponse.Builder response = HashKVResponse.newBuilder()
-                    .setHeader(headers.at(hash.currentRevision()))
-                    .setHash(hash.hash())
-                    .setCompactRevision(hash.compactRevision());
-            if (state.level().atLeast(CompatibilityLevel.V3_6)) {
-                response.setHashRevision(hash.hashRevision());
-            }
-            return response.build();
-        } catch (CompactedException e) {
-            throw new MemberException(EtcdError.COMPACTED);
-        } catch (FutureRevisionException e) {
-            throw new MemberException(EtcdError.FUTURE_REVISION);
+    private HashKVResponse hashKv(long revision) throws CompactedException, FutureRevisionException, IOException {
+        KvHash hash = state.keyValues().get().hashKv(revision);
+        HashKVResponse.Builder response = HashKVResponse.newBuilder()
+                .setHeader(headers.at(hash.currentRevision()))
+                .setHash(hash.hash())
+                .setCompactRevision(hash.compactRevision());
+        if (state.level().atLeast(CompatibilityLevel.V3_6)) {
+            response.setHashRevision(hash.hashRevision());
         }
+        return response.build();
     }
 
     private void stream(Reply<PinnedImage> reply) {
@@ -250,7 +245,7 @@ public final class MaintenanceService {
             reply.done(pinned);
             snapshotSeconds.observeNanos(clock.nanos() - began);
         } catch (IOException e) {
-            reply.failed(Workers.failure(e));
+            reply.failed(ReadFailures.of(e));
         }
     }
 

@@ -5,10 +5,10 @@ import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.server.loop.MemberExecutors;
+import dev.quoin.server.read.ReadFailures;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The two small pools for what must not run on an event loop: reads of many keys, and maintenance. Their queues are
@@ -16,7 +16,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Workers implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
     private static final int READERS = 2;
 
     /** More than the calls that the memory budget admits, at about 4 KiB each: only a bundle that calls the member directly meets it. */
@@ -70,10 +69,20 @@ public final class Workers implements AutoCloseable {
         return maintainers.execute(work);
     }
 
-    /** What a failed read or write of the store is to a client: etcd has no name for it. */
-    static MemberException failure(Exception e) {
-        LOG.atError().setCause(e).log("request failed in the store");
-        return new MemberException("etcdserver: " + e.getMessage());
+    /** Runs a maintenance task. The future is canceled if the queue is full or the pool is closed. */
+    public <T> CompletableFuture<T> compute(Callable<T> work) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        Runnable task = () -> {
+            try {
+                result.complete(work.call());
+            } catch (Exception e) {
+                result.completeExceptionally(e);
+            }
+        };
+        if (!maintainers.execute(task, result::completeExceptionally)) {
+            result.cancel(false);
+        }
+        return result;
     }
 
     /** Lets what runs come to its end, for a bounded time. */
@@ -94,11 +103,8 @@ public final class Workers implements AutoCloseable {
         T response;
         try {
             response = work.call();
-        } catch (MemberException e) {
-            reply.failed(e);
-            return;
         } catch (Exception e) {
-            reply.failed(failure(e));
+            reply.failed(ReadFailures.of(e));
             return;
         }
         reply.done(response);

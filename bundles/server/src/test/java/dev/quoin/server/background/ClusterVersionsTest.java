@@ -28,7 +28,7 @@ class ClusterVersionsTest {
     private final List<String> proposed = new ArrayList<>();
     private final List<Runnable> underWay = new ArrayList<>();
     private final ClusterVersions versions = new ClusterVersions(
-            ScriptedLoop.ID, members.membership, new MemberVersions(peers), scripted.loop, new Proposer());
+            ScriptedLoop.ID, members.membership, new MemberVersions(peers, 0xabc), scripted.loop, new Proposer());
 
     @BeforeEach
     void lead() throws Exception {
