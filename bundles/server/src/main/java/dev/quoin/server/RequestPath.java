@@ -28,9 +28,9 @@ import dev.quoin.server.loop.Ticker;
 import dev.quoin.server.membership.AllowedEntries;
 import dev.quoin.server.membership.Conditions;
 import dev.quoin.server.membership.Connections;
-import dev.quoin.server.membership.EarlierReleasePeers;
 import dev.quoin.server.membership.MemberInquiry;
 import dev.quoin.server.membership.Membership;
+import dev.quoin.server.membership.ProtocolVersions;
 import dev.quoin.server.membership.Reconfiguration;
 import dev.quoin.server.peers.AppendTraffic;
 import dev.quoin.server.policy.Authorizer;
@@ -83,7 +83,7 @@ final class RequestPath {
     final Transfers transfers;
     final V2Service v2;
     final AppendTraffic traffic;
-    final EarlierReleasePeers earlierPeers;
+    final ProtocolVersions protocols;
     final AuthCalls auth;
     final AuthorizationFilter filter;
     final MemberRequests offered;
@@ -141,7 +141,7 @@ final class RequestPath {
                 meters);
         MemberInquiry inquiry =
                 new MemberInquiry(peers.requests(), headers.clusterId(), Duration.ofMillis(timeoutMillis));
-        earlierPeers = new EarlierReleasePeers(
+        protocols = new ProtocolVersions(
                 headers.memberId(), membership, inquiry, peers.transport()::activeSince, clock::nanos);
         auth = authCalls(dependencies, level, state, headers);
         conditions = new Conditions(
@@ -195,7 +195,7 @@ final class RequestPath {
                 guard,
                 proposals,
                 entries,
-                earlierPeers,
+                protocols,
                 reads,
                 header,
                 level,

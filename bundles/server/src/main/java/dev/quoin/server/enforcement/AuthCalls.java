@@ -20,7 +20,7 @@ import dev.quoin.rpc.etcdserverpb.ResponseHeader;
 import dev.quoin.server.enforcement.Call.Kind;
 import dev.quoin.server.loop.MemberExecutors;
 import dev.quoin.server.membership.AllowedEntries;
-import dev.quoin.server.membership.EarlierReleasePeers;
+import dev.quoin.server.membership.ProtocolVersions;
 import dev.quoin.server.policy.AbsentAuthStore;
 import dev.quoin.server.policy.Authorizer;
 import dev.quoin.server.policy.Requirement;
@@ -46,7 +46,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
     private final AuthorizationFilter filter;
     private final Guard guard;
     private final Proposals proposals;
-    private final EarlierReleasePeers earlierPeers;
+    private final ProtocolVersions protocols;
     private final ReadIndexes reads;
     private final Supplier<ResponseHeader> header;
     private final AuthQueries queries;
@@ -66,7 +66,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
             Guard guard,
             Proposals proposals,
             AllowedEntries allowed,
-            EarlierReleasePeers earlierPeers,
+            ProtocolVersions protocols,
             ReadIndexes reads,
             Supplier<ResponseHeader> header,
             CompatibilityLevel level,
@@ -75,7 +75,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
         this.filter = filter;
         this.guard = guard;
         this.proposals = proposals;
-        this.earlierPeers = earlierPeers;
+        this.protocols = protocols;
         this.reads = reads;
         this.header = header;
         this.queries = new AuthQueries(level);
@@ -136,11 +136,11 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
     }
 
     /**
-     * From 3.5 on, etcd accepts only a simple token that names the entry before its login, and Quoin's release {@code a66e5eef}
-     * only one that names the login's own. This release accepts both.
+     * From 3.5 on, etcd accepts only a simple token that names the entry before its login, and a member that speaks
+     * {@link ProtocolVersions#FIRST} only one that names the login's own. This release accepts both.
      */
     private String forAllMembers(Login login, String token) {
-        if (authorizer.rules() == CompatibilityLevel.V3_4 || !earlierPeers.any()) {
+        if (authorizer.rules() == CompatibilityLevel.V3_4 || !protocols.anyAt(ProtocolVersions.FIRST)) {
             return token;
         }
         String earlier = login.tokenPrefix() + "." + (authorizer.store().issuedAt(token) + 1);
@@ -150,7 +150,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
     /** Keeps track of the form of simple tokens that the other members need, from the time that auth can be enabled. */
     public void pollPeers() {
         if (authorizer.store().state().rolesOf(AuthState.ROOT) != null) {
-            earlierPeers.poll();
+            protocols.poll();
         }
     }
 

@@ -6,7 +6,7 @@ import dev.quoin.api.endpoint.HttpResponder;
 import dev.quoin.api.mvcc.RunningHash;
 import dev.quoin.server.apply.AppliedHashes;
 import dev.quoin.server.apply.AppliedHashes.Applied;
-import dev.quoin.server.membership.EarlierReleasePeers;
+import dev.quoin.server.membership.ProtocolVersions;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
@@ -39,7 +39,11 @@ final class AppliedHashHandler {
             index = 0;
         }
         if (index <= 0) {
-            Responses.refuse(responder, 400, Map.of(EarlierReleasePeers.HEADER, "2"), "index is not a positive number");
+            Responses.refuse(
+                    responder,
+                    400,
+                    Map.of(ProtocolVersions.HEADER, Integer.toString(ProtocolVersions.CURRENT)),
+                    "index is not a positive number");
             return;
         }
         Applied found = hashes.at(index);

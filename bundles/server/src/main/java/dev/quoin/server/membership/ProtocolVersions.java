@@ -8,15 +8,25 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the members that still run Quoin's release {@code a66e5eef} during a rolling upgrade. They refuse a request for
- * {@code /quoin/hash} without an index as later releases do, but without {@link #HEADER}; etcd answers 404. Any thread.
+ * The version of Quoin's own peer protocol that each other member speaks, for rolling upgrades. Any thread.
+ *
+ * <p>A member announces its version in {@link #HEADER} when it is asked for {@code /quoin/hash} without an index, which every
+ * release refuses with status 400. Releases that send no header speak {@link #FIRST}, and etcd answers 404.
  */
-public final class EarlierReleasePeers {
-
-    /** Marks the refusal of a later release. */
+public final class ProtocolVersions {
     public static final String HEADER = "x-quoin-protocol";
+
+    /** Accepts only a simple token that names the entry of its own login. */
+    public static final int FIRST = 1;
+
+    /** Also accepts a simple token that names the entry before its login, as etcd does from 3.5 on. */
+    public static final int CURRENT = 2;
+
+    /** A member of etcd, or one that has not answered yet. */
+    private static final int NONE = 0;
 
     private static final Question QUESTION = Question.of("/quoin/hash");
     private static final int BAD_REQUEST = 400;
@@ -32,10 +42,10 @@ public final class EarlierReleasePeers {
     private final Set<Long> asking = ConcurrentHashMap.newKeySet();
 
     /** @param settled whether it need not be asked again until it reconnects */
-    private record Peer(boolean earlier, boolean settled, long activeSince, long askedAt) {}
+    private record Peer(int version, boolean settled, long activeSince, long askedAt) {}
 
     /** @param activeSince since when a member is connected: one that has reconnected may run another release */
-    public EarlierReleasePeers(
+    public ProtocolVersions(
             long self,
             Membership membership,
             MemberInquiry inquiry,
@@ -48,18 +58,17 @@ public final class EarlierReleasePeers {
         this.inquiry = inquiry;
     }
 
-    /** Whether a member's last answer was that of the earlier release. */
-    public boolean any() {
-        return membership.members().stream().anyMatch(member -> wasEarlier(member.id()));
+    /** Whether the last answer of any member gave this version. */
+    public boolean anyAt(int version) {
+        return membership.members().stream().anyMatch(member -> lastVersion(member.id()) == version);
     }
 
-    private boolean wasEarlier(long id) {
+    private int lastVersion(long id) {
         Peer peer = peers.get(id);
-        return peer != null && peer.earlier();
+        return peer == null ? NONE : peer.version();
     }
 
-    /** Asks a member when it connects, and then once a second while it is silent or of the earlier release. Does not block. */
-    @SuppressWarnings("FutureReturnValueIgnored") // an inquiry never fails
+    /** Asks a member when it connects, and then once a second while it is silent or speaks {@link #FIRST}. Does not block. */
     public void poll() {
         for (ClusterMember member : membership.members()) {
             long id = member.id();
@@ -70,14 +79,10 @@ public final class EarlierReleasePeers {
                     || last.activeSince() != since
                     || (!last.settled() && now - last.askedAt() >= RETRY_NANOS);
             if (id != self && due && asking.add(id)) {
-                inquiry.<Boolean>ask(
-                                member,
-                                QUESTION,
-                                (url, response, failure) ->
-                                        Optional.ofNullable(response).flatMap(EarlierReleasePeers::isEarlier))
+                var unused = inquiry.ask(member, QUESTION, (url, response, failure) -> announced(response))
                         .thenAccept(answer -> {
-                            boolean earlier = answer.orElseGet(() -> wasEarlier(id));
-                            peers.put(id, new Peer(earlier, answer.isPresent() && !earlier, since, now));
+                            int version = answer.orElseGet(() -> lastVersion(id));
+                            peers.put(id, new Peer(version, answer.isPresent() && version != FIRST, since, now));
                             asking.remove(id);
                         });
             }
@@ -85,11 +90,12 @@ public final class EarlierReleasePeers {
     }
 
     /** Empty for any other status, which a member that is starting or stopping may give. */
-    private static Optional<Boolean> isEarlier(PeerResponse response) {
-        return switch (response.status()) {
-            case BAD_REQUEST -> Optional.of(!response.headers().containsKey(HEADER));
-            case NOT_FOUND -> Optional.of(false);
-            default -> Optional.empty();
-        };
+    private static Optional<Integer> announced(@Nullable PeerResponse response) {
+        if (response == null || response.status() != BAD_REQUEST) {
+            return response != null && response.status() == NOT_FOUND ? Optional.of(NONE) : Optional.empty();
+        }
+        return Optional.of(response.headers().getOrDefault(HEADER, Integer.toString(FIRST)))
+                .filter(version -> version.matches("\\d{1,9}"))
+                .map(Integer::valueOf);
     }
 }
