@@ -42,7 +42,7 @@ public record Outcome(
         return response != null ? of(response) : new Outcome(null, null, null, false, answer);
     }
 
-    static Outcome failed(EtcdError error) {
+    public static Outcome failed(EtcdError error) {
         return new Outcome(null, new MemberException(error), null);
     }
 

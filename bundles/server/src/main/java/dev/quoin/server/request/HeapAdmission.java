@@ -1,7 +1,6 @@
 package dev.quoin.server.request;
 
 import dev.quoin.api.server.EtcdError;
-import dev.quoin.api.server.MemberException;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 import dev.quoin.rpc.etcdserverpb.Request;
 import dev.quoin.server.apply.HeapCosts;
@@ -60,7 +59,7 @@ final class HeapAdmission implements Proposals.Admission {
         if (verdict == HeapLimit.Verdict.FULL) {
             alarm.raiseUnlessQuorumHasRoom(() -> refuse(completion));
         } else if (verdict == HeapLimit.Verdict.BUSY) {
-            completion.complete(new Outcome(null, new MemberException(EtcdError.TOO_MANY_REQUESTS), null));
+            completion.complete(Outcome.failed(EtcdError.TOO_MANY_REQUESTS));
         } else {
             refuse(completion);
         }
@@ -68,6 +67,6 @@ final class HeapAdmission implements Proposals.Admission {
     }
 
     private static void refuse(Completion completion) {
-        completion.complete(new Outcome(null, new MemberException(EtcdError.NO_SPACE), null));
+        completion.complete(Outcome.failed(EtcdError.NO_SPACE));
     }
 }

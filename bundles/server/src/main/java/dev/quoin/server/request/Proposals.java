@@ -15,14 +15,11 @@ import dev.quoin.server.apply.DurationsByType;
 import dev.quoin.server.apply.Outcome;
 import dev.quoin.server.apply.Proposed;
 import dev.quoin.server.apply.V2Outcome;
-import dev.quoin.server.loop.LogBacklog;
 import dev.quoin.server.loop.RaftLoop;
 import dev.quoin.server.membership.AllowedEntries;
 import dev.quoin.server.membership.ConfChangeRules;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -32,23 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Proposals implements Proposed {
 
-    /** Most entries that may be committed but not applied before new requests have to wait; etcd refuses them at once. */
-    static final long APPLY_LAG_MAX = 5_000;
-
-    /** Most requests that wait for entries before them to be applied; more are refused as too many. */
-    static final int DELAYED_MAX = 5_000;
-
-    /** Longest such wait. */
-    static final long DELAY_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
-
-    /** Longest wait for a snapshot to make room in the log. It has a limit since the client may have left. */
-    static final long SNAPSHOT_WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
-
-    /** Of the writes that waited so, one sweep proposes this much. All at once would overrun the log's share of the heap. */
-    static final long RESUMED_BYTES_MAX = LogBacklog.INTERVAL_BYTES / 8;
-
     private final RaftLoop loop;
-    private final AppliedIndex applied;
     private final RequestIds ids;
     private final Clock clock;
     private final long timeoutNanos;
@@ -58,14 +39,9 @@ public final class Proposals implements Proposed {
     private final Counter failed;
     private final DurationsByType durations;
     private final PendingRequests pending = new PendingRequests();
-    private final ConcurrentLinkedQueue<Held> held = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger delayed = new AtomicInteger();
-    private long resumedBytes;
+    private final ProposalScheduler scheduler;
     private volatile boolean closed;
     private volatile Admission admission = new Admission() {};
-
-    /** A proposal that waits for a leader, and how it is made again. */
-    private record Held(long id, Runnable again) {}
 
     /** Takes the outcome of a proposal. */
     @FunctionalInterface
@@ -101,7 +77,8 @@ public final class Proposals implements Proposed {
             Timeouts timeouts,
             Meters meters) {
         this.loop = loop;
-        this.applied = applied;
+        this.scheduler = new ProposalScheduler(
+                loop, applied, pending, id -> answer(id, Outcome.failed(EtcdError.TOO_MANY_REQUESTS)));
         this.ids = ids;
         this.clock = clock;
         this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
@@ -122,69 +99,29 @@ public final class Proposals implements Proposed {
     /** Proposes a v3 request; the builder holds everything but the id. */
     public void propose(InternalRaftRequest.Builder builder, Completion completion) {
         if (closed) {
-            completion.complete(failure(EtcdError.STOPPED));
+            completion.complete(Outcome.failed(EtcdError.STOPPED));
             return;
         }
         if (pending.full()) {
-            completion.complete(failure(EtcdError.TOO_MANY_REQUESTS));
+            completion.complete(Outcome.failed(EtcdError.TOO_MANY_REQUESTS));
             return;
         }
         long id = ids.next();
         InternalRaftRequest request =
                 builder.setHeader(builder.getHeader().toBuilder().setID(id)).build();
         if (sizes.refuses(request)) {
-            completion.complete(failure(EtcdError.REQUEST_TOO_LARGE));
+            completion.complete(Outcome.failed(EtcdError.REQUEST_TOO_LARGE));
             return;
         }
         if (!entries.allows(request)) {
-            completion.complete(failure(EtcdError.NOT_CAPABLE));
+            completion.complete(Outcome.failed(EtcdError.NOT_CAPABLE));
             return;
         }
         long reserved = admission.reserve(request, completion);
         if (reserved != Admission.REFUSED) {
             byte[] data = request.toByteArray();
-            submit(id, register(id, request, data.length, reserved, completion), data);
+            scheduler.submit(id, register(id, request, data.length, reserved, completion), data);
         }
-    }
-
-    /** Proposes a client's request, now or when this member can take it. */
-    private void submit(long id, Pending waiting, byte[] data) {
-        long due = loop.committed() - APPLY_LAG_MAX;
-        // Clients wait for the publication, which therefore waits for nothing.
-        if (waiting.request != null && waiting.request.hasClusterMemberAttrSet()) {
-            propose(id, data);
-        } else if ((waiting.reservedBytes > 0 || data.length > LogBacklog.SMALL_ENTRY_BYTES)
-                && loop.backlog().full()) {
-            waiting.held = data;
-            waiting.waitFor(Pending.Wait.SNAPSHOT);
-        } else if (applied.get() < due) {
-            delay(id, waiting, due, data);
-        } else {
-            propose(id, data);
-        }
-    }
-
-    /**
-     * Lets a request wait until entries before it are applied. A member that applies more slowly than the others commit, as
-     * one does that has just started, slows its clients down so, where a refusal would make them try again.
-     */
-    private void delay(long id, Pending waiting, long due, byte[] data) {
-        if (delayed.incrementAndGet() > DELAYED_MAX) {
-            delayed.decrementAndGet();
-            answer(id, failure(EtcdError.TOO_MANY_REQUESTS));
-            return;
-        }
-        waiting.held = data;
-        waiting.waitFor(Pending.Wait.TURN);
-        // By its ID, so that nothing of a request stays here after its time.
-        applied.whenReached(due, () -> {
-            delayed.decrementAndGet();
-            // Either this or the end of its time takes it.
-            Pending still = pending.get(id);
-            if (still != null && still.end(Pending.Wait.TURN)) {
-                propose(id, Objects.requireNonNull(still.held));
-            }
-        });
     }
 
     /**
@@ -196,22 +133,22 @@ public final class Proposals implements Proposed {
         InternalRaftRequest request =
                 builder.setHeader(builder.getHeader().toBuilder().setID(id)).build();
         if (!entries.allows(request)) {
-            completion.complete(failure(EtcdError.NOT_CAPABLE));
+            completion.complete(Outcome.failed(EtcdError.NOT_CAPABLE));
             return;
         }
         Pending unused = register(id, request, request.getSerializedSize(), 0, completion);
-        loop.proposeAsLeader(term, request.toByteArray(), () -> answer(id, failure(EtcdError.NOT_LEADER)));
+        loop.proposeAsLeader(term, request.toByteArray(), () -> answer(id, Outcome.failed(EtcdError.NOT_LEADER)));
     }
 
     /** Proposes a v2 request; it completes when its entry is applied. */
     public void propose(Request.Builder builder, Completion completion) {
         long id = ids.next();
         if (!entries.allowsV2()) {
-            completion.complete(failure(EtcdError.NOT_CAPABLE));
+            completion.complete(Outcome.failed(EtcdError.NOT_CAPABLE));
             return;
         }
         if (pending.full()) {
-            completion.complete(failure(EtcdError.TOO_MANY_REQUESTS));
+            completion.complete(Outcome.failed(EtcdError.TOO_MANY_REQUESTS));
             return;
         }
         long reserved = admission.reserve(builder.build(), completion);
@@ -221,9 +158,9 @@ public final class Proposals implements Proposed {
         byte[] data = encode(builder.setID(id));
         Pending waiting = register(id, null, data.length, reserved, completion);
         if (completion instanceof V2Service.Write) {
-            submit(id, waiting, data);
+            scheduler.submit(id, waiting, data);
         } else {
-            propose(id, data);
+            scheduler.propose(id, data);
         }
     }
 
@@ -283,53 +220,29 @@ public final class Proposals implements Proposed {
     public void propose(LongFunction<ConfChange> change, Completion completion) {
         long id = ids.next();
         Pending unused = register(id, null, 0, 0, completion);
-        propose(id, change.apply(id));
+        scheduler.propose(id, change.apply(id));
     }
 
-    /** Proposes again what Raft dropped for want of a leader, as long as somebody waits for it. */
+    /** Proposes again the pending requests that Raft dropped while there was no leader. */
     public void leaderChanged() {
-        for (int left = held.size(); left > 0; left--) {
-            Held next = held.poll();
-            Pending waiting = next == null ? null : pending.get(next.id());
-            if (next != null && waiting != null) {
-                waiting.waitFor(Pending.Wait.ENTRY);
-                next.again().run();
-            }
-        }
+        scheduler.leaderChanged();
     }
 
-    /** Gives up on requests whose time is over, and proposes those that waited for a snapshot. One thread. */
+    /** Fails the requests that have timed out, and proposes those that waited for a snapshot. One thread. */
     public void expire() {
         long now = clock.nanos();
-        resumedBytes = 0;
-        pending.forEach((id, waiting) -> {
-            if (now - waiting.startNanos > DELAY_NANOS_MAX && waiting.end(Pending.Wait.TURN)) {
-                answer(id, failure(EtcdError.TOO_MANY_REQUESTS));
-            } else if (waiting.waitsFor(Pending.Wait.SNAPSHOT)) {
-                resume(id, waiting, now);
-            } else if (now - waiting.startNanos > timeoutNanos) {
+        scheduler.sweep(now, (id, waiting) -> {
+            if (now - waiting.startNanos > timeoutNanos) {
                 failed.increment();
                 answer(id, outOfTime(waiting));
             }
         });
-        held.removeIf(proposal -> pending.get(proposal.id()) == null);
-    }
-
-    /** A request's time begins after the wait, so that waiting does not make its outcome unknown. */
-    private void resume(long id, Pending waiting, long now) {
-        if (now - waiting.startNanos > SNAPSHOT_WAIT_NANOS_MAX) {
-            answer(id, failure(EtcdError.TOO_MANY_REQUESTS));
-        } else if (resumedBytes < RESUMED_BYTES_MAX && !loop.backlog().full() && waiting.end(Pending.Wait.SNAPSHOT)) {
-            resumedBytes += waiting.bytes;
-            waiting.startNanos = now;
-            propose(id, Objects.requireNonNull(waiting.held));
-        }
     }
 
     private Outcome outOfTime(Pending request) {
         return request.waitsFor(Pending.Wait.LEADER)
                 ? timeouts.withoutLeader()
-                : failure(timeouts.of(request.startNanos));
+                : Outcome.failed(timeouts.of(request.startNanos));
     }
 
     /** Refuses what comes from now on. */
@@ -341,23 +254,7 @@ public final class Proposals implements Proposed {
     public void stopped() {
         closed = true;
         for (Long id : pending.ids()) {
-            answer(id, failure(EtcdError.STOPPED));
-        }
-    }
-
-    private void propose(long id, byte[] data) {
-        loop.propose(data, e -> hold(id, () -> propose(id, data)));
-    }
-
-    private void propose(long id, ConfChange change) {
-        loop.propose(change, e -> hold(id, () -> propose(id, change)));
-    }
-
-    private void hold(long id, Runnable again) {
-        Pending waiting = pending.get(id);
-        if (waiting != null) {
-            waiting.waitFor(Pending.Wait.LEADER);
-            held.add(new Held(id, again));
+            answer(id, Outcome.failed(EtcdError.STOPPED));
         }
     }
 
@@ -366,7 +263,7 @@ public final class Proposals implements Proposed {
         Pending waiting = new Pending(request, bytes, reserved, clock.nanos(), completion);
         pending.add(id, waiting);
         if (closed) {
-            answer(id, failure(EtcdError.STOPPED));
+            answer(id, Outcome.failed(EtcdError.STOPPED));
         }
         return waiting;
     }
@@ -377,10 +274,6 @@ public final class Proposals implements Proposed {
             admission.release(waiting.reservedBytes);
         }
         return waiting;
-    }
-
-    private static Outcome failure(EtcdError error) {
-        return new Outcome(null, new MemberException(error), null);
     }
 
     /** With every scalar written, also zeros, as etcd writes this message. */

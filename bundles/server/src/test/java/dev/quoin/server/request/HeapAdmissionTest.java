@@ -145,7 +145,7 @@ class HeapAdmissionTest {
         backlog.begun();
         backlog.saving(true);
         grant(1);
-        clock.pass(Duration.ofNanos(Proposals.SNAPSHOT_WAIT_NANOS_MAX + 1));
+        clock.pass(Duration.ofNanos(ProposalScheduler.SNAPSHOT_WAIT_NANOS_MAX + 1));
         grant(2);
         propose(entry -> entry.getLeaseRevokeBuilder().setID(1));
         proposals.expire();
@@ -162,7 +162,7 @@ class HeapAdmissionTest {
         LogBacklog backlog = scripted.loop.backlog();
         backlog.startedWith(Runtime.getRuntime().maxMemory());
         backlog.saving(true);
-        ByteString value = ByteString.copyFrom(new byte[(int) (Proposals.RESUMED_BYTES_MAX / 16)]);
+        ByteString value = ByteString.copyFrom(new byte[(int) (ProposalScheduler.RESUMED_BYTES_MAX / 16)]);
         for (int i = 0; i < 20; i++) {
             propose(entry -> entry.getPutBuilder().setValue(value));
         }

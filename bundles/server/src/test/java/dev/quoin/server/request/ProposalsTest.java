@@ -164,7 +164,7 @@ class ProposalsTest {
 
     @Test
     void letsRequestsWaitWhileTooMuchIsCommittedAndNotApplied() throws Exception {
-        behindBy(Proposals.APPLY_LAG_MAX + 1);
+        behindBy(ProposalScheduler.APPLY_LAG_MAX + 1);
         RecordedReply<PutResponse> answer = put("v");
         assertThat(scripted.proposed()).isEmpty();
         applied.reached(1);
@@ -176,9 +176,9 @@ class ProposalsTest {
 
     @Test
     void refusesWhatWaitedTooLongForEntriesBeforeItAndNeverProposesItThen() throws Exception {
-        behindBy(Proposals.APPLY_LAG_MAX + 1);
+        behindBy(ProposalScheduler.APPLY_LAG_MAX + 1);
         RecordedReply<PutResponse> answer = put("v");
-        clock.pass(Duration.ofNanos(Proposals.DELAY_NANOS_MAX));
+        clock.pass(Duration.ofNanos(ProposalScheduler.DELAY_NANOS_MAX));
         proposals.expire();
         assertThat(answer.answered()).isFalse();
         clock.pass(Duration.ofNanos(1));
@@ -190,15 +190,15 @@ class ProposalsTest {
 
     @Test
     void refusesMoreThanItLetsWaitForEntriesBeforeThem() throws Exception {
-        behindBy(Proposals.APPLY_LAG_MAX + 1);
+        behindBy(ProposalScheduler.APPLY_LAG_MAX + 1);
         InternalRaftRequest.Builder builder = InternalRaftRequest.newBuilder();
-        for (int i = 0; i < Proposals.DELAYED_MAX; i++) {
+        for (int i = 0; i < ProposalScheduler.DELAYED_MAX; i++) {
             proposals.propose(builder, outcome -> {});
         }
         assertThat(put("v").failure()).isEqualTo(EtcdError.TOO_MANY_REQUESTS.text());
         assertThat(scripted.proposed()).isEmpty();
         applied.reached(1);
-        assertThat(scripted.proposed()).hasSize(Proposals.DELAYED_MAX);
+        assertThat(scripted.proposed()).hasSize(ProposalScheduler.DELAYED_MAX);
     }
 
     @Test
@@ -213,7 +213,7 @@ class ProposalsTest {
             }
         });
         RecordedReply<PutResponse> answer = put("v");
-        clock.pass(Duration.ofNanos(Proposals.SNAPSHOT_WAIT_NANOS_MAX));
+        clock.pass(Duration.ofNanos(ProposalScheduler.SNAPSHOT_WAIT_NANOS_MAX));
         proposals.expire();
         assertThat(scripted.proposed()).isEmpty();
 
