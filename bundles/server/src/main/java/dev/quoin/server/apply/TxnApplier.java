@@ -13,7 +13,6 @@ import dev.quoin.rpc.etcdserverpb.RangeRequest;
 import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.ResponseOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
-import dev.quoin.server.read.AppliedReply;
 import dev.quoin.server.read.LazyResponse;
 import dev.quoin.server.read.LazyTxnResponse;
 import dev.quoin.server.read.Listing;
@@ -119,7 +118,7 @@ public final class TxnApplier {
                 op -> TxnPath.rangeRefusal(op, revision, store.get().compactRevision()));
         if (unreadable != null) {
             answer.close();
-            throw AppliedReply.withoutResponse(unreadable.text());
+            throw MemberException.responseLost(unreadable.text());
         }
         answer.header(headers.at(revision));
         return answer;

@@ -1,7 +1,6 @@
 package dev.quoin.server.bootstrap;
 
 import dev.quoin.api.raft.ConfChange;
-import dev.quoin.api.raft.ConfChangeSingle;
 import dev.quoin.api.raft.ConfChangeType;
 import dev.quoin.api.raft.ConfState;
 import dev.quoin.api.raft.Entry;
@@ -36,20 +35,10 @@ record ForcedCluster(HardState hardState, List<Entry> entries) {
 
     /** Everybody that the configuration and the changes in the log name, without those that they remove. */
     static Set<Long> members(ConfState start, List<Entry> entries, Rafts rafts) {
+        ConfState end = RepairedMembership.logged(start, entries, Long.MAX_VALUE, rafts);
         Set<Long> ids = new TreeSet<>(Long::compareUnsigned);
-        ids.addAll(start.voters());
-        ids.addAll(start.learners());
-        for (Entry entry : entries) {
-            if (entry.type() == EntryType.CONF_CHANGE) {
-                for (ConfChangeSingle change : rafts.confChange(entry).changes()) {
-                    switch (change.type()) {
-                        case ADD_NODE, ADD_LEARNER_NODE -> ids.add(change.nodeId());
-                        case REMOVE_NODE -> ids.remove(change.nodeId());
-                        case UPDATE_NODE -> {}
-                    }
-                }
-            }
-        }
+        ids.addAll(end.voters());
+        ids.addAll(end.learners());
         return ids;
     }
 

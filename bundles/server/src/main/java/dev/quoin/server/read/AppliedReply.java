@@ -11,11 +11,6 @@ import dev.quoin.api.server.Reply;
  */
 public record AppliedReply<T>(Reply<T> reply) implements Reply<T> {
 
-    /** The error for an applied write whose response cannot be given. */
-    public static MemberException withoutResponse(String reason) {
-        return MemberException.responseLost(reason);
-    }
-
     @Override
     public void done(T response) {
         reply.done(response);
@@ -23,7 +18,7 @@ public record AppliedReply<T>(Reply<T> reply) implements Reply<T> {
 
     @Override
     public void failed(MemberException failure) {
-        reply.failed(withoutResponse(failure.text()));
+        reply.failed(MemberException.responseLost(failure.text()));
     }
 
     @Override
