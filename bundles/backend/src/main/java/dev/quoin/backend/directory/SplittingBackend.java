@@ -6,23 +6,23 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.Durability;
 import dev.quoin.api.backend.WriteBatch;
+import dev.quoin.backend.size.ForwardingBackend;
 import java.util.Map;
 
 /**
  * Lets an engine hold values above its {@link Backend#valueBytesMax()}, by storing them in pieces. Other values are stored
  * unchanged. The layout is described in {@link SplitValue}.
  */
-final class SplittingBackend implements Backend {
+final class SplittingBackend extends ForwardingBackend {
     private static final int PIECE_BYTES_MAX = 1 << 20;
 
-    private final Backend engine;
     private final int wholeBytesMax;
 
     /** The split values in the engine, with their numbers of pieces. There are few, since each is large. */
     private final Map<SplitValue, Integer> split;
 
     private SplittingBackend(Backend engine, Map<SplitValue, Integer> split) {
-        this.engine = engine;
+        super(engine);
         this.wholeBytesMax = engine.valueBytesMax();
         this.split = split;
     }
@@ -35,12 +35,9 @@ final class SplittingBackend implements Backend {
         try (BackendSnapshot state = engine.snapshot()) {
             return new SplittingBackend(engine, SplitValue.all(state));
         } catch (BackendException | RuntimeException e) {
-            try {
-                engine.close();
-            } catch (BackendException closing) {
-                e.addSuppressed(closing);
+            try (engine) {
+                throw e;
             }
-            throw e;
         }
     }
 
@@ -52,36 +49,6 @@ final class SplittingBackend implements Backend {
     @Override
     public BackendSnapshot snapshot() throws BackendException {
         return new JoinedSnapshot(engine.snapshot());
-    }
-
-    @Override
-    public void sync() throws BackendException {
-        engine.sync();
-    }
-
-    @Override
-    public int batchBytesMin() {
-        return engine.batchBytesMin();
-    }
-
-    @Override
-    public long sizeOnDisk() {
-        return engine.sizeOnDisk();
-    }
-
-    @Override
-    public long sizeInUse() {
-        return engine.sizeInUse();
-    }
-
-    @Override
-    public void reclaim() {
-        engine.reclaim();
-    }
-
-    @Override
-    public void close() throws BackendException {
-        engine.close();
     }
 
     /** A value's stub, header and pieces change in one batch, and so atomically. */

@@ -12,14 +12,13 @@ import java.util.Arrays;
  * Keeps the {@link Sizes} of an engine's store as batches are applied, and stores them with each batch in a {@link SizeRecord},
  * which its snapshots hide. A batch must have at most one operation for each key.
  */
-public final class MeasuredBackend implements Backend {
+public final class MeasuredBackend extends ForwardingBackend {
 
-    private final Backend engine;
     private SizeRecord record;
     private volatile Sizes sizes;
 
     private MeasuredBackend(Backend engine, SizeRecord record, Sizes sizes) {
-        this.engine = engine;
+        super(engine);
         this.record = record;
         this.sizes = sizes;
     }
@@ -36,12 +35,9 @@ public final class MeasuredBackend implements Backend {
             }
             return new MeasuredBackend(engine, record, new Sizes(inUse, Math.max(inUse, record.total)));
         } catch (BackendException | RuntimeException e) {
-            try {
-                engine.close();
-            } catch (BackendException closing) {
-                e.addSuppressed(closing);
+            try (engine) {
+                throw e;
             }
-            throw e;
         }
     }
 
@@ -74,33 +70,8 @@ public final class MeasuredBackend implements Backend {
     }
 
     @Override
-    public void sync() throws BackendException {
-        engine.sync();
-    }
-
-    @Override
-    public int batchBytesMin() {
-        return engine.batchBytesMin();
-    }
-
-    @Override
-    public long sizeOnDisk() {
-        return engine.sizeOnDisk();
-    }
-
-    @Override
     public long sizeInUse() {
         return sizes.inUse();
-    }
-
-    @Override
-    public void reclaim() {
-        engine.reclaim();
-    }
-
-    @Override
-    public void close() throws BackendException {
-        engine.close();
     }
 
     /** A batch, and then the record that describes its result. An engine may replay it more than once. */
