@@ -45,11 +45,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>dev.quoin</groupId>
       <artifactId>api</artifactId>
       <scope>test</scope>

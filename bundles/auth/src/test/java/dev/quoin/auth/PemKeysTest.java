@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.gocompat.asn1.Der;
 import dev.quoin.itests.support.Fuzz;
+import dev.quoin.itests.support.Seeded;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,8 +16,6 @@ import java.security.interfaces.ECPrivateKey;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -33,8 +32,8 @@ class PemKeysTest {
             "rsa-pkcs1.pub RS256",
             "rsa.pub RS256");
 
-    @Property
-    void aDamagedKeyIsReadOrRefused(@ForAll(supplier = Fuzz.Seeds.class) long seed) throws IOException {
+    @Seeded
+    void aDamagedKeyIsReadOrRefused(long seed) throws IOException {
         Random random = new Random(seed);
         int refused = 0;
         for (int round = 0; round < 80; round++) {

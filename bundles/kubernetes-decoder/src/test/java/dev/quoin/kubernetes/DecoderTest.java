@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.itests.support.Seeded;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
@@ -15,8 +16,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 class DecoderTest {
@@ -61,8 +60,8 @@ class DecoderTest {
                 .hasMessageContaining("unknown kind");
     }
 
-    @Property
-    void aDamagedValueIsDecodedOrNamed(@ForAll(supplier = Fuzz.Seeds.class) long seed) throws IOException {
+    @Seeded
+    void aDamagedValueIsDecodedOrNamed(long seed) throws IOException {
         Decoder decoder = new Decoder();
         List<String> kinds = TypeTable.load().kinds().stream().sorted().toList();
         Random random = new Random(seed);
@@ -103,8 +102,8 @@ class DecoderTest {
         return message.build().toByteString();
     }
 
-    @Property
-    void findsTheFieldsThatProtobufFinds(@ForAll(supplier = Fuzz.Seeds.class) long seed) throws Exception {
+    @Seeded
+    void findsTheFieldsThatProtobufFinds(long seed) throws Exception {
         Random random = new Random(seed);
         for (int i = 0; i < 100; i++) {
             ByteString message = message(random, 3);

@@ -12,7 +12,7 @@ class AuthSimulationTest {
     @Test
     void everyMemberFollowsEveryAcknowledgedChange() throws Exception {
         int refusals = 0;
-        for (long seed : Seeds.of(Seeds.full() ? 2_000 : 12).toArray()) {
+        for (long seed : Seeds.timed(12)) {
             World world = new World(seed, new RaftCores());
             Administrator administrator = new Administrator(world, new Random(seed));
             administrator.start();

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.itests.support.Seeds;
 import dev.quoin.raft.RaftCores;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Whole clusters in a world where everything goes wrong that can. */
@@ -16,7 +18,8 @@ class ClusterSimulationTest {
 
     private static final int THREADS = 2;
 
-    private final Queue<Long> seeds = new ConcurrentLinkedQueue<>();
+    private final Iterator<Long> seeds = Seeds.timed(100).iterator();
+    private int count;
     private final Queue<AssertionError> failures = new ConcurrentLinkedQueue<>();
     private final Tally tally = new Tally();
     private final AtomicLong events = new AtomicLong();
@@ -24,11 +27,9 @@ class ClusterSimulationTest {
 
     @Test
     void staysWholeWhateverHappens() throws Exception {
-        Seeds.of(Seeds.full() ? 20_000 : 100).forEach(seeds::add);
-        int count = seeds.size();
         long begun = System.nanoTime();
         List<Thread> threads = new ArrayList<>();
-        for (int i = 0; i < Math.min(THREADS, count); i++) {
+        for (int i = 0; i < THREADS; i++) {
             Thread thread = new Thread(this::run, "simulation-" + i);
             threads.add(thread);
             thread.start();
@@ -46,8 +47,16 @@ class ClusterSimulationTest {
         }
     }
 
+    private synchronized @Nullable Long nextSeed() {
+        if (!seeds.hasNext()) {
+            return null;
+        }
+        count++;
+        return seeds.next();
+    }
+
     private void run() {
-        for (Long seed = seeds.poll(); seed != null && failures.isEmpty(); seed = seeds.poll()) {
+        for (Long seed = nextSeed(); seed != null && failures.isEmpty(); seed = nextSeed()) {
             World world = new World(seed, new RaftCores());
             world.addV2Clients();
             world.addLateWatcherAndLongLease();

@@ -11,6 +11,7 @@ import dev.quoin.env.fixture.Crash;
 import dev.quoin.env.fixture.CrashableDisk;
 import dev.quoin.env.fixture.FaultyDisk;
 import dev.quoin.env.fixture.ForwardingDisk;
+import dev.quoin.itests.support.Seeded;
 import dev.quoin.server.SimulatedMember;
 import dev.quoin.snapshot.DurableSnapshotFiles;
 import dev.quoin.wal.SegmentedLogs;
@@ -24,10 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** What a member owes its clients when its disk loses, tears or refuses writes. */
 class MemberOnBadDiskTest {
@@ -38,19 +36,7 @@ class MemberOnBadDiskTest {
     private static final Path SNAP = Path.of("/data/member/snap");
     private static final String CHECKPOINT = ".checkpoint";
 
-    /** Ten fixed seeds and ten of this build, or the one given; {@code -Dfull} multiplies by ten. */
-    static LongStream seeds() {
-        String one = System.getProperty("seed", "");
-        if (!one.isEmpty()) {
-            return LongStream.of(Long.parseLong(one));
-        }
-        int half = "no".equals(System.getProperty("full")) ? 10 : 100;
-        long base = System.getProperty("commit", "0").hashCode() * 1_000L;
-        return LongStream.concat(LongStream.range(0, half), LongStream.range(base + half, base + 2L * half));
-    }
-
-    @ParameterizedTest(name = "replay with: mvn -Dtests -f itests/simulation/pom.xml verify -Dseed={0}")
-    @MethodSource("seeds")
+    @Seeded(count = 20)
     void keepsEveryAcknowledgedWriteOverCrashesThatLoseOrTearTheRest(long seed) throws Exception {
         Random random = new Random(seed);
         CrashableDisk disk = new CrashableDisk();
@@ -171,8 +157,7 @@ class MemberOnBadDiskTest {
                 .toList();
     }
 
-    @ParameterizedTest(name = "replay with: mvn -Dtests -f itests/simulation/pom.xml verify -Dseed={0}")
-    @MethodSource("seeds")
+    @Seeded(count = 20)
     void stopsAtTheFirstWriteThatFailsAndAcknowledgesNothingAfterIt(long seed) throws Exception {
         Random random = new Random(seed);
         CrashableDisk disk = new CrashableDisk();

@@ -3,10 +3,12 @@ package dev.quoin.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.api.raft.Rafts;
+import dev.quoin.itests.support.Seeds;
 import dev.quoin.raft.RaftCores;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,7 +53,8 @@ class MutationTest {
     void isCaughtSoon(Mutation mutation) throws Exception {
         Rafts mutated = MutatedRafts.with(mutation);
         List<Long> caught = new ArrayList<>();
-        for (long seed = 0; seed < SEEDS_MAX && caught.size() < SEEDS_SOUGHT; seed++) {
+        IntPredicate seeking = Seeds.rounds(1, Seeds.time().dividedBy(Mutation.values().length));
+        for (long seed = 0; seed < SEEDS_MAX && caught.size() < SEEDS_SOUGHT && seeking.test(caught.size()); seed++) {
             if (isCaught(mutation, seed, mutated)) {
                 caught.add(seed);
             }

@@ -9,6 +9,7 @@ import dev.quoin.calls.CallScope;
 import dev.quoin.calls.ReadinessGate;
 import dev.quoin.endpoint.connection.TransferLimits;
 import dev.quoin.itests.support.Fuzz;
+import dev.quoin.itests.support.Seeded;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -33,8 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 /** Frames on an embedded channel, against Netty's encoder and decoder. */
@@ -64,8 +63,8 @@ final class WebSocketSessionTest {
         }
     }
 
-    @Property
-    void echoesMessagesWhereverTheyAreCutAndSurvivesDamage(@ForAll(supplier = Fuzz.Seeds.class) long seed) {
+    @Seeded
+    void echoesMessagesWhereverTheyAreCutAndSurvivesDamage(long seed) {
         Random random = new Random(seed);
         for (int round = 0; round < 30; round++) {
             List<String> expected = new ArrayList<>();

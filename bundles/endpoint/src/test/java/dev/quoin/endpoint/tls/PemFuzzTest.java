@@ -5,13 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quoin.gocompat.asn1.Der;
 import dev.quoin.gocompat.asn1.DerValue;
 import dev.quoin.itests.support.Fuzz;
+import dev.quoin.itests.support.Seeded;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,8 +19,8 @@ final class PemFuzzTest {
     private static final List<String> KEYS = List.of("ec-pkcs8", "ec-sec1", "ed25519-pkcs8", "rsa-pkcs1", "rsa-pkcs8");
     private static final String CERTIFICATE = "src/test/resources/keys/certificate.pem";
 
-    @Property
-    void aDamagedFileIsReadOrNamed(@ForAll(supplier = Fuzz.Seeds.class) long seed) throws IOException {
+    @Seeded
+    void aDamagedFileIsReadOrNamed(long seed) throws IOException {
         Random random = new Random(seed);
         Path file = Files.createTempFile("fuzz", ".pem");
         try {
@@ -45,8 +44,8 @@ final class PemFuzzTest {
         }
     }
 
-    @Property
-    void derIsReadAsItWasWrittenOrRefused(@ForAll(supplier = Fuzz.Seeds.class) long seed) {
+    @Seeded
+    void derIsReadAsItWasWrittenOrRefused(long seed) {
         Random random = new Random(seed);
         for (int round = 0; round < 200; round++) {
             byte[] first = Fuzz.bytes(random, 300);

@@ -7,14 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpServer;
 import dev.quoin.itests.support.ConnectProxy;
 import dev.quoin.itests.support.Fuzz;
+import dev.quoin.itests.support.Seeded;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URISyntaxException;
 import java.util.Map;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,8 +43,8 @@ class AddressTest {
         assertThatThrownBy(() -> Address.parse(given, "http")).isInstanceOf(URISyntaxException.class);
     }
 
-    @Property
-    void aDamagedAddressIsReadOrRefused(@ForAll(supplier = Fuzz.Seeds.class) long seed) {
+    @Seeded
+    void aDamagedAddressIsReadOrRefused(long seed) {
         Random random = new Random(seed);
         for (int round = 0; round < 50; round++) {
             String text = new String(Fuzz.mutate(random, "https://u:p@[fe80::1%251]:2379/v2".getBytes(UTF_8)), UTF_8);

@@ -3,6 +3,7 @@ package dev.quoin.gocompat.pem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Fuzz;
+import dev.quoin.itests.support.Seeded;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,8 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 
 final class PemTest {
@@ -35,8 +34,8 @@ final class PemTest {
         }
     }
 
-    @Property
-    void aDamagedFileIsReadOrNamed(@ForAll(supplier = Fuzz.Seeds.class) long seed) throws IOException {
+    @Seeded
+    void aDamagedFileIsReadOrNamed(long seed) throws IOException {
         Random random = new Random(seed);
         Path file = Files.createTempFile("fuzz", ".pem");
         try {

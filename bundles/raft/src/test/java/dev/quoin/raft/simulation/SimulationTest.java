@@ -2,6 +2,7 @@ package dev.quoin.raft.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.Seeds;
 import org.junit.jupiter.api.Test;
 
 class SimulationTest {
@@ -11,7 +12,7 @@ class SimulationTest {
     @Test
     void staysSafeInTroubleAndRecoversInPeace() {
         int reads = 0;
-        for (long seed : Seeds.chosen()) {
+        for (long seed : Seeds.timed(60)) {
             Simulation simulation = new Simulation(seed);
             try {
                 simulation.run(TROUBLE);

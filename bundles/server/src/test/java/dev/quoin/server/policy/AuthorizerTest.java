@@ -16,6 +16,7 @@ import dev.quoin.api.server.CompatibilityLevel;
 import dev.quoin.api.server.EtcdError;
 import dev.quoin.api.server.MemberException;
 import dev.quoin.auth.BucketAuthStores;
+import dev.quoin.itests.support.Seeds;
 import dev.quoin.rpc.authpb.Permission;
 import dev.quoin.rpc.etcdserverpb.Compare;
 import dev.quoin.rpc.etcdserverpb.DeleteRangeRequest;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.Test;
 
 /** The authorizer against one that looks at every key of a small universe, on random roles and nested transactions. */
 class AuthorizerTest {
-    private static final int SEEDS = System.getProperty("full") == null ? 100 : 10_000;
+    private static final int SEEDS = 100;
     private static final int TXNS_PER_SEED = 100;
     private static final ByteString OPEN_END = ByteString.copyFrom(new byte[1]);
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
@@ -60,12 +61,15 @@ class AuthorizerTest {
 
     @Test
     void agreesWithANaiveAuthorizer() throws Exception {
-        long commit = System.getProperty("commit", "").hashCode() * 100_000L;
+        int seeds = 0;
         int permitted = 0;
-        for (int i = 0; i < SEEDS; i++) {
-            permitted += run(Long.getLong("seed", i % 2 == 0 ? i : commit + i));
+        for (long seed : Seeds.timed(SEEDS)) {
+            permitted += run(seed);
+            seeds++;
         }
-        assertThat(permitted).as("both outcomes are common").isBetween(SEEDS * 10, SEEDS * 90);
+        if (Seeds.given().isEmpty()) {
+            assertThat(permitted / seeds).as("both outcomes are common").isBetween(10, 90);
+        }
     }
 
     @Test

@@ -4,14 +4,13 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.itests.support.Seeded;
 import dev.quoin.itests.support.Fuzz;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -20,8 +19,8 @@ class FormTest {
         return new Form(Exchanges.ofForm("PUT", "/v2/keys/k", body));
     }
 
-    @Property
-    void decodesWhatTheJdkDecodes(@ForAll(supplier = Fuzz.Seeds.class) long seed) throws HttpError {
+    @Seeded
+    void decodesWhatTheJdkDecodes(long seed) throws HttpError {
         Random random = new Random(seed);
         for (int round = 0; round < 300; round++) {
             String value = new String(Fuzz.bytes(random, 12), ISO_8859_1);

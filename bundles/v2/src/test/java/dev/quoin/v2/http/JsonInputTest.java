@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quoin.itests.support.Seeded;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -19,8 +20,6 @@ import java.io.StringReader;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -39,8 +38,8 @@ class JsonInputTest {
         return JsonInput.parse(text.getBytes(UTF_8), FIELDS, Charge.uncounted());
     }
 
-    @Property
-    void readsWhatGsonsTreeHolds(@ForAll(supplier = Fuzz.Seeds.class) long seed) throws HttpError {
+    @Seeded
+    void readsWhatGsonsTreeHolds(long seed) throws HttpError {
         Random random = new Random(seed);
         for (int round = 0; round < 300; round++) {
             byte[] body = round == 0 ? VALID.getBytes(UTF_8) : Fuzz.mutate(random, VALID.getBytes(UTF_8));

@@ -15,6 +15,7 @@ import com.google.protobuf.util.JsonFormat;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.itests.support.Fuzz;
+import dev.quoin.itests.support.Seeded;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import dev.quoin.v3.gateway.json.Dialect;
@@ -30,69 +31,58 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The gateway's JSON against protobuf-java-util and Gson, on seeded random messages of every route. */
 class JsonMappingTest {
 
-    private static final int SEEDS = System.getProperty("full") == null ? 10 : 1000;
     private static final int MESSAGE_BYTES_MAX = 1 << 20;
 
     private static final List<Message> PROTOTYPES = Routes.all().stream()
             .flatMap(route -> Stream.of(route.request(), route.response()))
             .toList();
 
-    @Test
-    void printsWhatProtobufPrintsWhateverThePieceSize() throws IOException {
-        for (int seed = 0; seed < SEEDS; seed++) {
-            Random random = new Random(seed);
-            for (Message prototype : PROTOTYPES) {
-                Message message = random(prototype.newBuilderForType(), random, 0);
-                MessagePrinter printer = new MessagePrinter("", message, "");
-                ByteArrayOutputStream printed = new ByteArrayOutputStream();
-                while (!printer.done()) {
-                    printed.writeBytes(printer.next(random.nextInt(100)));
-                }
-                String expected =
-                        JsonFormat.printer().preservingProtoFieldNames().print(message);
-                assertThat(JsonParser.parseString(printed.toString(UTF_8)))
-                        .as("seed %d", seed)
-                        .isEqualTo(JsonParser.parseString(expected));
+    @Seeded
+    void printsWhatProtobufPrintsWhateverThePieceSize(long seed) throws IOException {
+        Random random = new Random(seed);
+        for (Message prototype : PROTOTYPES) {
+            Message message = random(prototype.newBuilderForType(), random, 0);
+            MessagePrinter printer = new MessagePrinter("", message, "");
+            ByteArrayOutputStream printed = new ByteArrayOutputStream();
+            while (!printer.done()) {
+                printed.writeBytes(printer.next(random.nextInt(100)));
             }
+            String expected = JsonFormat.printer().preservingProtoFieldNames().print(message);
+            assertThat(JsonParser.parseString(printed.toString(UTF_8))).isEqualTo(JsonParser.parseString(expected));
         }
     }
 
-    @Test
-    void readsWhatProtobufPrintsWhereverTheBodyIsCut() throws Exception {
-        for (int seed = 0; seed < SEEDS; seed++) {
-            Random random = new Random(seed);
-            for (Message prototype : PROTOTYPES) {
-                Message first = random(prototype.newBuilderForType(), random, 0);
-                Message second = random(prototype.newBuilderForType(), random, 0);
-                String body = JsonFormat.printer().print(first)
-                        + JsonFormat.printer()
-                                .preservingProtoFieldNames()
-                                .printingEnumsAsInts()
-                                .omittingInsignificantWhitespace()
-                                .print(second);
-                Dialect dialect = List.of(Dialect.values()).get(random.nextInt(Dialect.values().length));
-                assertThat(decode(body, prototype, dialect, 1 + random.nextInt(200)))
-                        .as("seed %d", seed)
-                        .containsExactly(first, second);
-            }
+    @Seeded
+    void readsWhatProtobufPrintsWhereverTheBodyIsCut(long seed) throws Exception {
+        Random random = new Random(seed);
+        for (Message prototype : PROTOTYPES) {
+            Message first = random(prototype.newBuilderForType(), random, 0);
+            Message second = random(prototype.newBuilderForType(), random, 0);
+            String body = JsonFormat.printer().print(first)
+                    + JsonFormat.printer()
+                            .preservingProtoFieldNames()
+                            .printingEnumsAsInts()
+                            .omittingInsignificantWhitespace()
+                            .print(second);
+            Dialect dialect = List.of(Dialect.values()).get(random.nextInt(Dialect.values().length));
+            assertThat(decode(body, prototype, dialect, 1 + random.nextInt(200)))
+                    .containsExactly(first, second);
         }
     }
 
-    @Test
-    void acceptsExactlyTheSyntaxThatStrictGsonAccepts() throws Exception {
+    @Seeded
+    void acceptsExactlyTheSyntaxThatStrictGsonAccepts(long seed) throws Exception {
         String valid = "{\"success\":[{\"request_put\":{\"key\":\"YQ==\",\"lease\":-10}}],"
                 + "\"x\":[1.5e-3,0,true,null,\"\\u00e9\\n\",{},[]]}";
         String noise = "{}[]\",:\\ -+.e01tu/";
-        Random random = new Random(1);
-        for (int round = 0; round < SEEDS * 500; round++) {
+        Random random = new Random(seed);
+        for (int round = 0; round < 500; round++) {
             StringBuilder text = new StringBuilder(valid);
             for (int edits = 1 + random.nextInt(2); edits > 0; edits--) {
                 int at = 1 + random.nextInt(text.length() - 1);
@@ -136,8 +126,8 @@ class JsonMappingTest {
         }
     }
 
-    @Property
-    void aDamagedBodyIsRefusedOrReadAsProtobufReadsIt(@ForAll(supplier = Fuzz.Seeds.class) long seed) throws Exception {
+    @Seeded
+    void aDamagedBodyIsRefusedOrReadAsProtobufReadsIt(long seed) throws Exception {
         Random random = new Random(seed);
         for (int round = 0; round < 300; round++) {
             Message prototype = PROTOTYPES.get(random.nextInt(PROTOTYPES.size()));

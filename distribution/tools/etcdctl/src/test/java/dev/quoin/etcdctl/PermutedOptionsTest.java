@@ -8,9 +8,9 @@ import dev.quoin.etcdctl.cli.Exit;
 import dev.quoin.etcdctl.cli.GoText;
 import dev.quoin.itests.support.EtcdLevel;
 import dev.quoin.itests.support.Etcdctl;
-import dev.quoin.itests.support.Fuzz;
 import dev.quoin.itests.support.RandomCommandLine;
 import dev.quoin.itests.support.RandomCommandLine.Option;
+import dev.quoin.itests.support.Seeded;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,11 +23,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.ShrinkingMode;
-import net.jqwik.api.lifecycle.AfterContainer;
-import net.jqwik.api.lifecycle.BeforeContainer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 
 /**
  * Each command of the real etcdctl (up to 3.5), with the options that its help lists, in random forms and places: ours
@@ -66,14 +63,14 @@ class PermutedOptionsTest {
     private static RecordingServer server;
     private static Path directory;
 
-    @BeforeContainer
+    @BeforeAll
     static void start() throws IOException {
         server = new RecordingServer();
         directory = Files.createTempDirectory("permuted");
         Files.writeString(directory.resolve("input"), INPUT);
     }
 
-    @AfterContainer
+    @AfterAll
     static void stop() throws IOException {
         server.close();
         try (Stream<Path> files = Files.list(directory)) {
@@ -84,8 +81,8 @@ class PermutedOptionsTest {
         Files.delete(directory);
     }
 
-    @Property(shrinking = ShrinkingMode.OFF)
-    void v3(@ForAll(supplier = Fuzz.FixedSeeds.class) long seed) throws Exception {
+    @Seeded(fixedByDefault = true)
+    void v3(long seed) throws Exception {
         Random random = new Random(seed);
         for (int i = Math.floorMod(seed, SHARES); i < V3.size(); i += SHARES) {
             String[] sample = V3.get(i).split(":", 2);
@@ -113,8 +110,8 @@ class PermutedOptionsTest {
         }
     }
 
-    @Property(shrinking = ShrinkingMode.OFF)
-    void v2(@ForAll(supplier = Fuzz.FixedSeeds.class) long seed) throws Exception {
+    @Seeded(fixedByDefault = true)
+    void v2(long seed) throws Exception {
         Random random = new Random(seed);
         for (int i = Math.floorMod(seed, SHARES); i < V2.size(); i += SHARES) {
             String[] sample = V2.get(i).split(":", 2);

@@ -8,32 +8,26 @@ import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The same log, applied by etcd and by Quoin, leads to the same history, leases, alarms, members, users and roles. */
-@Execution(ExecutionMode.CONCURRENT)
 class DifferentialApplyTest {
 
     private static final int LOGS = 4;
-    private static final int LOGS_FULL = 1_000;
-    private static final int LOGS_FULL_NEWER = 100;
 
-    static List<Arguments> seeds() throws IOException {
-        List<Arguments> runs = new ArrayList<>();
-        for (Release release : Release.tested()) {
-            int full = release.equals(Release.INSTALLED) ? LOGS_FULL : LOGS_FULL_NEWER;
-            Seeds.of(Integer.getInteger("logs", Seeds.full() ? full : LOGS))
-                    .forEach(seed -> runs.add(Arguments.of(seed, release)));
-        }
-        return runs;
+    static Stream<Arguments> seeds() {
+        List<Release> releases = Release.tested();
+        return releases.stream()
+                .flatMap(release -> StreamSupport.stream(
+                                Seeds.timed(LOGS).oneOf(releases.size()).spliterator(), false)
+                        .map(seed -> Arguments.of(seed, release)));
     }
 
     @ParameterizedTest(

@@ -34,7 +34,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,8 +49,8 @@ class ArchiveTest {
 
     private final NavigableMap<Long, Path> live = new TreeMap<>();
 
-    static LongStream seeds() {
-        return Seeds.of(Seeds.full() ? 6 : 1);
+    static Iterable<Long> seeds() {
+        return Seeds.timed(1);
     }
 
     @ParameterizedTest

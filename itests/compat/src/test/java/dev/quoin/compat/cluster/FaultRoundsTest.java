@@ -22,9 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FaultRoundsTest {
 
     private static final List<Fault> FAULTS = List.of(Fault.values());
-    private static final int ROUNDS = 4;
-    private static final int ROUNDS_FULL = 200;
-    private static final int ROUNDS_FULL_MIXED = 80;
+    private static final int ROUNDS = Seeds.full() ? FAULTS.size() : 4;
     private static final int WARM_UP = 100;
 
     /** Short, so that a client soon asks another member than one that is cut off. */
@@ -43,49 +41,40 @@ class FaultRoundsTest {
     @Test
     @Tag("long")
     void threeQuoins() throws IOException {
-        rounds(List.of(Kind.QUOIN, Kind.QUOIN, Kind.QUOIN), ROUNDS_FULL);
+        rounds(List.of(Kind.QUOIN, Kind.QUOIN, Kind.QUOIN));
     }
 
     @Test
     void oneQuoinAndTwoEtcds() throws IOException {
-        rounds(List.of(Kind.QUOIN, Kind.ETCD, Kind.ETCD), ROUNDS_FULL_MIXED);
+        rounds(List.of(Kind.QUOIN, Kind.ETCD, Kind.ETCD));
     }
 
     /** Tells what is wrong with the test from what is wrong with the members; not for CI. */
     @Test
     @org.junit.jupiter.api.condition.EnabledIfSystemProperty(named = "oracle", matches = ".*")
     void threeEtcds() throws IOException {
-        rounds(List.of(Kind.ETCD, Kind.ETCD, Kind.ETCD), ROUNDS_FULL_MIXED);
+        rounds(List.of(Kind.ETCD, Kind.ETCD, Kind.ETCD));
     }
 
-    private void rounds(List<Kind> kinds, int full) throws IOException {
-        long[] seeds = Seeds.of(Seeds.full() ? full : ROUNDS).toArray();
+    private void rounds(List<Kind> kinds) throws IOException {
         try (Cluster cluster = Cluster.start(directory, kinds, SNAPSHOT_COUNT)) {
-            for (int i = firstRound(); i < Math.min(seeds.length, endOfRounds()); i++) {
-                Fault fault = FAULTS.get(Math.floorMod(seeds[i], FAULTS.size()));
+            int i = 0;
+            for (long seed : Seeds.timed(ROUNDS)) {
+                i++;
+                Fault fault = FAULTS.get(Math.floorMod(seed, FAULTS.size()));
                 long begun = System.nanoTime();
                 try {
-                    String summary = round(cluster, fault, "round" + i, seeds[i]);
+                    String summary = round(cluster, fault, "round" + i, seed);
                     System.out.printf(
                             "round %d, %s: %d ms, %s%n", i, fault, (System.nanoTime() - begun) / 1_000_000, summary);
                 } catch (IOException | RuntimeException | AssertionError e) {
                     throw new AssertionError(
-                            "-Dtest=FaultRoundsTest -Dseed=" + seeds[i] + ", round " + i + ", " + fault + ": "
+                            "-Dtest=FaultRoundsTest -Dseed=" + seed + ", round " + i + ", " + fault + ": "
                                     + e.getMessage() + cluster.logs(),
                             e);
                 }
             }
         }
-    }
-
-    /** {@code -Drounds=25-50} begins with 25 and ends before 50. */
-    private static int firstRound() {
-        return Integer.parseInt(System.getProperty("rounds", "0-").split("-", 2)[0]);
-    }
-
-    private static int endOfRounds() {
-        String end = System.getProperty("rounds", "-").split("-", 2)[1];
-        return end.isEmpty() ? Integer.MAX_VALUE : Integer.parseInt(end);
     }
 
     private static String round(Cluster cluster, Fault fault, String prefix, long seed) throws IOException {

@@ -172,7 +172,7 @@ class MigrationTest {
             return;
         }
         Toll among = way.go(Kind.ETCD);
-        for (int pairs = 1; pairs < PAIRS && (Seeds.full() || !toll.isNoDearerThan(among)); pairs++) {
+        for (int pairs = 1; pairs < PAIRS && !toll.isNoDearerThan(among); pairs++) {
             toll = toll.and(way.go(Kind.QUOIN));
             among = among.and(way.go(Kind.ETCD));
         }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,7 @@ class StoreTransferTest {
     private static final Pattern FORM = Pattern.compile("\"form\":\"([^\"]+)\"");
     private static final String FILES = "application/x-quoin-store";
     private static final String DATABASE = "application/octet-stream";
-    private static final int KILLS = Seeds.full() ? 60 : 3;
+    private static final int KILLS = 3;
     private static final int WINDOW_MILLIS = 250;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -64,14 +65,15 @@ class StoreTransferTest {
 
     @Test
     void aKillAtAnyMomentOfTheTakingOverIsMadeGood() throws IOException {
-        long seed = Seeds.of(2).skip(1).findFirst().orElseThrow();
+        long seed = Seeds.one();
         Random random = new Random(seed);
         try (Cluster cluster =
                 Cluster.start(directory, List.of(Kind.QUOIN, Kind.QUOIN, Kind.QUOIN), "--snapshot-count=1000")) {
             Preload.write(cluster.members().get(0));
             Server leader = cluster.leader();
             Server victim = another(cluster, leader);
-            for (int i = 0; i < KILLS; i++) {
+            IntPredicate due = Seeds.rounds(KILLS);
+            for (int i = 0; due.test(i); i++) {
                 int transfers = transfers(cluster, victim).size();
                 victim.kill();
                 victim.wipe();

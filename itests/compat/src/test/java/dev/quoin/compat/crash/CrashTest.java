@@ -22,10 +22,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -33,11 +30,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A process that is killed under concurrent writers keeps what it acknowledged, whatever befalls its backend meanwhile. Even
  * seeds run on Xodus, odd ones in memory.
  */
-@Execution(ExecutionMode.CONCURRENT)
 class CrashTest {
 
     private static final int RUNS = 2;
-    private static final int RUNS_FULL = 40;
     private static final int KILLS_PER_RUN = Seeds.full() ? 5 : 2;
     private static final int WRITERS = 4;
     private static final int ACKNOWLEDGED_MAX = 400;
@@ -45,8 +40,8 @@ class CrashTest {
     private static final long PATIENCE_SECONDS = 300;
     private static final ByteString ALL = ByteString.copyFrom(new byte[] {0});
 
-    static LongStream seeds() throws IOException {
-        return Seeds.of(Seeds.full() ? RUNS_FULL : RUNS);
+    static Iterable<Long> seeds() {
+        return Seeds.timed(RUNS);
     }
 
     @ParameterizedTest(name = "mvn -Dtests -f itests/compat/pom.xml verify -Dtest=CrashTest -Dseed={0}")

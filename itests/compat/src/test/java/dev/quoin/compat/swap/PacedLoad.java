@@ -1,5 +1,6 @@
 package dev.quoin.compat.swap;
 
+import dev.quoin.itests.support.Await;
 import dev.quoin.itests.support.Client;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import dev.quoin.rpc.etcdserverpb.PutResponse;
@@ -8,11 +9,9 @@ import dev.quoin.rpc.etcdserverpb.RangeResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.KVGrpc;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,7 +25,6 @@ final class PacedLoad implements AutoCloseable {
     private static final int UNANSWERED_MAX = 4_000;
 
     private static final long PATIENCE_SECONDS = 60;
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private static final int PUTS_IN_WAVE = 100;
     private static final long WAVE_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -39,13 +37,8 @@ final class PacedLoad implements AutoCloseable {
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
     private final Semaphore unanswered = new Semaphore(UNANSWERED_MAX);
     private final AtomicLong puts = new AtomicLong();
-    private final AtomicLong reads = new AtomicLong();
-    private final PutTimes times = new PutTimes();
-    /** When the puts were due that are sent and not answered yet. */
-    private final NavigableSet<Long> open = new ConcurrentSkipListSet<>();
 
     private final Thread thread;
-    private volatile long sent;
     private volatile boolean stopping;
     private volatile boolean inWaves;
 
@@ -60,7 +53,6 @@ final class PacedLoad implements AutoCloseable {
         this.lease = lease;
         this.everyNanos = TimeUnit.SECONDS.toNanos(1) / perSecond;
         this.random = new Random(seed);
-        this.sent = System.nanoTime();
         this.thread = new Thread(this::run, "paced-load");
         thread.start();
     }
@@ -74,7 +66,7 @@ final class PacedLoad implements AutoCloseable {
     private void run() {
         long due = System.nanoTime();
         for (int number = 1; isDue(due); number++) {
-            put(random.nextInt(keys.count()), due);
+            put(random.nextInt(keys.count()));
             read(random.nextInt(keys.count()));
             due += everyNanos;
             if (inWaves && number % PUTS_IN_WAVE == 0) {
@@ -83,7 +75,7 @@ final class PacedLoad implements AutoCloseable {
         }
     }
 
-    /** Waits until then; false if it ends before: what is sent too early would have taken less than no time. */
+    /** Waits until {@code due}; false if the load is closed first. */
     private boolean isDue(long due) {
         while (!stopping && System.nanoTime() - due < 0) {
             LockSupport.parkNanos(due - System.nanoTime());
@@ -91,33 +83,17 @@ final class PacedLoad implements AutoCloseable {
         return !stopping;
     }
 
-    private void put(int key, long due) {
+    private void put(int key) {
         PutRequest request = PutRequest.newBuilder()
                 .setKey(keys.name(key))
                 .setValue(keys.value(key, random))
                 .setLease(puts.get() % 10 == 0 ? lease : 0)
                 .build();
         unanswered.acquireUninterruptibly();
-        open.add(due);
-        sent = due;
-        stub.put(request, new ResponseObserver<PutResponse>(() -> answered(due), response -> {
+        stub.put(request, new ResponseObserver<PutResponse>(response -> {
             keys.acknowledged(key, response.getHeader().getRevision());
             puts.incrementAndGet();
         }));
-    }
-
-    private void answered(long due) {
-        times.answered(due);
-        open.remove(due);
-    }
-
-    /** Waits until every put is answered that was sent by now: only then do the times tell how long it took. */
-    void awaitAnswers() {
-        long last = sent;
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-        while (open.floor(last) != null && System.nanoTime() < end) {
-            LockSupport.parkNanos(POLL_NANOS);
-        }
     }
 
     private void read(int key) {
@@ -125,8 +101,7 @@ final class PacedLoad implements AutoCloseable {
         unanswered.acquireUninterruptibly();
         stub.range(
                 RangeRequest.newBuilder().setKey(keys.name(key)).build(),
-                new ResponseObserver<RangeResponse>(() -> {}, response -> {
-                    reads.incrementAndGet();
+                new ResponseObserver<RangeResponse>(response -> {
                     if (response.getKvsCount() != 1 || response.getKvs(0).getModRevision() < atLeast) {
                         failures.add("read of " + keys.name(key).toStringUtf8() + " before revision " + atLeast);
                     }
@@ -137,33 +112,10 @@ final class PacedLoad implements AutoCloseable {
         return puts.get();
     }
 
-    long reads() {
-        return reads.get();
-    }
-
-    /**
-     * Counts from here on, once it has run for a while. What it keeps is then put where the collector leaves it alone: to copy it
-     * time and again took pauses of 15 to 73 ms, which would count for the server's.
-     */
-    void settle() {
-        System.gc();
-        long collected = System.nanoTime();
-        while (sent - collected < 0) {
-            LockSupport.parkNanos(POLL_NANOS);
-        }
-        awaitAnswers();
-        times.restart();
-    }
-
-    /** How long puts take, from when they were due. */
-    PutTimes times() {
-        return times;
-    }
-
-    /** The longest time that a put has taken of those that were sent since this was asked last. */
-    long longestPutMillis() {
-        awaitAnswers();
-        return TimeUnit.NANOSECONDS.toMillis(times.sinceLast().getMaxValue());
+    /** Waits until so many more puts are acknowledged, or a request has failed. */
+    void awaitPuts(int count) {
+        long target = puts.get() + count;
+        Await.until(count + " puts", () -> puts.get() >= target || !failures.isEmpty());
     }
 
     /** What failed, the first few. */
@@ -188,23 +140,19 @@ final class PacedLoad implements AutoCloseable {
 
     private final class ResponseObserver<T> implements StreamObserver<T> {
 
-        private final Runnable timed;
         private final Consumer<T> checked;
 
-        ResponseObserver(Runnable timed, Consumer<T> checked) {
-            this.timed = timed;
+        ResponseObserver(Consumer<T> checked) {
             this.checked = checked;
         }
 
         @Override
         public void onNext(T response) {
-            timed.run();
             checked.accept(response);
         }
 
         @Override
         public void onError(Throwable problem) {
-            timed.run();
             Throwable cause = problem.getCause();
             failures.add(cause == null ? problem.toString() : problem + ", caused by " + cause);
             unanswered.release();

@@ -20,6 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -30,22 +31,21 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class SwapKillTest {
 
-    private static final int KILLS = 4;
-    private static final int KILLS_FULL = 100;
+    private static final int KILLS_PER_MEMBER = 2;
     private static final int KEYS = 5_000;
-    private static final int KEYS_FULL = 1_000_000;
+    private static final int KEYS_FULL = 100_000;
     /** More would keep two processors busy, and what a copy does beside writers takes longer the busier they are. */
     private static final int PER_SECOND = Seeds.full() ? 500 : 100;
 
     /** Members that are killed side by side. */
-    private static final int MEMBERS = Seeds.full() ? 4 : 2;
+    private static final int MEMBERS = 2;
 
     private static final List<String> BACKENDS = List.of("xodus", "mvstore", "memory");
 
     @TempDir
     Path directory;
 
-    private final Map<String, String> environment = Map.of("QUOIN_HEAP", Seeds.full() ? "3g" : "400m");
+    private final Map<String, String> environment = Map.of("QUOIN_HEAP", Seeds.full() ? "1g" : "400m");
 
     @Test
     void leavesOneValidBackendAndLosesNothing() throws Exception {
@@ -66,7 +66,7 @@ class SwapKillTest {
     }
 
     private void killAgainAndAgain(long seed) throws Exception {
-        Figures.say("-Dseed=%s", seed);
+        System.out.println("-Dseed=" + seed);
         Random random = new Random(seed);
         Path data = directory.resolve("data-" + seed);
         Keys keys = new Keys(Seeds.full() ? KEYS_FULL : KEYS);
@@ -84,8 +84,9 @@ class SwapKillTest {
         }
         int changed = 0;
         String active = "mvstore";
-        int kills = (Seeds.full() ? KILLS_FULL : KILLS) / MEMBERS;
-        for (int kill = 0; kill < kills; kill++) {
+        IntPredicate due = Seeds.rounds(KILLS_PER_MEMBER);
+        int kill = 0;
+        for (; due.test(kill); kill++) {
             try (Server server = Server.start(Server.Kind.QUOIN, data, environment);
                     Client client = new Client(server);
                     Admin admin = new Admin(data)) {
@@ -100,7 +101,7 @@ class SwapKillTest {
                 killWhileItSwitches(server, client, admin, keys, other(active, random), switchMillis, random);
             }
         }
-        Figures.say("%s of %s switches had come to their end", changed, kills);
+        System.out.printf("%s of %s switches had come to their end%n", changed, kill);
         try (Server server = Server.start(Server.Kind.QUOIN, data, environment);
                 Client client = new Client(server)) {
             assertThat(Keys.hash(client, revision)).isEqualTo(hash);
@@ -140,7 +141,7 @@ class SwapKillTest {
             long millis = random.nextInt((int) Math.max(20, switchMillis));
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
             server.kill();
-            Figures.say("killed %s ms into a switch to %s, after %s puts", millis, to, load.puts());
+            System.out.printf("killed %s ms into a switch to %s, after %s puts%n", millis, to, load.puts());
         } catch (StatusRuntimeException e) {
             throw new AssertionError("the switch did not begin", e);
         }

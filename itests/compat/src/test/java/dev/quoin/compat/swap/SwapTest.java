@@ -8,26 +8,23 @@ import dev.quoin.itests.support.Client;
 import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import dev.quoin.rpc.admin.OperationEvent;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * From every backend to every other while writes, as many reads, and changes of leases go on: with {@code -Dfull} 2,000 a second
- * of each. What the longest pause was is in {@code target/swap.txt}, and what etcd makes of that load on the same machine.
+ * of each.
  */
 class SwapTest {
 
     private static final int KEYS = 10_000;
-    private static final int KEYS_FULL = 1_000_000;
+    private static final int KEYS_FULL = 250_000;
     private static final int PER_SECOND = 200;
     private static final int PER_SECOND_FULL = 2_000;
 
@@ -36,17 +33,6 @@ class SwapTest {
 
     /** Granted and revoked while a switch is under way: while it copies, and not only before. */
     private static final int CHANGED_LEASES = 3;
-
-    private static final long BETWEEN_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /** Longer than a system keeps in memory what the filling has written; the load itself warms up meanwhile. */
-    private static final long SETTLED_NANOS_FULL = TimeUnit.SECONDS.toNanos(60);
-
-    /** About as long as a switch takes. */
-    private static final long BEFORE_NANOS_FULL = TimeUnit.SECONDS.toNanos(20);
-
-    private static final String TITLE =
-            "The longest put of each tenth of a second; shaded: a switch of the backend, to the one that is named";
 
     /** To each once, and last to another than the default: the one last chosen is active after a restart. */
     private static final List<String> ROUND = List.of("memory", "xodus", "mvstore");
@@ -61,9 +47,6 @@ class SwapTest {
 
     @Test
     void noRequestFailsAndNothingIsLostOnAnyWay() throws Exception {
-        if (Seeds.full()) {
-            SameLoadOnEtcd.measure(directory.resolve("etcd"), KEYS_FULL, PER_SECOND_FULL, WATCHES);
-        }
         Path data = directory.resolve("data");
         Map<String, String> environment = Seeds.full() ? Server.asInstalled("3g") : Map.of("QUOIN_HEAP", "700m");
         Keys keys = new Keys(Seeds.full() ? KEYS_FULL : KEYS);
@@ -82,26 +65,19 @@ class SwapTest {
             List<EveryRevision> watches = EveryRevision.after(filled, watching, WATCHES);
             PacedLoad load = new PacedLoad(client, keys, Seeds.full() ? PER_SECOND_FULL : PER_SECOND, lease, 2);
             try (load) {
-                warmUp(client, admin, load);
-                LockSupport.parkNanos(Seeds.full() ? BEFORE_NANOS_FULL : 0);
-                Figures.say("before: longest put %s ms", load.longestPutMillis());
-                LatencyChart chart = new LatencyChart();
+                assertThatThrownBy(() -> admin.beginSwitch("none"))
+                        .hasMessageContaining("no storage engine none is installed");
+                leases.change(client);
+                load.awaitPuts(LEASED_KEYS);
                 for (String backend : round) {
-                    long from = load.times().elapsedMillis();
-                    switchTo(backend, admin, client, load);
-                    chart.mark(backend, from, load.times().elapsedMillis());
+                    switchTo(backend, admin, client);
                     assertThat(Keys.hash(client, filled)).as("on %s", backend).isEqualTo(hash);
                     assertThat(Leases.keysOf(lease, client))
                             .as("on %s", backend)
                             .containsAll(leasedBefore);
                     leases.check(client);
-                    LockSupport.parkNanos(Seeds.full() ? BETWEEN_NANOS : 0);
-                    Figures.say("while all keys were hashed after it: longest put %s ms", load.longestPutMillis());
                 }
-                Figures.draw("swap", chart.draw(TITLE, load.times().course()));
             }
-            long seconds = Math.max(1, load.times().elapsedMillis() / 1000);
-            Figures.say("%s puts and %s reads a second", load.puts() / seconds, load.reads() / seconds);
             assertThat(load.failures()).isEmpty();
             assertThat(load.puts()).isPositive();
             keys.check(client);
@@ -123,16 +99,6 @@ class SwapTest {
         }
     }
 
-    /** What is done during a switch is not done for the first time then: the JVM compiles what it has seen. */
-    private void warmUp(Client client, Admin admin, PacedLoad load) {
-        for (int i = 0; i < CHANGED_LEASES; i++) {
-            leases.change(client);
-        }
-        assertThatThrownBy(() -> admin.beginSwitch("none")).hasMessageContaining("no storage engine none is installed");
-        LockSupport.parkNanos(Seeds.full() ? SETTLED_NANOS_FULL : BETWEEN_NANOS);
-        load.settle();
-    }
-
     /** Its keys are none of those that the load writes. */
     private static long leaseWithKeys(Client client) {
         long lease = Leases.grant(client);
@@ -142,7 +108,7 @@ class SwapTest {
         return lease;
     }
 
-    private void switchTo(String backend, Admin admin, Client client, PacedLoad load) throws IOException {
+    private void switchTo(String backend, Admin admin, Client client) {
         List<OperationEvent> events = new ArrayList<>();
         Events steps = admin.beginSwitch(backend);
         for (OperationEvent event = steps.next(); event != null; event = steps.next()) {
@@ -162,9 +128,6 @@ class SwapTest {
                         && event.getBytesPerSecond() > 0
                         && event.getMillisLeft() >= 0);
         assertThat(admin.active()).containsExactly(backend);
-        Figures.say(
-                "to %s in %s ms, longest put meanwhile %s ms: %s",
-                backend, end.getElapsedMillis(), load.longestPutMillis(), end);
     }
 
     @Test

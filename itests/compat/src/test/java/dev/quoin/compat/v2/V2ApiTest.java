@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -53,8 +52,8 @@ class V2ApiTest {
         assertThat(pair.differences(Pair.script("auth.txt"))).isEmpty();
     }
 
-    static LongStream seeds() throws IOException {
-        return Seeds.of(Seeds.full() ? 200 : 4);
+    static Iterable<Long> seeds() {
+        return Seeds.timed(4);
     }
 
     @ParameterizedTest

@@ -36,7 +36,7 @@ class V2ReleasesTest {
     void answersAsEtcd(Release release, @TempDir Path directory) throws IOException {
         try (Pair pair = new Pair(release, directory, "--enable-v2")) {
             assertThat(pair.differences(DIRECTORY_UPDATES)).isEmpty();
-            for (long seed : Seeds.of(Seeds.full() ? 100 : 4).toArray()) {
+            for (long seed : Seeds.timed(4).oneOf(otherReleases().size())) {
                 assertThat(pair.differences(new RandomScript(seed).lines(150)))
                         .as("-Dseed=%d", seed)
                         .isEmpty();
@@ -62,7 +62,7 @@ class V2ReleasesTest {
             V2Client etcd = V2Client.of(first);
             V2Client quoin = V2Client.of(cluster.member(1));
             write(DIRECTORY_UPDATES, 0, etcd, quoin);
-            for (long seed : Seeds.of(Seeds.full() ? 50 : 2).toArray()) {
+            for (long seed : Seeds.timed(2).oneOf(releases().size())) {
                 write(
                         new RandomScript(seed).lines(100),
                         etcd.get("/v2/keys?quorum=true").index(),

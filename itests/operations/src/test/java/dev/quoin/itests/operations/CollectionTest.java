@@ -3,10 +3,12 @@ package dev.quoin.itests.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Await;
+import dev.quoin.itests.support.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Many updates leave neither classes nor threads behind. */
 @Tag("long")
 final class CollectionTest {
-    private static final int UPDATES = Extent.of(5, 50);
+    private static final int UPDATES = 5;
     /** What the last update's predecessor may still hold: a cache or two of the JDK's that the next use replaces. */
     private static final int LEFT_MAX = 3;
 
@@ -34,7 +36,8 @@ final class CollectionTest {
             load.awaitMore(50);
             long before = member.bundleLoaders();
             List<String> threads = member.threads();
-            for (int i = 1; i <= UPDATES; i++) {
+            IntPredicate due = Seeds.rounds(UPDATES);
+            for (int i = 1; due.test(i - 1); i++) {
                 for (String name : List.of("v3", "peer", "wal")) {
                     update(admin, name, i);
                 }

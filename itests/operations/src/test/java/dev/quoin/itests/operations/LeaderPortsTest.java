@@ -2,9 +2,11 @@ package dev.quoin.itests.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -14,8 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three members under load, of which the leader is updated: its ports close for a moment, or it begins again behind them. */
 @Tag("long")
 final class LeaderPortsTest {
-    private static final int ROUNDS = Extent.of(1, 20);
-
     /** Long: leadership moves because it is transferred, and not because a heartbeat is late. */
     private static final int ELECTION_MILLIS = 5_000;
 
@@ -40,7 +40,8 @@ final class LeaderPortsTest {
             load.awaitMore(500);
             // The first ones wait for classes to be loaded.
             load.longestAnswerMillis();
-            for (int round = 0; round < ROUNDS; round++) {
+            IntPredicate due = Seeds.rounds(1);
+            for (int round = 0; due.test(round); round++) {
                 updateLeader(load, "endpoint", "9.0." + round);
             }
             nothingIsLost(load);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Seeds;
 import io.grpc.ConnectivityState;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,7 +47,7 @@ final class RestartTest {
     /** About as long as a member takes to serve. */
     private static final long START_NANOS = 600_000_000;
 
-    private static final long SEED = Long.getLong("seed", 20261122L);
+    private static final long SEED = Seeds.full() ? Seeds.one() : Long.getLong("seed", 20261122L);
 
     @TempDir
     Path data;

@@ -3,6 +3,7 @@ package dev.quoin.itests.osgi;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.itests.support.Ports;
+import dev.quoin.itests.support.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,14 +11,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
 
 /** Nothing depends on the order in which a container happens to start bundles, or to stop them. */
 final class StartOrderTest {
-    private static final int ORDERS = Boolean.getBoolean("full") ? 10 : 3;
-    private static final long SEED = Long.getLong("seed", 20261122L);
+    private static final int ORDERS = 3;
+    private static final long SEED = Seeds.full() ? Seeds.one() : Long.getLong("seed", 20261122L);
 
     @TempDir
     Path data;
@@ -29,7 +31,8 @@ final class StartOrderTest {
         Map<String, String> written = new TreeMap<>();
         LiveThreads threads = LiveThreads.sinceNow();
         try (QuoinFramework framework = QuoinFramework.installed(data, port, "quoin")) {
-            for (int round = 0; round < ORDERS; round++) {
+            IntPredicate due = Seeds.rounds(ORDERS);
+            for (int round = 0; due.test(round); round++) {
                 List<Bundle> order = shuffled(framework, random);
                 for (Bundle bundle : order) {
                     bundle.start(Bundle.START_TRANSIENT);

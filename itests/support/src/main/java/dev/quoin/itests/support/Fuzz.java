@@ -2,49 +2,61 @@ package dev.quoin.itests.support;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.sun.management.ThreadMXBean;
 import java.io.ByteArrayOutputStream;
+import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Random;
-import java.util.stream.LongStream;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ArbitrarySupplier;
 
-/** Seeds and damaged input for the tests of parsers. */
+/** Damaged input for the {@link Seeded} tests of parsers. */
 public final class Fuzz {
     private static final byte[] SPECIAL = "\0\1\177\200\201\204\377\n \"'\\%&=-,:[]{}()0".getBytes(ISO_8859_1);
+
+    private static final long ALLOCATED_BYTES_MAX = 64 << 20;
+    private static final int SHOWN_BYTES_MAX = 1_000;
+    private static final ThreadMXBean THREADS = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
 
     private Fuzz() {}
 
     /**
-     * The seeds of a property, each of which jqwik runs once: 10, or 1,000 with {@code -Dfull}. Half are fixed, and half
-     * belong to the commit. {@code -Dseed} runs only that one.
+     * Gives input to a parser, which may accept it or throw {@code refusal} with a message. Fails if it throws anything else, or
+     * allocates far more than any small input needs.
+     *
+     * @return whether the input was accepted
      */
-    public static final class Seeds implements ArbitrarySupplier<Long> {
-        @Override
-        public Arbitrary<Long> get() {
-            Long one = Long.getLong("seed");
-            if (one != null) {
-                return Arbitraries.just(one);
+    public static boolean accepts(byte[] input, Class<? extends Exception> refusal, Parser parser) {
+        long before = THREADS.getCurrentThreadAllocatedBytes();
+        boolean accepted = true;
+        try {
+            parser.parse(input);
+        } catch (Exception | Error e) {
+            if (!refusal.isInstance(e)
+                    || e.getMessage() == null
+                    || e.getMessage().isBlank()) {
+                throw new AssertionError(e + " for " + show(input), e);
             }
-            int half = System.getProperty("full", "no").equals("no") ? 5 : 500;
-            long base = dev.quoin.itests.support.Seeds.commit().hashCode() * 10_000L + half;
-            return Arbitraries.of(LongStream.concat(LongStream.range(0, half), LongStream.range(base, base + half))
-                    .boxed()
-                    .toList());
+            accepted = false;
         }
+        long allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
+        if (allocated > ALLOCATED_BYTES_MAX) {
+            throw new AssertionError(allocated + " bytes were allocated for " + show(input));
+        }
+        return accepted;
     }
 
-    /** The same, but without {@code -Dfull} all ten are fixed: for comparisons with a program that has quirks of its own. */
-    public static final class FixedSeeds implements ArbitrarySupplier<Long> {
-        @Override
-        public Arbitrary<Long> get() {
-            return System.getProperty("seed") == null
-                            && System.getProperty("full", "no").equals("no")
-                    ? Arbitraries.of(LongStream.range(0, 10).boxed().toList())
-                    : new Seeds().get();
+    /** The code under test, with any assertions on what it has read. */
+    @FunctionalInterface
+    public interface Parser {
+        void parse(byte[] input) throws Exception;
+    }
+
+    private static String show(byte[] input) {
+        StringBuilder text = new StringBuilder(input.length + " bytes: ");
+        for (int i = 0; i < Math.min(input.length, SHOWN_BYTES_MAX); i++) {
+            text.append(input[i] >= ' ' ? Character.toString(input[i]) : "\\x%02x".formatted(input[i]));
         }
+        return text.toString();
     }
 
     /** Up to {@code lengthMax} random bytes, half of them of the kind that formats give a meaning. */

@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.quoin.ctl.offline.OfflineMember;
 import dev.quoin.itests.support.EtcdLevel;
 import dev.quoin.itests.support.Etcdctl;
-import dev.quoin.itests.support.Fuzz;
 import dev.quoin.itests.support.Output;
 import dev.quoin.itests.support.RandomCommandLine;
 import dev.quoin.itests.support.RandomCommandLine.Option;
+import dev.quoin.itests.support.Seeds;
 import dev.quoin.itests.support.Server;
 import dev.quoin.itests.support.SystemEtcd;
 import java.io.IOException;
@@ -53,10 +53,8 @@ class PermutedOptionsTest {
         }
     }
 
-    static Stream<Long> seeds() {
-        // Of the full run's thousand, 100 fixed ones and 100 of the commit's.
-        List<Long> all = new Fuzz.FixedSeeds().get().allValues().orElseThrow().toList();
-        return all.size() <= 200 ? all.stream() : all.subList(all.size() / 2 - 100, all.size() / 2 + 100).stream();
+    static Iterable<Long> seeds() {
+        return Seeds.timed(10).fixedByDefault();
     }
 
     @ParameterizedTest

@@ -9,12 +9,11 @@ import dev.quoin.etcdctl.cli.Exit;
 import dev.quoin.etcdctl.cli.GoText;
 import dev.quoin.etcdctl.cli.Utf8;
 import dev.quoin.itests.support.Fuzz;
+import dev.quoin.itests.support.Seeded;
 import dev.quoin.rpc.etcdserverpb.Compare;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
 import java.util.List;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -27,8 +26,8 @@ class TxnCommandTest {
             "get 'a b' z --limit 3 --rev=2 --order=ASCEND --sort-by=KEY --consistency=s",
             "del --prefix k");
 
-    @Property
-    void anyBytesSurviveQuoting(@ForAll(supplier = Fuzz.Seeds.class) long seed) {
+    @Seeded
+    void anyBytesSurviveQuoting(long seed) {
         Random random = new Random(seed);
         for (int round = 0; round < 20; round++) {
             ByteString key = ByteString.copyFromUtf8("k").concat(ByteString.copyFrom(Fuzz.bytes(random, 12)));
@@ -41,8 +40,8 @@ class TxnCommandTest {
         }
     }
 
-    @Property
-    void aDamagedLineIsReadOrNamed(@ForAll(supplier = Fuzz.Seeds.class) long seed) {
+    @Seeded
+    void aDamagedLineIsReadOrNamed(long seed) {
         Random random = new Random(seed);
         for (int round = 0; round < 120; round++) {
             int sample = round % LINES.size();

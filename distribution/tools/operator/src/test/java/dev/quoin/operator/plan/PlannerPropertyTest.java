@@ -2,6 +2,7 @@ package dev.quoin.operator.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quoin.itests.support.Seeds;
 import dev.quoin.operator.plan.ClusterState.Feature;
 import dev.quoin.operator.plan.ClusterState.Flag;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the faults end, the cluster must reach its spec unless a majority has lost its data.
  */
 final class PlannerPropertyTest {
-    private static final int SEEDS = System.getProperty("full") == null ? 400 : 50_000;
+    private static final int SEEDS = 400;
     private static final int CHAOS_PASSES = 200;
     private static final int CALM_PASSES_MAX = 1000;
     private static final Set<Feature> MODERN = Set.of(Feature.LEADER_TRANSFER, Feature.LEARNERS);
@@ -29,16 +30,20 @@ final class PlannerPropertyTest {
 
     @Test
     void keepsQuorumAndDataAndConvergesAfterAnyFaultsAndKills() {
+        int histories = 0;
         int converged = 0;
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (long seed : Seeds.timed(SEEDS).fixedByDefault()) {
+            histories++;
             try {
                 converged += history(new Random(seed * 0x9E3779B97F4A7C15L)) ? 1 : 0;
             } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
+                throw new AssertionError("-Dseed=" + seed + ": " + e.getMessage(), e);
             }
         }
-        assertThat(converged).isGreaterThan(SEEDS / 2);
-        assertThat(kinds).hasSameSizeAs(Step.class.getPermittedSubclasses());
+        if (Seeds.given().isEmpty()) {
+            assertThat(converged).isGreaterThan(histories / 2);
+            assertThat(kinds).hasSameSizeAs(Step.class.getPermittedSubclasses());
+        }
     }
 
     @ParameterizedTest

@@ -59,7 +59,7 @@ final class Journal {
                   %s
                 logs: %s
                 replay: mvn -Dtests%s -f itests/operations/pom.xml test -Dtest=TortureTest -Dquoin.home=%s \
-                -Dseed=%d -Dtorture.faults=%d -Dtorture.seconds=0""".formatted(
+                -Dseed=%d -Dtorture.faults=%d -Dseeds.seconds=0""".formatted(
                 seed, String.join("\n  ", lines), logs, Plan.FULL ? " -Dfull" : "", Distribution.HOME, seed, faults());
     }
 }

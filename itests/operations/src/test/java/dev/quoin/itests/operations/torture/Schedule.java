@@ -36,7 +36,6 @@ final class Schedule {
     private final List<String> bundles;
     private final Random random;
     private final Deque<Fault> faults = new ArrayDeque<>(OPENING);
-    private final int firstRoundEnd;
 
     Schedule(long seed, List<String> installed) {
         bundles = installed.stream()
@@ -45,7 +44,6 @@ final class Schedule {
                 .toList();
         random = new Random(seed);
         addRound();
-        firstRoundEnd = faults.size();
     }
 
     private void addRound() {
@@ -72,11 +70,6 @@ final class Schedule {
             addRound();
         }
         return faults.remove();
-    }
-
-    /** After so many faults, every bundle has been updated and stopped. */
-    int firstRoundEnd() {
-        return firstRoundEnd;
     }
 
     List<String> bundles() {

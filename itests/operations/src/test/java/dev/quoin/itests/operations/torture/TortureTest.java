@@ -107,7 +107,7 @@ final class TortureTest {
 
             workload.compactUpTo(workload.awaitProgress());
 
-            while (journal.faults() < plan.faultsMin(schedule) || Instant.now().isBefore(end)) {
+            while (journal.faults() < plan.faultsMin() || Instant.now().isBefore(end)) {
                 Fault fault = schedule.next();
                 Node node = aim(fault);
                 // Before etcdctl logs in. With JWTs, a change between its login and its watch makes etcdctl 3.4 open a
