@@ -60,6 +60,9 @@ final class ChunkFile extends SingleFileStore {
     public ByteBuffer readFully(@Nullable SFChunk chunk, long position, int length) {
         try {
             byte[] bytes = readers.read(position, length);
+            if (chunk != null) {
+                PageHeaders.check(chunk, position, bytes);
+            }
             readCount.incrementAndGet();
             readBytes.addAndGet(length);
             return ByteBuffer.wrap(bytes);

@@ -68,7 +68,7 @@ class DamagedStoreTest {
             for (int i = at; i < Math.min(bytes.length, at + 200); i++) {
                 bytes[i] = (byte) random.nextInt();
             }
-            // H2 allocates what the header of a page states as its uncompressed length, which no data type can check.
+            // H2 reads its own two maps with its own data type, which allocates whatever length a string states.
             boolean truncated = seed % 3 == 0 || engine.equals("mvstore");
             Files.write(file, truncated ? Arrays.copyOf(bytes, at) : bytes);
             try (StateStore store = active(engine, new LocalDisk()).open(snap);
