@@ -52,5 +52,10 @@
       <version>1.6.1</version>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>itests.support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -52,5 +52,10 @@
       <version>${osgi.rsa.version}</version>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>itests.support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

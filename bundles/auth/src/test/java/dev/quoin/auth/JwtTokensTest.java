@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.auth.AuthOptions;
 import dev.quoin.api.auth.Identity;
+import dev.quoin.itests.support.Fuzz;
+import dev.quoin.itests.support.Seeded;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +15,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -117,6 +120,24 @@ class JwtTokensTest {
         assertThat(owner(open(verifying), tokens.sign("u", 1))).isNotNull();
         Files.delete(key);
         assertThat(owner(open(verifying), tokens.sign("u", 1))).isNotNull();
+    }
+
+    @Seeded
+    void aDamagedTokenIdentifiesNoOtherUser(long seed) throws Exception {
+        Tokens tokens = open("sign-method=HS256,priv-key=" + KEYS.resolve("hmac.key"));
+        String valid = tokens.sign("user", 7);
+        Random random = new Random(seed);
+        for (int round = 0; round < 200; round++) {
+            String[] parts = valid.split("\\.", -1);
+            int part = random.nextInt(parts.length);
+            parts[part] = random.nextBoolean()
+                    ? new String(Fuzz.mutate(random, parts[part].getBytes(UTF_8)), UTF_8)
+                    : Base64.getUrlEncoder()
+                            .withoutPadding()
+                            .encodeToString(
+                                    Fuzz.mutate(random, Base64.getUrlDecoder().decode(parts[part])));
+            assertThat(owner(tokens, String.join(".", parts))).isIn(null, new Identity("user", 7));
+        }
     }
 
     @ParameterizedTest

@@ -13,6 +13,8 @@ import dev.quoin.api.wal.SnapshotMark;
 import dev.quoin.env.LocalDisk;
 import dev.quoin.env.SystemClock;
 import dev.quoin.env.fixture.RecordingMeters;
+import dev.quoin.itests.support.Fuzz;
+import dev.quoin.itests.support.Seeded;
 import dev.quoin.rpc.wire.Varint;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -198,6 +200,23 @@ class DurableSnapshotFilesTest {
             checksumBytes.add(Varint.size(crc.getValue()));
         }
         assertThat(checksumBytes).contains(4, 5);
+    }
+
+    @Seeded
+    void aDamagedFileIsRefusedOrHasTheSameContent(long seed) throws IOException {
+        Random random = new Random(seed);
+        Path file = directory.resolve("0000000000000001-0000000000000002.snap");
+        Snapshot saved = snapshot(1, 2);
+        files.save(directory, saved);
+        byte[] valid = Files.readAllBytes(file);
+        for (int round = 0; round < 100; round++) {
+            Fuzz.accepts(Fuzz.mutate(random, valid), SnapshotCodec.DamagedFileException.class, input -> {
+                StoredSnapshot read = SnapshotCodec.read(new LocalDisk(), Files.write(file, input));
+                assertThat(read.metadata()).isEqualTo(saved.metadata());
+                assertThat(read.data().toByteArray()).isEqualTo(saved.data());
+            });
+        }
+        Files.delete(file);
     }
 
     private static Snapshot snapshot(long term, long index) {

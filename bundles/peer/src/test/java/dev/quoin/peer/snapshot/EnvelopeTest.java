@@ -9,6 +9,8 @@ import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.MessageType;
 import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.raft.SnapshotMetadata;
+import dev.quoin.itests.support.Fuzz;
+import dev.quoin.itests.support.Seeded;
 import dev.quoin.peer.wire.MessageCodec;
 import dev.quoin.rpc.wire.MalformedMessageException;
 import java.io.ByteArrayInputStream;
@@ -85,6 +87,18 @@ final class EnvelopeTest {
                 .array();
         assertThatThrownBy(() -> new Envelope(EnvelopeTest::keep).read(new ByteArrayInputStream(sent)))
                 .hasMessageStartingWith("fields take more than");
+    }
+
+    @Seeded
+    void aDamagedMessageIsReadOrRefused(long seed) throws IOException {
+        Random random = new Random(seed);
+        byte[] valid = sent(new byte[20]);
+        for (int round = 0; round < 200; round++) {
+            Fuzz.accepts(
+                    Fuzz.mutate(random, valid),
+                    MalformedMessageException.class,
+                    input -> new Envelope(EnvelopeTest::keep).read(new ByteArrayInputStream(input)));
+        }
     }
 
     private static StoredBytes keep(InputStream data) throws IOException {

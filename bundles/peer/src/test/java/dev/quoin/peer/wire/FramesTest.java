@@ -7,6 +7,8 @@ import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.EntryType;
 import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.MessageType;
+import dev.quoin.itests.support.Fuzz;
+import dev.quoin.itests.support.Seeded;
 import dev.quoin.rpc.wire.MalformedMessageException;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.function.ObjLongConsumer;
 import org.junit.jupiter.api.Test;
 
 final class FramesTest {
@@ -96,6 +99,25 @@ final class FramesTest {
         Outgoing second = Outgoing.of(with(List.copyOf(entries), 3), first);
         assertThat(second.entries()).isSameAs(first.entries());
         assertThat(Outgoing.of(append(5, 5, 10, 3), first).entries()).isNotSameAs(first.entries());
+    }
+
+    @Seeded
+    void aDamagedStreamIsReadOrRefused(long seed) {
+        Random random = new Random(seed);
+        for (StreamType type : StreamType.values()) {
+            byte[] valid =
+                    HexFormat.of().parseHex(encoded(type, messages(type, random).subList(0, 5)));
+            for (int round = 0; round < 200; round++) {
+                Fuzz.accepts(Fuzz.mutate(random, valid), MalformedMessageException.class, input -> {
+                    FrameDecoder decoder = type.decoder(1, 2);
+                    int cut = random.nextInt(input.length + 1);
+                    ObjLongConsumer<Message> read =
+                            (message, size) -> assertThat(size).isBetween(1L, (long) input.length);
+                    decoder.feed(Unpooled.wrappedBuffer(input, 0, cut), read);
+                    decoder.feed(Unpooled.wrappedBuffer(input, cut, input.length - cut), read);
+                });
+            }
+        }
     }
 
     private static List<Message> messages(StreamType type, Random random) {

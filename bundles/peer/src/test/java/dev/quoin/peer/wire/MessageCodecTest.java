@@ -11,9 +11,10 @@ import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.MessageType;
 import dev.quoin.api.raft.Snapshot;
 import dev.quoin.api.raft.SnapshotMetadata;
+import dev.quoin.itests.support.Fuzz;
+import dev.quoin.itests.support.Seeded;
 import dev.quoin.rpc.wire.MalformedMessageException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
@@ -54,21 +55,19 @@ final class MessageCodecTest {
         }
     }
 
-    @Test
-    void cutOrChangedBytesAreRefusedAndNothingElse() {
-        for (long seed = 0; seed < 2_000; seed++) {
-            Random random = new Random(seed);
-            byte[] bytes = MessageCodec.encode(random(random));
-            byte[] damaged = Arrays.copyOf(bytes, random.nextInt(bytes.length));
-            if (damaged.length > 0) {
-                damaged[random.nextInt(damaged.length)] ^= (byte) (1 << random.nextInt(8));
-            }
-            try {
-                MessageCodec.decode(damaged, 0, damaged.length);
-            } catch (MalformedMessageException e) {
-                assertThat(e).hasMessageMatching("[a-z].*");
-            }
+    @Seeded
+    void aDamagedMessageIsReadOrRefused(long seed) {
+        Random random = new Random(seed);
+        for (int round = 0; round < 500; round++) {
+            Fuzz.accepts(
+                    Fuzz.mutate(random, MessageCodec.encode(random(random))),
+                    MalformedMessageException.class,
+                    input -> MessageCodec.decode(input, 0, input.length));
         }
+    }
+
+    @Test
+    void namesAnUnknownType() {
         assertThatThrownBy(() -> MessageCodec.decode(new byte[] {8, 77}, 0, 2))
                 .isInstanceOf(MalformedMessageException.class)
                 .hasMessage("unknown message type 77");

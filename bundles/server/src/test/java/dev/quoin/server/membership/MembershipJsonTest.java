@@ -1,11 +1,15 @@
 package dev.quoin.server.membership;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quoin.api.raft.ConfState;
+import dev.quoin.itests.support.Fuzz;
+import dev.quoin.itests.support.Seeded;
 import java.io.IOException;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class MembershipJsonTest {
@@ -67,5 +71,21 @@ class MembershipJsonTest {
         assertThatThrownBy(() -> MembershipJson.parse("[1]"))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("not a member");
+    }
+
+    @Seeded
+    void aDamagedListOfMembersIsReadOrRefused(long seed) throws IOException {
+        List<ClusterMember> members = List.of(
+                new ClusterMember(-seed - 1, List.of("http://a:2380"), false, "a", List.of("http://a:2379")),
+                new ClusterMember(7, List.of("https://b:2380", "https://c:2380"), true, "", List.of()));
+        String valid = MembershipJson.members(members);
+        assertThat(MembershipJson.parseMembers(valid)).isEqualTo(members);
+        Random random = new Random(seed);
+        for (int round = 0; round < 200; round++) {
+            Fuzz.accepts(
+                    Fuzz.mutate(random, valid.getBytes(UTF_8)),
+                    IOException.class,
+                    input -> MembershipJson.parseMembers(new String(input, UTF_8)));
+        }
     }
 }

@@ -8,6 +8,8 @@ import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.snapshot.DamagedImageException;
 import dev.quoin.api.snapshot.StoredImage;
 import dev.quoin.env.LocalDisk;
+import dev.quoin.itests.support.Fuzz;
+import dev.quoin.itests.support.Seeded;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -189,22 +191,36 @@ class DamagedImageTest {
                 .hasMessageContaining("does not match the SHA-256 at its end");
     }
 
-    /** Whatever the bytes: an answer or a refusal, never another exception or an endless walk. */
-    @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void neverFailsInAnotherWay(long seed) throws IOException {
+    /** The image has branches, overflow pages and inline buckets. Edits move no byte from one page to another. */
+    @Seeded
+    void aDamagedImageIsReadOrRefused(long seed) throws IOException {
         Random random = new Random(seed);
+        MapSnapshot database = new MapSnapshot()
+                .put(Bucket.META, new byte[] {1}, Fuzz.bytes(random, 20))
+                .put(Bucket.LEASE, new byte[] {2}, new byte[2 * PAGE]);
+        for (int i = 0; i < 300; i++) {
+            database.put(
+                    Bucket.KEY,
+                    ByteBuffer.allocate(8).putLong(random.nextLong()).array(),
+                    Fuzz.bytes(random, 40));
+        }
+        byte[] valid = Images.bytes(database);
+        assertThat(hashOf(valid)).isEqualTo(Images.hash(database, true));
         for (int round = 0; round < 60; round++) {
-            writeImage();
-            for (int i = random.nextInt(20); i >= 0; i--) {
-                int page = 2 + random.nextInt(image.capacity() / PAGE - 2);
-                image.put(page * PAGE + random.nextInt(random.nextBoolean() ? 64 : PAGE), (byte) random.nextInt());
+            byte[] damaged = valid.clone();
+            for (int pages = 1 + random.nextInt(3); pages > 0; pages--) {
+                int at = random.nextInt(valid.length / PAGE) * PAGE;
+                byte[] part = Fuzz.mutate(random, Arrays.copyOfRange(valid, at, at + (PAGE >> random.nextInt(8))));
+                System.arraycopy(part, 0, damaged, at, Math.min(part.length, PAGE));
             }
-            try {
-                assertThat(readAll()).isBetween(0L, 70_000L);
-            } catch (DamagedImageException e) {
-                assertThat(e).hasMessageStartingWith(directory.toString());
-            }
+            Fuzz.accepts(damaged, DamagedImageException.class, this::hashOf);
+        }
+    }
+
+    private long hashOf(byte[] bytes) throws IOException {
+        image = ByteBuffer.wrap(bytes);
+        try (StoredImage read = open()) {
+            return Images.hash(read, true);
         }
     }
 

@@ -1,11 +1,18 @@
 package dev.quoin.operator.model;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import dev.quoin.itests.support.Fuzz;
+import dev.quoin.itests.support.Seeded;
+import java.io.IOException;
 import java.time.Instant;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,6 +44,30 @@ final class ClusterSpecTest {
                         .defragmentation()
                         .next(noon))
                 .isEqualTo("2026-03-01T13:00:00Z");
+    }
+
+    @Seeded
+    void aDamagedSpecIsReadOrNamed(long seed) throws Exception {
+        byte[] valid = """
+                {"size": 3, "version": "3.5.33", "repository": "r.example/etcd", "unhealthyTimeoutInSecond": 60,
+                 "TLS": {"static": {"member": {"peerSecret": "p", "serverSecret": "s"}, "operatorSecret": "o"}},
+                 "defragmentation": {"schedule": "*/5 1-3 * * 0,6"},
+                 "pod": {"labels": {"a": "b"}, "etcdEnv": [{"name": "A", "value": "1"}],
+                  "persistentVolumeClaimSpec": {"resources": {"requests": {"storage": "1Gi"}}}}}""".getBytes(UTF_8);
+        assertThat(ClusterSpec.parse(YAML.readTree(valid)).image()).isEqualTo("r.example/etcd:v3.5.33");
+        ObjectMapper json = new ObjectMapper();
+        Random random = new Random(seed);
+        for (int round = 0; round < 100; round++) {
+            Fuzz.accepts(Fuzz.mutate(random, valid), InvalidSpecException.class, input -> {
+                JsonNode spec;
+                try {
+                    spec = json.readTree(input);
+                } catch (IOException refusedByTheApiServer) {
+                    return;
+                }
+                assertThat(ClusterSpec.parse(spec).size()).isBetween(1, 9);
+            });
+        }
     }
 
     @ParameterizedTest
