@@ -43,5 +43,10 @@
       <version>${project.version}</version>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.quoin</groupId>
+      <artifactId>itests.support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>
