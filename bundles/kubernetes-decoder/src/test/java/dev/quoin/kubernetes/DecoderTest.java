@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quoin.itests.support.Seeded;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import dev.quoin.itests.support.Fuzz;
+import dev.quoin.itests.support.Seeded;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quoin.itests.support.Seeded;
 import dev.quoin.itests.support.Fuzz;
+import dev.quoin.itests.support.Seeded;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.HashMap;

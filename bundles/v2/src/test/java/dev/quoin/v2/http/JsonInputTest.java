@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quoin.itests.support.Seeded;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -16,6 +15,7 @@ import com.google.gson.stream.JsonReader;
 import dev.quoin.api.memory.Charge;
 import dev.quoin.api.memory.MemoryBudget;
 import dev.quoin.itests.support.Fuzz;
+import dev.quoin.itests.support.Seeded;
 import java.io.StringReader;
 import java.util.List;
 import java.util.Map;
