@@ -39,7 +39,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuthCalls.class);
     private static final int PASSWORDS_WAITING_MAX = 5_000;
 
-    /** How often a login starts over because users or roles changed while it was under way. */
+    /** Maximum attempts of a login, which starts over when users or roles change while it runs. */
     private static final int LOGIN_ATTEMPTS_MAX = 20;
 
     private final Authorizer authorizer;
@@ -147,7 +147,7 @@ public final class AuthCalls implements AuthRequests, AutoCloseable {
         return authorizer.store().identify(earlier) == null ? token : earlier;
     }
 
-    /** Keeps track of the form of simple tokens that the other members need, from the time that auth can be enabled. */
+    /** Once the user root exists, so that auth can be enabled, polls the other members for the token form that they need. */
     public void pollPeers() {
         if (authorizer.store().state().rolesOf(AuthState.ROOT) != null) {
             protocols.poll();

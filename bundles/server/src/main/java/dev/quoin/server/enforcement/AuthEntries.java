@@ -20,7 +20,7 @@ import dev.quoin.server.membership.AllowedEntries;
 import dev.quoin.server.policy.Authorizer;
 import java.util.List;
 
-/** Turns a request that changes users or roles into what goes into the log. */
+/** Validates a request that changes users or roles, and prepares it for the log. */
 final class AuthEntries {
     /** Names are database keys; etcd stops on one beyond 32 KiB. */
     static final int NAME_BYTES_MAX = 4_096;
@@ -41,7 +41,7 @@ final class AuthEntries {
         this.level = level;
     }
 
-    /** The field of a log entry that holds such a request. */
+    /** The field of {@link InternalRaftRequest} that has the request's type. */
     static FieldDescriptor field(Message request) {
         for (FieldDescriptor field : InternalRaftRequest.getDescriptor().getFields()) {
             if (field.getName().startsWith("auth_") && field.getMessageType().equals(request.getDescriptorForType())) {

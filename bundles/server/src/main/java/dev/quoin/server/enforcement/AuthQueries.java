@@ -35,7 +35,7 @@ final class AuthQueries {
         this.level = level;
     }
 
-    /** What a query needs; null for any other request. */
+    /** The permission that a read-only request needs; null for a request that writes. */
     @Nullable
     Requirement requirement(Message request) {
         if (request instanceof AuthUserGetRequest get) {

@@ -88,7 +88,7 @@ public final class AuthorizationFilter implements AutoCloseable {
         }
     }
 
-    /** Why the caller is refused on this member's present state, or null. */
+    /** Why the call is refused in this member's current auth state, or null. Does not catch up with the leader. */
     public @Nullable MemberException refusal(Call call) {
         return refusal(store.state(), call);
     }
@@ -219,7 +219,7 @@ public final class AuthorizationFilter implements AutoCloseable {
         });
     }
 
-    /** Null for what no filter sees: the ways by which root removes a filter or changes its settings. */
+    /** The request as filters see it. Null if it bypasses them: a local call, or root's access to the filter settings. */
     private @Nullable ClientRequest forFilters(Call call, AuthState state, int watchers) {
         Message request = call.request();
         if (request == null || call.caller().isLocal()) {
@@ -246,7 +246,7 @@ public final class AuthorizationFilter implements AutoCloseable {
         verifier.close();
     }
 
-    /** The read may have seen data that was written after the caller lost its permission. */
+    /** Checks a read again before its response leaves: it may have seen data written after the caller lost its permission. */
     private final class Rechecked<T> extends FilteredReply<T> {
         private final Call call;
         private final AuthState admitted;

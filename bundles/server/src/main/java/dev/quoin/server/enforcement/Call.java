@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * A request on its way through the {@link AuthorizationFilter}.
  *
  * @param method the RPC's name, for the audit log and for filters
- * @param request for the same; null for an action that is no v3 request, which no filter sees
- * @param stream where the call creates a watcher that is counted
+ * @param request null for an action that is not a v3 request, which no filter sees
+ * @param stream the stream on which the call creates a watcher; null for any other call
  */
 public record Call(
         Caller caller,
@@ -39,7 +39,7 @@ public record Call(
         LOCAL_READ,
         /** Changes the cluster's state. */
         WRITE,
-        /** Is worth an audit record, and is decided on this member's state. */
+        /** Is audited like a write, but authorised on this member's state without a quorum. */
         LOCAL_ACTION;
 
         /** A transaction that writes at no depth is a read, whether or not it goes through the log. */

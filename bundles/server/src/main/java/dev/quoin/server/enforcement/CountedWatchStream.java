@@ -17,9 +17,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream whose watchers count as their users', from the moment they are authorised until they end.
+ * A stream that adds each watcher to its user's number of watchers, from its authorisation until it ends.
  *
- * <p>The store calls the listener with its lock held, so this one's lock is never held while the store is called.
+ * <p>The store calls the listener with its lock held, so this object's lock is never held while the store is called.
  */
 public final class CountedWatchStream extends ForwardingWatchStream implements WatchListener {
     private final Map<String, Integer> counts;
@@ -45,7 +45,7 @@ public final class CountedWatchStream extends ForwardingWatchStream implements W
         this.stream = next.open(this, stopped);
     }
 
-    /** Counts the next watcher, and returns how many its user has with it. */
+    /** Reserves the next watcher for a user, and returns the user's number of watchers including it. */
     synchronized int reserve(String user) {
         cancelReservation();
         if (closed || user.isEmpty()) {

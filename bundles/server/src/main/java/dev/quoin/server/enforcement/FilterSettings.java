@@ -75,7 +75,7 @@ public record FilterSettings(Supplier<MvccStore> store) {
         try {
             return store.get().range(PREFIX, END, 0, 0, RangeContent.COUNT).count() > 0;
         } catch (CompactedException | FutureRevisionException | BackendException e) {
-            // Not known, so the stricter answer.
+            // Assume that settings exist, which requires root.
             return true;
         }
     }

@@ -14,7 +14,7 @@ abstract class FilteredReply<T> implements Reply<T> {
         this.reply = reply;
     }
 
-    /** Why the response must not be sent, or null. The response is null where it is not one object. */
+    /** Why the response must not be sent, or null. {@code response} is null if it is sent in pieces. */
     @Nullable
     MemberException succeeded(@Nullable T response) {
         return null;

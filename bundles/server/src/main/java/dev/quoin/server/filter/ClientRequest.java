@@ -13,7 +13,7 @@ import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What filters see of a request. */
+/** A request as filters see it, without passwords. */
 public record ClientRequest(String method, Message message, String user, boolean isRoot, int watchers)
         implements FilteredRequest {
     private static final List<String> SECRETS = List.of("password", "hashedPassword");

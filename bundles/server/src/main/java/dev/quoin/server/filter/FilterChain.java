@@ -52,7 +52,7 @@ public final class FilterChain {
         links = Stream.concat(without(id), Stream.of(link)).sorted(ORDER).toList();
     }
 
-    /** Removes a filter. What waited for it goes on; this waits a bounded time for its calls in progress. */
+    /** Removes a filter. Requests queued for it pass on to the next; its running calls get a bounded time to finish. */
     public void remove(Map<String, ?> properties) {
         Link gone;
         synchronized (this) {
@@ -84,7 +84,7 @@ public final class FilterChain {
         try {
             serve.run();
         } catch (RuntimeException | Error e) {
-            // The edge that would have caught it is no longer on the stack.
+            // This may be a filter's thread, where the API bundle that made the call cannot catch the exception.
             LOG.atError().addKeyValue("method", request.method()).setCause(e).log("failed to serve a request");
             reply.failed(
                     new MemberException(EtcdError.Code.INTERNAL, "etcdserver: request failed; see the member's log"));

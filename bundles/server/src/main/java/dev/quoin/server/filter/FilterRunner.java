@@ -43,7 +43,7 @@ final class FilterRunner implements AutoCloseable {
     private final MemberExecutors.Timer timer;
     private final RefusalPacer pacer;
 
-    // Guarded by this. Whoever removes a check from a queue or from the running ones answers it.
+    // Guarded by this. The thread that removes a check from a queue or from running answers it.
     private final Map<String, UserQueue> queues = new HashMap<>();
     private final Set<Check> running = new HashSet<>();
     private long ticks;
@@ -67,7 +67,7 @@ final class FilterRunner implements AutoCloseable {
         final String user;
         final Queue<Check> waiting = new ArrayDeque<>();
 
-        /** Its tasks in the pool, queued or running. */
+        /** The number of this user's tasks in the pool, queued or running. */
         int turns;
 
         UserQueue(String user) {
@@ -89,7 +89,7 @@ final class FilterRunner implements AutoCloseable {
         enqueue(new Check(request, reply, passed)).run();
     }
 
-    /** Returns what is left to do without the lock. */
+    /** Queues a check, and returns an action to run outside the lock. */
     private synchronized Runnable enqueue(Check check) {
         if (closed) {
             return check.passed;
@@ -147,7 +147,7 @@ final class FilterRunner implements AutoCloseable {
         return !queue.waiting.isEmpty();
     }
 
-    /** Returns whether it was the user's last one. */
+    /** Returns whether that was the user's last task in the pool; the user's queue is removed then. */
     private boolean endTurn(UserQueue queue) {
         return --queue.turns == 0 && queues.remove(queue.user, queue);
     }

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 final class RefusalPacer implements AutoCloseable {
     static final long PAUSE_MILLIS = 2;
 
-    /** A second's worth. Further ones are answered at once. */
+    /** Maximum delayed refusals of one user, which take one second to send. Further ones are sent at once. */
     static final int USER_HELD_MAX = 500;
 
     private final Consumer<Runnable> afterPause;

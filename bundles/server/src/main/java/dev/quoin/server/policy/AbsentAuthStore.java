@@ -38,7 +38,7 @@ public final class AbsentAuthStore implements AuthStore, AuthState {
         return absent;
     }
 
-    /** What a client is told who wants to manage users or roles. */
+    /** The error for a request that manages users or roles. */
     public static MemberException notInstalled() {
         return new MemberException(
                 "etcdserver: this member runs without the auth bundle; add the feature auth to etc/features.cfg");

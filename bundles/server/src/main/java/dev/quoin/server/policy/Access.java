@@ -29,7 +29,7 @@ public final class Access {
         APPLY_3_5,
         /** As etcd 3.4.23 does: also without nested transactions, and without the lease and prev_kv of their puts. */
         APPLY_3_4,
-        /** What the response reveals, whatever the identity's revision. */
+        /** Only the reads, whose results the response reveals. An old auth revision is accepted. */
         READS
     }
 
@@ -84,7 +84,7 @@ public final class Access {
         permitted(root || state.mayRead(identity.user(), key, rangeEnd));
     }
 
-    /** Without the lease, see {@link #writeLease}. */
+    /** Does not check the put's lease; {@link #writeLease} does. */
     public void put(PutRequest put) throws MemberException {
         write(put.getKey(), ByteString.EMPTY);
         if (put.getPrevKv()) {
@@ -104,7 +104,7 @@ public final class Access {
         txn(txn, true);
     }
 
-    /** Whoever attaches to, renews or revokes a lease must be allowed to write all of its keys. */
+    /** Attaching a key to a lease, renewing it or revoking it needs write permission for all of its keys. */
     public void writeLease(long id) throws MemberException {
         // etcd 3.4 also refuses root when its revision is old.
         if (id == 0 || scope == Scope.READS || (root && scope != Scope.APPLY_3_4)) {
@@ -126,7 +126,7 @@ public final class Access {
         }
     }
 
-    /** Reading each of some keys. */
+    /** Needs read permission for each key. */
     public void readEach(List<ByteString> keys) throws MemberException {
         authenticated();
         for (int i = 0; !root && i < keys.size(); i++) {

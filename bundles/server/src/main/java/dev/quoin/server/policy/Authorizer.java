@@ -32,7 +32,7 @@ public final class Authorizer {
     private final Predicate<CompatibilityLevel> appliesFrom;
 
     /**
-     * @param clientCertAuth whether a certificate's common name counts as a user name
+     * @param clientCertAuth whether a client certificate's common name is used as the user name
      * @param appliesFrom whether the cluster's version is at least a level
      */
     public Authorizer(
@@ -50,12 +50,12 @@ public final class Authorizer {
         return store;
     }
 
-    /** Whether the auth bundle is there. */
+    /** Whether the auth bundle is installed. */
     public boolean installed() {
         return !(store instanceof AbsentAuthStore);
     }
 
-    /** The version by whose rules entries are applied, as far as they differ. */
+    /** The version whose auth rules apply to entries: 3.4, 3.5 (also for 3.6) or 3.7. */
     public CompatibilityLevel rules() {
         if (appliesFrom.test(CompatibilityLevel.V3_7)) {
             return CompatibilityLevel.V3_7;
@@ -76,8 +76,9 @@ public final class Authorizer {
 
     /**
      * The identity for an entry that revokes a lease. If users or roles change before the entry is applied, etcd 3.4 refuses
-     * root's revocation and later versions carry it out. A revision that never gets old makes members of all versions agree.
-     * Each still checks the user's roles as they are then. {@link Access#revokeLease} refuses a token that is old already.
+     * root's revocation and later versions carry it out. For root this returns the highest possible auth revision, which makes
+     * members of all versions agree. Each member still checks the user's roles as they are then. {@link Access#revokeLease}
+     * refuses a token that is old already.
      */
     public Identity revoker(Caller caller) {
         Identity identity = identity(caller);

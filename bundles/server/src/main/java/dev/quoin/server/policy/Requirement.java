@@ -5,7 +5,7 @@ import dev.quoin.api.server.MemberException;
 /** What a request needs from its caller while authentication is enabled. */
 @FunctionalInterface
 public interface Requirement {
-    /** Needs valid credentials or none. */
+    /** Permits anonymous callers too; only an invalid token is refused. */
     Requirement NOTHING = access -> {};
 
     /** Needs credentials. */
@@ -14,6 +14,6 @@ public interface Requirement {
     /** Needs the root role. */
     Requirement ROOT = Access::root;
 
-    /** Throws etcd's error if the caller lacks it. */
+    /** Throws etcd's error if the caller lacks the permission. */
     void check(Access access) throws MemberException;
 }

@@ -6,7 +6,7 @@ import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.Reply;
 
 /**
- * The reply to a write that has been applied. A failure to read its response keeps neither its code nor etcd's exact text:
+ * The reply to a write that has been applied. If reading its response fails, the error's code and text are changed, because
  * clients take "too many requests" or "compacted" to mean that nothing was written.
  */
 public record AppliedReply<T>(Reply<T> reply) implements Reply<T> {

@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads an answer, a slice at a time, and passes it to a reply: whole where it gets the memory, else in pieces. */
+/** Reads a {@link LazyResponse} in slices, and passes it to a reply: whole if the reply grants the memory, else in pieces. */
 public final class Delivery<T extends MessageLite> implements Runnable {
     /** Longest gRPC message that etcd sends, and that protobuf libraries read. */
     private static final long MESSAGE_BYTES_MAX = Integer.MAX_VALUE;
@@ -26,17 +26,16 @@ public final class Delivery<T extends MessageLite> implements Runnable {
     private int measured;
     private boolean forgotten;
 
-    /** Told how the reading ended, before the reply is. */
+    /** Receives the result of the read before the reply does. */
     @FunctionalInterface
     public interface Observer {
-        /** Observes nothing. */
         Observer NONE = (keys, bytes, failure) -> {};
 
-        /** The reading has ended; {@code keys} has the number of key-values in each range that was read. */
+        /** {@code keys} has the number of key-values in each range that was read. */
         void ended(long[] keys, long bytes, @Nullable MemberException failure);
     }
 
-    /** The delivery owns the answer from now on. */
+    /** Takes ownership of {@code answer}. */
     public Delivery(LazyResponse answer, Class<T> type, Reply<T> reply, Readers readers, Observer observer) {
         this.answer = answer;
         this.type = type;
@@ -47,7 +46,7 @@ public final class Delivery<T extends MessageLite> implements Runnable {
         answer.listings(listings);
     }
 
-    /** Has the next slice read by the readers. */
+    /** Queues the next slice on the reader pool. */
     public void schedule() {
         readers.read(
                 new Reply<Object>() {
@@ -74,7 +73,7 @@ public final class Delivery<T extends MessageLite> implements Runnable {
             fail(ReadFailures.of(e));
             return;
         } catch (LinkageError e) {
-            // The caller answers. An open range would hold back the next compaction.
+            // The caller fails the reply. An open range would hold back the next compaction.
             answer.close();
             throw e;
         }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The second pass over a measured answer: its protobuf encoding, a piece at a time. */
+/** The second pass over a {@link LazyResponse} whose size is known: its protobuf encoding, a piece at a time. */
 final class EncodedPieces implements Pieces<ByteString> {
     /** A piece ends with the key-value that takes it beyond this. */
     private static final int PIECE_BYTES = 256 << 10;

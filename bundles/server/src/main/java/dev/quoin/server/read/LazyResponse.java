@@ -5,15 +5,15 @@ import com.google.protobuf.MessageLite;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A response whose key-values may not have been read yet. Whoever holds it must deliver or close it. */
+/** A response whose key-values may not have been read yet. Its owner must deliver or close it. */
 public abstract sealed class LazyResponse implements AutoCloseable
         permits LazyResponse.Complete, Listing, LazyTxnResponse {
-    /** An answer with nothing left to read. */
+    /** Wraps a response that is complete. */
     public static LazyResponse of(MessageLite response) {
         return new Complete(response);
     }
 
-    /** The response where nothing is left to read, else null. */
+    /** The response if nothing is left to read, else null. */
     public @Nullable MessageLite complete() {
         return null;
     }
@@ -34,7 +34,7 @@ public abstract sealed class LazyResponse implements AutoCloseable
     @Override
     public abstract void close();
 
-    /** Bytes of an encoding, followed by the key-values of a listing where there is one. */
+    /** Bytes of an encoding, followed by the key-values of a listing if there is one. */
     record Segment(ByteString bytes, @Nullable Listing listing) {}
 
     static final class Complete extends LazyResponse {

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The answer to a transaction: one for each operation of the branch taken. */
+/** The response to a transaction: a {@link LazyResponse} for each operation of the branch taken. */
 public final class LazyTxnResponse extends LazyResponse {
     private static final int NO_FIELD = 0;
 
@@ -36,7 +36,7 @@ public final class LazyTxnResponse extends LazyResponse {
         this.succeeded = succeeded;
     }
 
-    /** Adds the answer to the next operation, which belongs to this one from now on. */
+    /** Adds the response of the next operation, and takes ownership of it. */
     public void add(RequestOp.RequestCase kind, LazyResponse answer) {
         int field =
                 switch (kind) {

@@ -55,9 +55,9 @@ public final class Listing extends LazyResponse {
     }
 
     /**
-     * Goes on with the first pass.
+     * Continues the first pass, which measures the response and keeps the key-values that the budget allows.
      *
-     * @return false where the slice ended before the pass did
+     * @return false if the slice ended before the pass did
      */
     boolean measure(ReadBudget budget) throws MemberException, CompactedException, BackendException {
         if (query.request().getCountOnly()) {
@@ -72,7 +72,7 @@ public final class Listing extends LazyResponse {
         boolean asStored =
                 ranking == null && !query.filtered() && !query.request().getKeysOnly();
         while (!budget.sliceEnded()) {
-            // What is not kept is read again in the second pass; now only its size counts.
+            // A key-value that is not kept is read in the second pass, so only its size is needed now.
             boolean skips = asStored && !budget.keeping();
             KeyValue keyValue = skips ? null : pass.read();
             int size = skips ? pass.skip() : keyValue == null ? KeyRange.Cursor.END : keyValue.getSerializedSize();
@@ -116,7 +116,7 @@ public final class Listing extends LazyResponse {
         }
     }
 
-    /** Drops what was kept: the response goes in pieces. */
+    /** Drops the kept key-values, because the response is sent in pieces. */
     void forget() {
         kept.clear();
     }
@@ -176,7 +176,7 @@ public final class Listing extends LazyResponse {
         private final KeyRange.Cursor cursor = range.cursor(query.content());
         private long seen;
 
-        /** The next one, whether or not it passes the filters; null at the end. */
+        /** The next key-value, whether or not it passes the filters; null at the end. */
         private @Nullable KeyValue read() throws CompactedException, BackendException {
             KeyValue keyValue = ranking == null ? cursor.next() : ranking.get((int) seen);
             if (keyValue == null) {
@@ -192,7 +192,7 @@ public final class Listing extends LazyResponse {
             return size;
         }
 
-        /** The next one that passes the filters; the first pass has shown that there is one. */
+        /** The next key-value that passes the filters; the first pass has shown that there is one. */
         KeyValue next() throws CompactedException, BackendException {
             for (KeyValue keyValue = read(); keyValue != null; keyValue = read()) {
                 if (query.passes(keyValue)) {

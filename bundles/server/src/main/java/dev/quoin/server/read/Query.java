@@ -30,7 +30,10 @@ public record Query(RangeRequest request, boolean keysWithoutLease) {
                 && (request.getSortTarget() != SortTarget.KEY || request.getSortOrder() == SortOrder.DESCEND);
     }
 
-    /** Keys that take part in sorting. etcd reads all only for an order or a filter; a target alone sorts the first few. */
+    /**
+     * How many keys are sorted. etcd reads all of them only for a sort order or a filter; with a sort target alone it sorts the
+     * first {@code limit + 1}.
+     */
     long candidates() {
         boolean all = request.getSortOrderValue() != SortOrder.NONE_VALUE || filtered() || limit() == Long.MAX_VALUE;
         return all ? Long.MAX_VALUE : limit() + 1;

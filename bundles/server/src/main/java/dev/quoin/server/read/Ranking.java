@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sorts a range without holding its key-values: for each it keeps the sort key and where to read it again. With a limit it
- * keeps little more than that many. Equal ones stay in key order, as in etcd's short lists.
+ * keeps about twice that many. Key-values with equal sort keys stay in key order, as in etcd's short lists.
  */
 final class Ranking implements AutoCloseable {
 
-    /** A rank, with its place in the list and in the sort's work space. */
+    /** The heap of a {@link Rank}, with its slots in the list and in the sort's work space. */
     private static final int RANK_BYTES = 56;
 
-    /** Of a value only so much is kept; values that begin alike are read again to be compared. */
+    /** Only this prefix of a value is kept; values with equal prefixes are read again to be compared. */
     private static final int PREFIX_BYTES = 128;
 
     private static final int ARRAY_HEAD_BYTES = 24;
@@ -56,7 +56,7 @@ final class Ranking implements AutoCloseable {
         this.cursor = range.cursor(byValue ? RangeContent.KEYS_AND_VALUES : RangeContent.KEYS);
     }
 
-    /** Reads on; true once the order is known. */
+    /** Reads until the slice ends; true once the whole range is sorted. */
     boolean advance(ReadBudget budget) throws MemberException, CompactedException, BackendException {
         while (!sorted && !budget.sliceEnded()) {
             KeyValue keyValue = seen < query.candidates() ? cursor.next() : null;
@@ -84,12 +84,12 @@ final class Ranking implements AutoCloseable {
         return seen < query.candidates() ? seen : range.count();
     }
 
-    /** Whether the limit left some out. */
+    /** Whether the limit excluded key-values. */
     boolean more() {
         return passed > query.limit();
     }
 
-    /** The key-value at a place of the order, or null behind the last. */
+    /** The key-value at a position in the sorted order, or null after the last. */
     @Nullable
     KeyValue get(int place) throws CompactedException, BackendException {
         return place < ranks.size() ? read(ranks.get(place)) : null;

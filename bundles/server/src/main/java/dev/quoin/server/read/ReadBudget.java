@@ -2,18 +2,18 @@ package dev.quoin.server.read;
 
 import dev.quoin.api.server.Reply;
 
-/** What the first pass over an answer may use: time, in slices, and the memory that the reply grants. */
+/** The limits of the first pass over a {@link LazyResponse}: time, in slices, and the memory that the reply grants. */
 final class ReadBudget {
     /** Bytes read after which other reads get their turn: a few milliseconds. */
     private static final long SLICE_BYTES = 4 << 20;
 
-    /** What reading a key-value costs beside its bytes, in bytes that take as long. */
+    /** The fixed cost of reading a key-value, as the number of bytes that take as long to read. */
     private static final int READ_COST_BYTES = 1024;
 
     /** Heap of a key-value beside its bytes. */
     private static final int OBJECT_BYTES = 160;
 
-    /** Memory that a response may take without asking: less than its call takes anyway. */
+    /** Memory that a response may take without a reservation; less than the call itself takes. */
     private static final int FREE_BYTES = 1024;
 
     private final Reply<?> reply;
@@ -39,7 +39,7 @@ final class ReadBudget {
         return sliceBytes >= SLICE_BYTES;
     }
 
-    /** Counts a key-value of the response; whether it may stay in memory. After the first refusal none may. */
+    /** Adds a key-value to the response, and returns whether it may stay in memory. After the first false none may. */
     boolean keep(int bytes) {
         listedBytes += bytes;
         keptBytes += (long) bytes + OBJECT_BYTES;

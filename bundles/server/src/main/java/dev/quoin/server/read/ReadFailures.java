@@ -7,7 +7,7 @@ import dev.quoin.api.server.MemberException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a client is told where a read fails. */
+/** Maps a failure of the store to the error for the client. */
 public final class ReadFailures {
     private static final Logger LOG = LoggerFactory.getLogger(ReadFailures.class);
 

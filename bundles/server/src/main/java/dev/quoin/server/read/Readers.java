@@ -2,9 +2,9 @@ package dev.quoin.server.read;
 
 import dev.quoin.api.server.Reply;
 
-/** The threads that may read much. */
+/** The thread pool for large reads. */
 @FunctionalInterface
 public interface Readers {
-    /** Runs work on one of them; where it cannot, fails the reply instead. */
+    /** Runs work on the pool; fails the reply instead if the pool is full or closed. */
     void read(Reply<?> reply, Runnable work);
 }

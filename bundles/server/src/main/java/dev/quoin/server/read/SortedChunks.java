@@ -24,7 +24,7 @@ public final class SortedChunks implements Pieces<RangeStreamResponse> {
     private int sent;
     private volatile boolean finished;
 
-    /** Owns the range from now on. */
+    /** Takes ownership of {@code range}. */
     public SortedChunks(KeyRange range, Query query, ResponseHeader header, Readers readers) {
         this.range = range;
         this.query = query;
@@ -55,7 +55,7 @@ public final class SortedChunks implements Pieces<RangeStreamResponse> {
 
     private RangeResponse read() throws CompactedException, BackendException {
         RangeResponse.Builder response = RangeResponse.newBuilder();
-        // By what is read, not by what is shown: keys_only still reads the values.
+        // A chunk is bounded by the bytes read, not by those sent: keys_only still reads the values.
         for (long bytes = 0; bytes < RangeChunks.CHUNK_BYTES; sent++) {
             KeyValue keyValue = ranking.get(sent);
             if (keyValue == null) {

@@ -9,12 +9,12 @@ import dev.quoin.server.loop.Ticker;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Waits until everything that is committed is applied here, as etcd does before it tells about leases: what was granted a
- * moment ago must be known.
+ * Waits until this member has applied its commit index. etcd does so before lease queries, so that a lease that was just
+ * granted is found.
  */
 public final class CaughtUp {
 
-    /** How long that may take, as in etcd. */
+    /** The longest wait, as in etcd. */
     private static final long WAIT_MILLIS = 1_000;
 
     private final RaftLoop loop;
@@ -27,7 +27,7 @@ public final class CaughtUp {
         this.ticker = ticker;
     }
 
-    /** Runs a task that answers a client: on the leader when it has caught up, elsewhere at once, because it asks the leader. */
+    /** Runs the task on the leader once it has caught up. A follower runs it at once, because the task forwards to the leader. */
     void thenAsLeader(Runnable task, Reply<?> reply) {
         if (loop.leading()) {
             then(task, () -> reply.failed(new MemberException(EtcdError.TIMEOUT_APPLIED_INDEX)));
@@ -36,7 +36,7 @@ public final class CaughtUp {
         }
     }
 
-    /** Runs one of the two, at once where it is so now. */
+    /** Runs {@code caughtUp} once the commit index is applied, which may be at once, or {@code late} after the time-out. */
     public void then(Runnable caughtUp, Runnable late) {
         long committed = loop.committed();
         if (applied.get() >= committed) {

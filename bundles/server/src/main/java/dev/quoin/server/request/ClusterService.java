@@ -33,8 +33,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Cluster requests. A change is refused here where it could cost the quorum; whether it fits the members that there are
- * is decided when its entry is applied, by every member alike.
+ * The Cluster requests. {@link Reconfiguration} refuses a change that could cost the quorum before it is proposed; every member
+ * checks it against the member list when it is applied.
  */
 public final class ClusterService {
 
@@ -148,7 +148,7 @@ public final class ClusterService {
         }
         List<String> urls =
                 request.getPeerURLsList().stream().map(EtcdUrls::normalized).toList();
-        // Whoever applies this takes from it whether the member is a learner; etcd leaves it out and so forgets it.
+        // Up to 3.4, applying this entry overwrites the learner flag. etcd leaves the flag out, and so loses it.
         ClusterMember changed = new ClusterMember(id, urls, known.learner(), "", List.of());
         propose(
                 ConfChangeType.UPDATE_NODE,

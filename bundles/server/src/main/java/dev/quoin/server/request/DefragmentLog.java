@@ -6,7 +6,7 @@ import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Says in the log how far a defragmentation is, a few times a minute. One thread. */
+/** Logs the progress of a defragmentation every ten seconds. One thread. */
 final class DefragmentLog implements LongConsumer {
 
     private static final Logger LOG = LoggerFactory.getLogger(DefragmentLog.class);

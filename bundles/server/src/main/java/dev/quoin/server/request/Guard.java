@@ -13,18 +13,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether this member can serve a request in its present state, and starts the log entries of its callers.
- * Permissions have been checked before, in the package {@code enforcement}. Alarms do not count here: what they forbid is refused
- * where entries are applied, so that reads go on as in etcd.
+ * Decides whether this member can serve a request in its present state, and starts the log entries of its callers. Permissions
+ * have been checked before, in the package {@code enforcement}. Alarms are not checked here: they refuse writes when entries
+ * are applied, so that reads go on as in etcd.
  */
 public final class Guard {
 
-    /** What a request does, as far as permission goes. */
+    /** The kinds of request that a learner or a fenced member treats differently. */
     public enum Action {
         READ,
-        /** A range of this member's own state, whatever the others have. */
+        /** A range that is served from this member's state, without a read index. */
         SERIALIZABLE_READ,
-        /** What the member says about itself. */
         STATUS,
         WRITE,
         /** A copy of this member's store, which a learner serves from level 3.5 on. */
@@ -60,7 +59,7 @@ public final class Guard {
                 level.atLeast(CompatibilityLevel.V3_6) ? EtcdError.NOT_FOR_LEARNER_FROM_3_6 : EtcdError.NOT_FOR_LEARNER;
     }
 
-    /** Why the request is refused, or null. A learner answers for itself only. */
+    /** Why the request is refused, or null. A learner serves only serializable reads, its status and snapshots. */
     public @Nullable EtcdError refusal(Action action) {
         if (stopped) {
             return EtcdError.STOPPED;
@@ -88,7 +87,7 @@ public final class Guard {
         return entry(identities.apply(caller));
     }
 
-    /** The same for an entry that revokes a lease. */
+    /** Like {@link #entry(Caller)}, for an entry that revokes a lease. */
     public InternalRaftRequest.Builder revocationEntry(Caller caller) {
         return entry(revokers.apply(caller));
     }
@@ -102,7 +101,7 @@ public final class Guard {
         return entry;
     }
 
-    /** Refuses what reads or writes data from now on: the data here is wrong. */
+    /** Refuses reads and writes of keys from now on, because this member's data is corrupt. */
     public void fence() {
         fenced = true;
     }

@@ -8,7 +8,7 @@ import dev.quoin.server.apply.HeapLimit;
 import dev.quoin.server.apply.Outcome;
 import dev.quoin.server.request.Proposals.Completion;
 
-/** Refuses, before it is proposed, what would take the replicated state beyond its share of the heap. Any thread. */
+/** Refuses a request before it is proposed if it would take the replicated state beyond its share of the heap. Any thread. */
 final class HeapAdmission implements Proposals.Admission {
 
     /**

@@ -57,7 +57,7 @@ final class KeyReads {
         this.slow = slow;
     }
 
-    /** @param began when the request came, for the warning about slow ones */
+    /** @param began when the request arrived, for the warning about slow requests */
     void range(RangeRequest request, Reply<RangeResponse> reply, long began) {
         Query query = txns.query(request);
         ByteString end = KeyRanges.end(request.getRangeEnd());
@@ -82,7 +82,7 @@ final class KeyReads {
         }
     }
 
-    /** False where there is no memory for the key-value now. */
+    /** Answers a read of one key; false if the reply cannot reserve memory for it. */
     private boolean answeredSingle(Query query, Reply<RangeResponse> reply, long began)
             throws CompactedException, FutureRevisionException, BackendException {
         RangeRequest request = query.request();

@@ -155,7 +155,7 @@ public final class KeyValues {
                                 EtcdError.Code.INTERNAL, "etcdserver: compaction failed; see the member's log"));
     }
 
-    /** Every read passes here: it runs at once, or when this member has caught up with the cluster. */
+    /** Every read passes here: a serializable one runs at once, any other after a read index. */
     private void read(Message request, boolean serializable, Reply<?> reply, long began, Runnable read) {
         if (serializable) {
             read.run();

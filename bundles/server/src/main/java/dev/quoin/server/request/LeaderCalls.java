@@ -18,15 +18,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the leader over its peer port what only the leader knows: each of its URLs in turn, again and again, until it gives
- * an answer that counts or the time is over. Nothing here blocks; whoever waits is told on any thread.
+ * Sends a request to the leader's peer port. It tries each of the leader's URLs in turn, and repeats that until the
+ * {@link Caller} accepts a response or the time-out passes. Does not block; callbacks run on any thread.
  */
 public final class LeaderCalls {
 
     /** Most calls under way; more are refused as too many. */
     private static final int CALLS_MAX = 10_000;
 
-    /** What passes between two rounds in which no URL gave an answer that counts. */
+    /** The pause after all of the leader's URLs have been tried without an accepted response. */
     private static final long PAUSE_MILLIS = 50;
 
     private final RaftLoop loop;
@@ -39,18 +39,18 @@ public final class LeaderCalls {
     private final Set<Call> open = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    /** What to ask. */
+    /** A POST request. */
     @SuppressWarnings("ArrayRecordComponent") // the body is handed through, never compared
     public record Question(String path, Map<String, String> headers, byte[] body) {}
 
-    /** Whoever waits for the leader's answer. A task that a method returns gives the answer, and ends the call. */
+    /** Handles the outcome of one call. A task that a method returns ends the call, and is run to deliver the result. */
     public interface Caller {
 
-        /** Does without another member, which may work where this member leads; null to be asked again. */
+        /** Called instead of sending while this member is the leader; null to retry after a pause. */
         @Nullable
         Runnable here();
 
-        /** What the leader's answer comes to; null where it does not count. */
+        /** Interprets a response; null to reject it and try the next URL. */
         @Nullable
         Runnable take(PeerResponse response);
 
@@ -59,7 +59,7 @@ public final class LeaderCalls {
             return false;
         }
 
-        /** No answer that counts came in time. */
+        /** The call timed out without an accepted response, there are too many calls, or the member stopped. */
         void failed(EtcdError error);
     }
 
@@ -80,7 +80,7 @@ public final class LeaderCalls {
         this.electionMillis = electionMillis;
     }
 
-    /** Asks the leader, whichever member that is by and by. */
+    /** Starts a call. Each round goes to the member that is the leader then. */
     public void ask(Question question, Caller caller) {
         if (open.size() >= CALLS_MAX) {
             caller.failed(EtcdError.TOO_MANY_REQUESTS);
@@ -95,7 +95,7 @@ public final class LeaderCalls {
         }
     }
 
-    /** Fails what waits and what comes. */
+    /** Fails all open and future calls. */
     public void stopped() {
         closed = true;
         open.forEach(call -> call.fail(EtcdError.STOPPED));

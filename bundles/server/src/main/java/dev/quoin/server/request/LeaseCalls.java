@@ -21,7 +21,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What only the primary knows about leases: renewal and the time left. Answered here where this member leads. */
+/** Renews leases and reads their remaining time, which only the leader can. A follower forwards both to it. */
 public final class LeaseCalls {
 
     private static final Map<String, String> PROTOBUF = Map.of("Content-Type", "application/protobuf");
@@ -41,7 +41,7 @@ public final class LeaseCalls {
     /**
      * Renews a lease.
      *
-     * @param renewed takes the time to live, 0 where there is no such lease
+     * @param renewed takes the time to live, 0 if there is no such lease
      */
     void renew(long id, LongConsumer renewed, Consumer<MemberException> failed) {
         byte[] body = LeaseKeepAliveRequest.newBuilder().setID(id).build().toByteArray();
@@ -70,7 +70,7 @@ public final class LeaseCalls {
     /**
      * Asks for the time left of a lease.
      *
-     * @param found takes the answer without a header; TTL -1 where there is no such lease
+     * @param found takes the answer without a header; TTL -1 if there is no such lease
      */
     void timeToLive(
             LeaseTimeToLiveRequest request,
@@ -109,7 +109,7 @@ public final class LeaseCalls {
         });
     }
 
-    /** What a primary's lessor knows about a lease, without a header; null where there is no such lease. */
+    /** What a primary's lessor knows about a lease, without a header; null if there is no such lease. */
     public static LeaseTimeToLiveResponse.@Nullable Builder known(Lessor lessor, LeaseTimeToLiveRequest request) {
         Lease lease = lessor.lookup(request.getID());
         if (lease == null) {
@@ -129,7 +129,7 @@ public final class LeaseCalls {
         return LeaseTimeToLiveResponse.newBuilder().setID(request.getID()).setTTL(-1);
     }
 
-    /** The message of an answer that is one, or null. */
+    /** The message in a response; null unless the status is 200 and the body parses. */
     private static <T> @Nullable T parsed(PeerResponse response, Parser<T> parser) {
         if (response.status() != OK) {
             return null;

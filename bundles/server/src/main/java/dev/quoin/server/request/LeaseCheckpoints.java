@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Proposes lease checkpoints, and the entries that clear them after a renewal. Any thread.
  *
- * <p>Each is decided and proposed under one lock, and only in the primary's term. So a checkpoint that was taken before a
- * renewal precedes that renewal's clearing entry in the log.
+ * <p>Each is decided and proposed under one lock, and only in the term of {@link LessorTerm}. So a checkpoint that was taken
+ * before a renewal precedes that renewal's clearing entry in the log.
  *
  * <p>A member that does not store checkpoints forgets them at a restart, while other members keep them. So the first renewal of
  * a long lease in a term is cleared even if this member knows of no checkpoint.
@@ -46,7 +46,7 @@ public final class LeaseCheckpoints {
         this.enabled = enabled;
     }
 
-    /** Proposes the remaining time of the leases that are due, as the primary of a term. */
+    /** Proposes a checkpoint of the leases that are due for one, as the leader of {@code term}. */
     public synchronized void proposeDue(long term) {
         List<Lease> due = enabled ? lessor.get().checkpointsDue(AT_ONCE_MAX) : List.of();
         if (due.isEmpty()) {

@@ -72,7 +72,7 @@ public final class Leases {
         if (guard.refused(Action.ADMINISTER, reply)) {
             return;
         }
-        // Before it is renewed: a header that is older than the renewal promises nothing that the lease does not keep.
+        // The header is taken before the renewal, so that the lease is known to be alive at its revision.
         LeaseKeepAliveResponse.Builder response = LeaseKeepAliveResponse.newBuilder()
                 .setHeader(headers.at(store.get().revision()))
                 .setID(request.getID());
@@ -91,7 +91,7 @@ public final class Leases {
                 found -> reply.done(
                         found.setHeader(headers.at(store.get().revision())).build()),
                 reply::failed);
-        // There may be a hundred thousand keys to sort, and that it has caught up is told by the apply thread.
+        // Listing the keys may sort a hundred thousand of them, which must not happen on the apply thread.
         caughtUp.thenAsLeader(request.getKeys() ? () -> workers.read(reply, answer) : answer, reply);
     }
 

@@ -1,33 +1,32 @@
 package dev.quoin.server.request;
 
 /**
- * The term in which this member is the primary of the leases: from the first entry of its term on, until it leads no more. What
- * was found out as the primary holds only as long as the term is the same, for in between another leader may have renewed or
- * ended any lease. Any thread.
+ * The term in which this member's lessor is the primary, the one that renews and expires leases: from applying the first entry
+ * of its own term until it loses leadership. A decision about a lease holds only within that term, because another leader may
+ * since have renewed or revoked it. Any thread.
  */
 public final class LessorTerm {
 
-    /** Of a member that is not the primary. */
+    /** The term while this member is not the primary. */
     public static final long NONE = 0;
 
     private volatile long term = NONE;
 
-    /** The lessor is the primary. */
+    /** Called after the lessor is promoted. */
     public void gained(long newTerm) {
         term = newTerm;
     }
 
-    /** The lessor will not be the primary any more in a moment. */
+    /** Called before the lessor is demoted. */
     public void lost() {
         term = NONE;
     }
 
-    /** The term, or {@link #NONE}. */
     public long term() {
         return term;
     }
 
-    /** Whether it is the primary and has been since that term was read. */
+    /** Whether this member has been the primary ever since {@link #term()} returned {@code earlierTerm}. */
     public boolean still(long earlierTerm) {
         return earlierTerm != NONE && term == earlierTerm;
     }

@@ -37,7 +37,6 @@ public final class LogReads {
     private final Supplier<ResponseHeader> header;
     private final Clock clock;
 
-    /** What is known of applied entries. */
     public record State(AppliedIndex applied, AppliedHashes hashes, ApplyTimes times, AuthStore auth) {}
 
     /**
@@ -91,7 +90,7 @@ public final class LogReads {
         });
     }
 
-    /** Raft's thread. */
+    /** Runs on Raft's thread. */
     private static Slice slice(Raft raft, long after, long applied) {
         long last = Math.min(applied, raft.lastIndex());
         if (after < raft.firstIndex() - 1 || after > last) {

@@ -65,7 +65,6 @@ public final class MaintenanceService {
     private final Clock clock;
     private final Histogram snapshotSeconds;
 
-    /** What is maintained. */
     public record State(
             Supplier<StateStore> store,
             Supplier<MvccStore> keyValues,
@@ -249,7 +248,7 @@ public final class MaintenanceService {
         }
     }
 
-    /** What etcd 3.4 answers to alarms. */
+    /** Removes the header from an alarm response, as etcd 3.4 sends none. */
     private record WithoutHeader(Reply<AlarmResponse> reply) implements Reply<AlarmResponse> {
         @Override
         public void done(AlarmResponse response) {

@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises this member's NOSPACE alarm through the log. The quota raises it as in etcd, until it is disarmed. A full disk or heap,
- * for which etcd has no alarm, raises it only while the other voters are no quorum with room. Any thread.
+ * Raises this member's NOSPACE alarm through the log. An exceeded quota raises it as in etcd, until an operator disarms it. A
+ * full disk or heap, for which etcd has no alarm, raises it only while the other voters that have room do not form a quorum.
+ * Any thread.
  */
 public final class NoSpaceAlarm {
 
@@ -72,12 +73,12 @@ public final class NoSpaceAlarm {
         }
     }
 
-    /** Whether any member has raised it. */
+    /** Whether any member has raised NOSPACE. */
     public boolean raised() {
         return alarms.raised(AlarmType.NOSPACE);
     }
 
-    /** For the quota: raises the alarm where it is not raised yet, and then runs the task. */
+    /** For the quota: raises the alarm if it is not raised yet, and then runs the task. */
     public void raiseThen(Runnable task) {
         if (raised()) {
             task.run();
@@ -115,8 +116,8 @@ public final class NoSpaceAlarm {
         }
         withdrawable.set(true);
         save.accept(saved -> {
-            // A disk that takes not even this ends the member as it ends etcd's, and the alarm would outlast its
-            // reason.
+            // If the disk cannot take the state file, the member stops as etcd's does. An alarm that is not recorded
+            // there would never be withdrawn, so none is raised.
             if (!saved) {
                 withdrawable.set(false);
                 decided.complete(false);

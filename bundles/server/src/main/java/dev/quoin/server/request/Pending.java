@@ -5,16 +5,16 @@ import dev.quoin.server.request.Proposals.Completion;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** A request that is to be answered: what it waits for, since when, and who takes its outcome. */
+/** A proposal that has not been answered yet. */
 final class Pending {
 
     /** What a request waits for. */
     enum Wait {
         /** For its entry to be applied. */
         ENTRY,
-        /** For a leader that takes it. */
+        /** For a leader, because Raft dropped the proposal. */
         LEADER,
-        /** For entries before it to be applied. */
+        /** For the apply thread to catch up with the commit index. */
         TURN,
         /** For a snapshot to make room in the log. */
         SNAPSHOT
@@ -23,16 +23,16 @@ final class Pending {
     final @Nullable InternalRaftRequest request;
     final int bytes;
 
-    /** What it may add to the replicated state, and has reserved. */
+    /** The heap that {@link HeapAdmission} has reserved for what the request may add to the replicated state. */
     final long reservedBytes;
 
-    /** When it came, or when its wait for a snapshot ended. */
+    /** When the request arrived, or when its wait for a snapshot ended. */
     volatile long startNanos;
 
     final Completion completion;
     private final AtomicReference<Wait> waits = new AtomicReference<>(Wait.ENTRY);
 
-    /** Its entry, while it waits for its turn or for a snapshot. */
+    /** The encoded entry, during {@link Wait#TURN} or {@link Wait#SNAPSHOT}. */
     volatile byte @Nullable [] held;
 
     Pending(
@@ -56,7 +56,7 @@ final class Pending {
         waits.set(wait);
     }
 
-    /** Ends a wait; true for only one of those who try. */
+    /** Ends the wait if it is the current one. Of several threads, only one gets true. */
     boolean end(Wait wait) {
         return waits.compareAndSet(wait, Wait.ENTRY);
     }

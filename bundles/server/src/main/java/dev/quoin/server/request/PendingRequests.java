@@ -13,13 +13,15 @@ final class PendingRequests {
     /** Most requests under way. */
     static final int COUNT_MAX = 100_000;
 
-    /** Most bytes of them, encoded; each is there twice. For bundles that call the member directly, which no endpoint charges. */
+    /**
+     * Maximum encoded bytes of all requests, each of which is also held parsed. It bounds bundles that call the member
+     * directly, which no endpoint charges.
+     */
     static final long BYTES_MAX = MemoryBudget.PROCESS.limit() / 2;
 
     private final ConcurrentHashMap<Long, Pending> pending = new ConcurrentHashMap<>();
     private final AtomicLong bytes = new AtomicLong();
 
-    /** Whether no more may come until some are answered. */
     boolean full() {
         return pending.size() >= COUNT_MAX || bytes.get() >= BYTES_MAX;
     }
@@ -34,7 +36,7 @@ final class PendingRequests {
         return pending.get(id);
     }
 
-    /** Takes a request out, so that only one answers it; null where somebody did. */
+    /** Removes a request; null if another thread has. Only the thread that removes it answers it. */
     @Nullable
     Pending remove(long id) {
         Pending request = pending.remove(id);

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes learners voters. Only the leader knows whether a learner is ready: whether its log reaches nine tenths of the
+ * Promotes learners to voters. Only the leader knows whether a learner is ready: whether its log reaches nine tenths of the
  * leader's. Other members ask the leader over its peer port.
  */
 public final class Promotions {
@@ -44,7 +44,7 @@ public final class Promotions {
     private final Meters meters;
     private final Counter successes;
 
-    /** Takes the members after the promotion, or why there was none. */
+    /** Receives the members after the promotion, or the failure. */
     @FunctionalInterface
     public interface Completion {
         void complete(List<ClusterMember> members, @Nullable MemberException failure);
@@ -112,7 +112,7 @@ public final class Promotions {
         if (own == null) {
             return EtcdError.NOT_LEADER;
         }
-        // Who is unknown, or no learner, is found out when the entry is applied.
+        // An id that is unknown or not a learner is refused when the entry is applied.
         Status.Progress learner = status.progress().get(id);
         if (learner != null && learner.match() < own.match() * READY) {
             return EtcdError.LEARNER_NOT_READY;
@@ -143,7 +143,7 @@ public final class Promotions {
         }
     }
 
-    /** What the leader's answer comes to; null where it is to be asked again. */
+    /** A task that completes the promotion with the leader's response; null if the request is to be sent again. */
     private static @Nullable Runnable answer(PeerResponse response, Completion completion) {
         String body = new String(response.body(), StandardCharsets.UTF_8);
         if (response.status() == OK) {

@@ -22,13 +22,16 @@ final class ProposalScheduler {
     /** Most requests that wait for entries before them to be applied; more are refused as too many. */
     static final int DELAYED_MAX = 5_000;
 
-    /** Longest such wait. */
+    /** The longest wait for earlier entries to be applied. */
     static final long DELAY_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
     /** Longest wait for a snapshot to make room in the log. It has a limit since the client may have left. */
     static final long SNAPSHOT_WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
-    /** Of the writes that waited so, one sweep proposes this much. All at once would overrun the log's share of the heap. */
+    /**
+     * Maximum bytes that one sweep proposes after a snapshot. Resuming all writes at once would overrun the log's share of the
+     * heap.
+     */
     static final long RESUMED_BYTES_MAX = LogBacklog.INTERVAL_BYTES / 8;
 
     private final RaftLoop loop;
@@ -39,7 +42,7 @@ final class ProposalScheduler {
     private final AtomicInteger delayed = new AtomicInteger();
     private long resumedBytes;
 
-    /** A proposal that waits for a leader, and how it is made again. */
+    /** A proposal that waits for a leader, with the task that proposes it again. */
     private record Held(long id, Runnable again) {}
 
     /** @param overloaded fails the request of an id with "too many requests" */
@@ -53,7 +56,7 @@ final class ProposalScheduler {
     /** Proposes a client's request, now or when this member can take it. */
     void submit(long id, Pending waiting, byte[] data) {
         long due = loop.committed() - APPLY_LAG_MAX;
-        // Clients wait for the publication, which therefore waits for nothing.
+        // The member is not ready until its attributes are published, so that entry is never delayed.
         if (waiting.request != null && waiting.request.hasClusterMemberAttrSet()) {
             propose(id, data);
         } else if ((waiting.reservedBytes > 0 || data.length > LogBacklog.SMALL_ENTRY_BYTES)
@@ -68,8 +71,8 @@ final class ProposalScheduler {
     }
 
     /**
-     * Lets a request wait until entries before it are applied. A member that applies more slowly than the others commit, as
-     * one does that has just started, slows its clients down so, where a refusal would make them try again.
+     * Holds a request until the index {@code due} is applied. A member that applies more slowly than the cluster commits, such
+     * as one that has just started, thereby slows its clients down; a refusal would only make them retry.
      */
     private void delay(long id, Pending waiting, long due, byte[] data) {
         if (delayed.incrementAndGet() > DELAYED_MAX) {
@@ -79,10 +82,10 @@ final class ProposalScheduler {
         }
         waiting.held = data;
         waiting.waitFor(Pending.Wait.TURN);
-        // By its ID, so that nothing of a request stays here after its time.
+        // The callback keeps only the id, so that a request that times out can be collected.
         applied.whenReached(due, () -> {
             delayed.decrementAndGet();
-            // Either this or the end of its time takes it.
+            // Races with the time-out in sweep().
             Pending still = pending.get(id);
             if (still != null && still.end(Pending.Wait.TURN)) {
                 propose(id, Objects.requireNonNull(still.held));
@@ -90,7 +93,7 @@ final class ProposalScheduler {
         });
     }
 
-    /** Proposes again what Raft dropped for want of a leader, as long as somebody waits for it. */
+    /** Proposes again what Raft dropped for lack of a leader, unless the request has been answered since. */
     void leaderChanged() {
         for (int left = held.size(); left > 0; left--) {
             Held next = held.poll();
@@ -117,7 +120,7 @@ final class ProposalScheduler {
         held.removeIf(proposal -> pending.get(proposal.id()) == null);
     }
 
-    /** A request's time begins after the wait, so that waiting does not make its outcome unknown. */
+    /** Proposes a request if the log has room again. Its time-out restarts, so that the wait cannot make its outcome unknown. */
     private void resume(long id, Pending waiting, long now) {
         if (now - waiting.startNanos > SNAPSHOT_WAIT_NANOS_MAX) {
             overloaded.accept(id);

@@ -49,9 +49,9 @@ public final class Proposals implements Proposed {
         void complete(Outcome outcome);
     }
 
-    /** Decides whether the replicated state has room for a request. By default it has. */
+    /** Decides whether the replicated state has room for a request. The default admits all. */
     interface Admission {
-        /** The request was refused, and its completion is told so. */
+        /** Returned for a refused request; the admission completes it with the error. */
         long REFUSED = -1;
 
         /** Returns the bytes that were reserved, or {@link #REFUSED}. */
@@ -125,8 +125,8 @@ public final class Proposals implements Proposed {
     }
 
     /**
-     * Proposes what this member found as the leader of a term. It is neither handed to another leader nor proposed again: there it may
-     * not be true any more.
+     * Proposes a decision that this member made as the leader of {@code term}. It is neither forwarded nor retried, because it
+     * may be wrong under another leader.
      */
     public void proposeAsLeader(long term, InternalRaftRequest.Builder builder, Completion completion) {
         long id = ids.next();
@@ -245,12 +245,12 @@ public final class Proposals implements Proposed {
                 : Outcome.failed(timeouts.of(request.startNanos));
     }
 
-    /** Refuses what comes from now on. */
+    /** Refuses new proposals. */
     public void close() {
         closed = true;
     }
 
-    /** Answers everything that is still under way as unknown. */
+    /** Fails all pending requests with {@link EtcdError#STOPPED}; their outcome is unknown. */
     public void stopped() {
         closed = true;
         for (Long id : pending.ids()) {
@@ -276,7 +276,7 @@ public final class Proposals implements Proposed {
         return waiting;
     }
 
-    /** With every scalar written, also zeros, as etcd writes this message. */
+    /** Encodes a v2 request as etcd does, with explicit zeros for its scalar fields. */
     @SuppressWarnings("SelfSet") // setting a field to its default is what makes it be written
     private static byte[] encode(Request.Builder builder) {
         return builder.setMethod(builder.getMethod())

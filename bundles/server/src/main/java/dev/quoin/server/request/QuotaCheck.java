@@ -9,7 +9,7 @@ import dev.quoin.server.apply.HeapLimit;
 import dev.quoin.server.apply.Quota;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses, before it is proposed, what the database has no room for, and raises the NOSPACE alarm first. Any thread. */
+/** Refuses a write that would exceed the quota before it is proposed, after raising the NOSPACE alarm. Any thread. */
 public final class QuotaCheck {
 
     private final Quota quota;
@@ -20,7 +20,7 @@ public final class QuotaCheck {
         this.alarm = alarm;
     }
 
-    /** Has all that is proposed checked against the limit for the heap. Call it before the first proposal. */
+    /** Makes {@code proposals} check each request against the {@link HeapLimit}. Call it before the first proposal. */
     public void guard(Proposals proposals) {
         HeapLimit limit = quota.heapLimit();
         if (limit != null) {

@@ -20,10 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes reads linearizable (thesis §6.4). Reads that arrive while a read index is being asked for share the next question.
+ * Makes reads linearizable (thesis §6.4). Reads that arrive while a ReadIndex request is outstanding share the next one.
  *
- * <p>Every question has a context of its own, also a repeated one: an answer to an earlier try says nothing about reads
- * that came after it (etcd#20418).
+ * <p>Every request, also a retry, has a context of its own: the response to an earlier one is not valid for reads that arrived
+ * after it was sent (etcd#20418).
  */
 public final class ReadIndexes {
 
@@ -59,8 +59,8 @@ public final class ReadIndexes {
     }
 
     /**
-     * Runs {@code read} once the state here is at least what it was for anybody when this was called; with null, or with
-     * why that cannot be known. On the caller's thread where it is known at once.
+     * Calls {@code read} with null once this member has applied every write that was acknowledged before this call, or with the
+     * reason why that cannot be confirmed. A sole leader that has caught up calls it on the caller's thread.
      */
     public void whenLinearizable(Consumer<@Nullable MemberException> read) {
         if (loop.soleLeaderAt(applied.get())) {
@@ -79,7 +79,7 @@ public final class ReadIndexes {
         read.accept(new MemberException(EtcdError.STOPPED));
     }
 
-    /** Takes Raft's answer. */
+    /** Takes Raft's read index, and releases its reads once that index is applied. */
     public void confirmed(ReadState state) {
         long received = ByteBuffer.wrap(state.context()).getLong();
         List<Consumer<@Nullable MemberException>> answered;
@@ -103,8 +103,8 @@ public final class ReadIndexes {
     }
 
     /**
-     * Asks at once, and again, what a leader before was asked, or this one before it could know: it answers only after the
-     * first commit of its term. What it tells is no older than what the other one would have told.
+     * Repeats the outstanding request at once. A former leader will not answer it, and a new one does so only after its first
+     * commit. The new read index is no lower than the old one would have been.
      */
     public synchronized void leaderChanged() {
         if (!asked.isEmpty()) {
@@ -112,7 +112,7 @@ public final class ReadIndexes {
         }
     }
 
-    /** Asks again, or gives up, when an answer takes too long. */
+    /** Retries an outstanding request that is overdue, and fails its reads after the time-out. */
     public void poll() {
         synchronized (this) {
             long now = clock.nanos();
@@ -136,7 +136,7 @@ public final class ReadIndexes {
         failAsked(EtcdError.TIMEOUT);
     }
 
-    /** Fails what waits and what comes. */
+    /** Fails all waiting and future reads. */
     public void stopped() {
         synchronized (this) {
             closed = true;
@@ -147,7 +147,7 @@ public final class ReadIndexes {
         failAsked(EtcdError.STOPPED);
     }
 
-    /** Fails those whose question is out; who came later is asked for next. */
+    /** Fails the reads of the outstanding request, and sends the next request for those that arrived later. */
     private void failAsked(EtcdError error) {
         List<Consumer<@Nullable MemberException>> failed;
         synchronized (this) {

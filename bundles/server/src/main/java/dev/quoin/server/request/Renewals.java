@@ -10,10 +10,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renews leases where this member is the primary. The answer is a promise, so it is given only once the cluster has confirmed
- * that this member still led when it renewed: a leader that was cut off or stopped for a while does not know yet that there is
- * another one, and the lease may have ended there. It also waits until the log has cleared the lease's checkpoint, from
- * which the next primary would start.
+ * Renews leases on the leader. The client is answered only after a read index has confirmed that this member still led at the
+ * renewal: a leader that was cut off or paused may not know of a successor, under which the lease may have expired. The answer
+ * also waits for the entry that clears the lease's checkpoint, from which the next leader would start.
  */
 public final class Renewals {
 
@@ -32,9 +31,10 @@ public final class Renewals {
     /**
      * Renews a lease now.
      *
-     * @param renewed takes the time to live in seconds, 0 where there is no such lease; any thread
-     * @param unconfirmed takes the reason for which there is no answer; any thread
-     * @return asks for the confirmation, on which one of the two is called; null where this member is not the primary
+     * @param renewed takes the time to live in seconds, 0 if there is no such lease; any thread
+     * @param unconfirmed takes the reason why the renewal was not confirmed; any thread
+     * @return a task that requests the confirmation and then calls one of the two callbacks; null if this member is not the
+     *     primary
      */
     public @Nullable Runnable renew(long id, LongConsumer renewed, Consumer<MemberException> unconfirmed) {
         long term = primacy.term();

@@ -20,7 +20,6 @@ public final class RequestIds {
         this.suffix = new AtomicLong((wallMillis & ((1L << MILLIS_BITS) - 1)) << COUNTER_BITS);
     }
 
-    /** The next id. */
     public long next() {
         return prefix | (suffix.incrementAndGet() & ((1L << (MILLIS_BITS + COUNTER_BITS)) - 1));
     }

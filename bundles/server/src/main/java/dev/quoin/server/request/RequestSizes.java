@@ -8,16 +8,15 @@ import java.util.List;
 import java.util.function.IntSupplier;
 
 /**
- * How large a request may be: as a whole, and in each value, because an engine may take less than {@code
- * --max-request-bytes} lets in. A value that the engine cannot take must not reach the log: it would fail the store, and again
- * at each start.
+ * The size limits of a request and of each value in it: an engine's limit may be below {@code --max-request-bytes}. A value
+ * that the engine cannot take must not reach the log: it would fail the store, and again at each start.
  *
  * @param requestBytesMax longest encoded request
  * @param valueBytesMax longest value that the active engine takes; any thread
  */
 public record RequestSizes(int requestBytesMax, IntSupplier valueBytesMax) {
 
-    /** A stored value is the key, the value, and no more than this: three revisions, a lease, and the fields' tags. */
+    /** Upper bound of what a stored record holds beside key and value: three revisions, a lease, and the fields' tags. */
     private static final int BESIDE_KEY_AND_VALUE_BYTES = 128;
 
     /** Whether the request must not be proposed. */

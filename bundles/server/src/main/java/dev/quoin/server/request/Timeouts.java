@@ -10,7 +10,7 @@ import dev.quoin.server.membership.Membership;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Which of etcd's words a proposal gets whose time is over: they hint at what may have kept it. Any thread. */
+/** Chooses etcd's error for a proposal that timed out, which hints at the cause. Any thread. */
 public final class Timeouts {
 
     private final RaftLoop loop;
@@ -19,7 +19,7 @@ public final class Timeouts {
     private final long electionNanos;
     private final CompatibilityLevel level;
 
-    /** When this member was last elected, which says that a leader was lost before; null before the first time. */
+    /** When this member was last elected, which implies that a leader was lost before; null if it never was. */
     private volatile @Nullable Long electedNanos;
 
     public Timeouts(
@@ -35,12 +35,11 @@ public final class Timeouts {
         this.level = level;
     }
 
-    /** This member was elected now. */
     public void elected() {
         electedNanos = connections.now();
     }
 
-    /** What to say about a proposal that was made at a time of the monotonic clock. */
+    /** The error for a proposal that was made at {@code startNanos} of the monotonic clock. */
     EtcdError of(long startNanos) {
         Long elected = electedNanos;
         if (elected != null && startNanos - elected < 0 && startNanos - (elected - 2 * electionNanos) > 0) {
@@ -56,7 +55,7 @@ public final class Timeouts {
         return connected ? EtcdError.TIMEOUT : EtcdError.TIMEOUT_CONNECTION_LOST;
     }
 
-    /** What to say about a proposal that no leader could be asked to take. gRPC's library in 3.4 had no code for it. */
+    /** The outcome of a proposal that timed out while there was no leader. etcd 3.4 sends it with the code UNKNOWN. */
     Outcome withoutLeader() {
         EtcdError error = EtcdError.DEADLINE_EXCEEDED;
         MemberException failure =

@@ -33,9 +33,7 @@ public final class Transfers {
     private final long timeoutNanos;
     private final Set<Transfer> open = ConcurrentHashMap.newKeySet();
 
-    /**
-     * @param pollMillis how often the new leader is looked for
-     */
+    /** @param pollMillis the interval between checks whether the target leads */
     public Transfers(
             RaftLoop loop,
             Membership membership,
@@ -54,10 +52,10 @@ public final class Transfers {
     }
 
     /**
-     * Transfers leadership to the voter that has been reachable for longest, if this member leads and there is one. Where that one goes
-     * meanwhile, as in a cluster that ends as a whole, it is not waited for, and the next one is asked.
+     * Transfers leadership to the voter that has been reachable for longest, if this member leads and there is one. If that
+     * voter disconnects meanwhile, as when a whole cluster is stopped, the next one is tried at once.
      *
-     * @param done run when that is over, however it ended
+     * @param done run when the transfer has succeeded or failed
      */
     public void away(Runnable done) {
         OptionalLong successor = connections.longestReachable(membership.members());
@@ -103,7 +101,7 @@ public final class Transfers {
         transfer.poll();
     }
 
-    /** Fails what waits. */
+    /** Fails all open transfers. */
     public void stopped() {
         open.forEach(transfer -> transfer.end(EtcdError.STOPPED));
     }
@@ -114,7 +112,7 @@ public final class Transfers {
         private final Consumer<@Nullable EtcdError> listener;
         private final long deadlineNanos;
 
-        /** {@code mayStill} says whether there is any hope. */
+        /** @param mayStill false ends the transfer before its deadline */
         Transfer(long target, BooleanSupplier mayStill, Consumer<@Nullable EtcdError> listener, long deadlineNanos) {
             this.target = target;
             this.mayStill = mayStill;

@@ -185,7 +185,10 @@ public final class V2Service implements V2Requests {
         return membership.removed(memberId);
     }
 
-    /** A client that waits for its write. */
+    /**
+     * The completion of a client's v2 write, which {@link Proposals} distinguishes from the member's own v2 proposals by this
+     * type.
+     */
     record Write(V2Reply reply) implements Proposals.Completion {
 
         void applied(V2Outcome outcome) {

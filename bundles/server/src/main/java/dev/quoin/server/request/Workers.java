@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * The two small pools for what must not run on an event loop: reads of many keys, and maintenance. Their queues are
+ * The two small pools for work that must not run on an event loop: reads of many keys, and maintenance. Their queues are
  * bounded; what overflows is answered as too many requests. Their threads are never interrupted.
  */
 public final class Workers implements AutoCloseable {
@@ -34,37 +34,37 @@ public final class Workers implements AutoCloseable {
         maintainers = executors.pool("quoin-maintenance", MAINTAINERS, MAINTENANCE_WAITING_MAX);
     }
 
-    /** Answers from a read of many keys. */
+    /** Runs a large read, and completes the reply with its result. */
     <T> void read(Reply<T> reply, Callable<T> work) {
         submit(readers, reply, () -> run(reply, work));
     }
 
-    /** Runs a read of much that answers by itself. */
+    /** Runs a large read that completes the reply itself. */
     void read(Reply<?> reply, Runnable work) {
         submit(readers, reply, work);
     }
 
-    /** Runs a read of much, and calls {@code failed} if it throws; false where it was not taken because too much waits. */
+    /** Runs a large read, and calls {@code failed} if it throws; false if the queue is full. */
     public boolean read(Runnable work, Consumer<MemberException> failed) {
         return readers.execute(work, failed);
     }
 
-    /** Answers from work that may take long. */
+    /** Runs a maintenance task, and completes the reply with its result. */
     <T> void maintain(Reply<T> reply, Callable<T> work) {
         submit(maintainers, reply, () -> run(reply, work));
     }
 
-    /** Runs work that answers by itself. */
+    /** Runs a maintenance task that completes the reply itself. */
     void maintain(Reply<?> reply, Runnable work) {
         submit(maintainers, reply, work);
     }
 
-    /** Runs work that answers a peer, and calls {@code failed} if it throws; false where too much waits. */
+    /** Runs a maintenance task, and calls {@code failed} if it throws; false if the queue is full. */
     public boolean maintain(Runnable work, Consumer<MemberException> failed) {
         return maintainers.execute(work, failed);
     }
 
-    /** Runs work that nobody waits for; false where it was not taken because too much waits. */
+    /** Runs a background task; false if the queue is full. */
     public boolean maintain(Runnable work) {
         return maintainers.execute(work);
     }
@@ -85,7 +85,7 @@ public final class Workers implements AutoCloseable {
         return result;
     }
 
-    /** Lets what runs come to its end, for a bounded time. */
+    /** Waits a bounded time for running tasks to finish. */
     @Override
     public void close() {
         closed = true;

@@ -1,4 +1,4 @@
-/** From a request to an entry or a read, and from its outcome to an answer. */
+/** The services that answer requests, and the proposals and read indexes that they use. */
 @NullMarked
 package dev.quoin.server.request;
 

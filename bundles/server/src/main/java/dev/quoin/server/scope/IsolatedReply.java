@@ -6,7 +6,7 @@ import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Pieces;
 import dev.quoin.api.server.Reply;
 
-/** A reply of another bundle. Whatever it throws stays out of the member's threads. */
+/** Wraps another bundle's reply, so that its exceptions do not reach the member's threads. */
 class IsolatedReply<T> implements Reply<T> {
     private final Scope scope;
     private final Reply<T> reply;
@@ -83,7 +83,7 @@ class IsolatedReply<T> implements Reply<T> {
         }
     }
 
-    /** Without this the client would wait for ever. */
+    /** Fails the reply after it threw on a response, so that the client does not wait for ever. */
     final void undelivered() {
         failed(new MemberException(EtcdError.Code.INTERNAL, "failed to deliver the response; see the member's log"));
     }

@@ -2,13 +2,13 @@ package dev.quoin.server.scope;
 
 import org.jspecify.annotations.Nullable;
 
-/** The member across its restarts. Any thread; does not block. */
+/** Gives the services of the member's current run; a restart replaces them. Any thread; does not block. */
 public interface RequestSource {
-    /** The requests of a member that serves, else null. Every client request is admitted by this method. */
+    /** The services if the member is ready, else null. Every client request is admitted by this method. */
     @Nullable
     MemberRequests serving();
 
-    /** The requests of a member that runs, also before it serves, else null. For the process's own diagnosis. */
+    /** The services if the member has started, even if it is not ready, else null. For local diagnosis. */
     @Nullable
     MemberRequests started();
 

@@ -9,13 +9,13 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One bundle's use of the member. Any thread. */
+/** The watches that one bundle has registered with the member, which end when the bundle stops. Any thread. */
 public final class Scope implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Scope.class);
 
-    /** Something that the member calls until it is ended, such as a watch. */
+    /** A v3 watch stream or a v2 watch. */
     interface Registration {
-        /** Removes it from the member, and tells its owner. */
+        /** Removes the watch from the member, and notifies the bundle. */
         void end();
     }
 
@@ -44,7 +44,7 @@ public final class Scope implements AutoCloseable {
         return source;
     }
 
-    /** The requests of the serving member. */
+    /** The member's services; throws unless it is ready. */
     MemberRequests require() throws MemberException {
         MemberRequests member = source.serving();
         if (member == null) {
@@ -71,7 +71,7 @@ public final class Scope implements AutoCloseable {
         registrations.remove(registration);
     }
 
-    /** Runs code of the bundle, and returns whether it completed. */
+    /** Runs a callback of the bundle; false if it threw. */
     boolean run(Runnable callback) {
         try {
             callback.run();

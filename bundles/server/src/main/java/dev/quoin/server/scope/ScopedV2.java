@@ -143,7 +143,7 @@ public final class ScopedV2 implements V2Requests {
 
         @Override
         public void started(long index) {
-            // Also if the scope has closed meanwhile: the watcher's response begins here.
+            // Called even if the scope has closed meanwhile, because the watcher starts its response here.
             if (!scope.run(() -> watcher.started(index))) {
                 endAfterFailure();
             }
