@@ -7,27 +7,24 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Automatic compaction as it is configured now: the settings may change while the member runs. */
+/** Schedules the {@link Compactor}, and replaces it when the settings change while the member runs. */
 public final class AutoCompaction {
 
     private static final Logger LOG = LoggerFactory.getLogger(AutoCompaction.class);
 
     private final Ticker ticker;
     private final Function<Retention, Compactor> compactors;
-    /** The one that goes on; a round of any other is its last. */
+    /** The active compactor; a replaced one is not run again. */
     private volatile @Nullable Compactor current;
 
-    /**
-     * @param compactors makes what compacts, for a retention
-     */
     public AutoCompaction(Ticker ticker, Function<Retention, Compactor> compactors) {
         this.ticker = ticker;
         this.compactors = compactors;
     }
 
     /**
-     * Compacts in this way from now on, counting time again. Settings that cannot be understood change nothing, and the log
-     * says so: a container may hand on what nobody has checked.
+     * Replaces the compactor, which restarts the retention period. Invalid settings are logged and ignored, because an OSGi
+     * container passes them on without the launcher's validation.
      */
     public void configure(String mode, String retention) {
         Optional<Retention> parsed;

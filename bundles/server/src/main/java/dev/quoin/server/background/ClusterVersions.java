@@ -70,7 +70,7 @@ public final class ClusterVersions {
     }
 
     /**
-     * Asks the members, one round at a time.
+     * On the leader, asks the members for their versions and runs {@code step}, unless {@code busy} is still set.
      *
      * @param step returns whether it has proposed something, and runs its second argument afterwards
      */

@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Automatic compaction, on the leader only. Keeps either so many revisions, looked at every five minutes, or so much time:
- * the revision is noted ten times a period (of at most an hour), and what was current one retention ago is compacted to.
+ * Automatic compaction, on the leader only. In revision mode it keeps a number of revisions, and checks every five minutes. In
+ * periodic mode it records the revision ten times a period (of at most an hour), and compacts to the one that was current one
+ * retention ago.
  */
 public final class Compactor implements Runnable {
 
@@ -29,7 +30,10 @@ public final class Compactor implements Runnable {
     private final Proposals proposals;
     private final Clock clock;
     private final ArrayDeque<Long> notes = new ArrayDeque<>();
-    /** The first time the whole retention, so that nothing younger goes; then the period. */
+    /**
+     * The time until the next compaction: the whole retention at first, so that nothing younger is compacted, and then the
+     * period.
+     */
     private long waitMillis;
 
     private volatile long compactedAtNanos;

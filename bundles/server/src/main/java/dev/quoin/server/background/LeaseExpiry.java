@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /** Revokes expired leases through the log, a bounded number at a time, once it is confirmed that this member leads. */
 public final class LeaseExpiry implements Runnable {
 
-    /** How often, as in etcd. */
+    /** As in etcd. */
     public static final long INTERVAL_MILLIS = 500;
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaseExpiry.class);
@@ -61,8 +61,8 @@ public final class LeaseExpiry implements Runnable {
         if (over.isEmpty()) {
             return;
         }
-        // A leader that was cut off, or whose disk stalled, may not know yet that there is another (etcd#15247).
-        // What it then still proposes must not reach that one either, which may have renewed the lease since.
+        // A leader that was cut off, or whose disk stalled, may not know yet that there is another (etcd#15247). Its
+        // revocations must not be forwarded to the new leader either, which may have renewed the lease since.
         reads.whenLinearizable(failure -> {
             if (failure == null && primacy.still(term)) {
                 over.forEach(id -> revoke(term, id));

@@ -13,12 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Clears {@link MemberState#lostEntries} once the log reaches as far again, durably; {@link Raft#owesEntries()} knows. Run
- * from time to time; any thread.
+ * Clears {@link MemberState#lostEntries} once {@link Raft#owesEntries()} reports that the log durably has those entries again.
+ * Run periodically; any thread.
  */
 public final class LogRefill implements Runnable {
 
-    /** How often to look. */
     public static final long INTERVAL_MILLIS = 250;
 
     private static final Logger LOG = LoggerFactory.getLogger(LogRefill.class);
@@ -29,9 +28,7 @@ public final class LogRefill implements Runnable {
     private final LogPosition acknowledged;
     private volatile boolean owing;
 
-    /**
-     * @param acknowledged what was lost reaches up to here; {@link LogPosition#START} where nothing was
-     */
+    /** @param acknowledged the last lost entry; {@link LogPosition#START} if none was lost */
     public LogRefill(StateFile stateFile, LogPosition acknowledged, RaftLoop loop, Workers workers, Meters meters) {
         this.stateFile = stateFile;
         this.loop = loop;
@@ -44,7 +41,7 @@ public final class LogRefill implements Runnable {
                 () -> owing ? 1 : 0);
     }
 
-    /** What is missing, for a person; empty where nothing is. */
+    /** Describes the missing entries for the operator; empty if there are none. */
     public String missing() {
         return owing
                 ? "entries up to " + acknowledged.index()

@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a member proposes about itself: its name and client URLs after each start and, on the leader, the cluster's version.
+ * Proposes this member's name and client URLs after each start and, on the leader, the cluster's version.
  *
  * <p>{@link AllowedEntries} decides whether these are v2 or v3 requests.
  */
@@ -50,7 +50,7 @@ public final class MemberPublisher implements ClusterVersions.Proposer {
         this.entries = entries;
     }
 
-    /** Publishes name and client URLs, again until it works, and then runs the task. */
+    /** Publishes name and client URLs, retrying until that succeeds, and then runs the task. */
     public void publish(Runnable published) {
         proposeAttributes(outcome -> {
             if (outcome.failure() == null) {
@@ -68,7 +68,7 @@ public final class MemberPublisher implements ClusterVersions.Proposer {
         });
     }
 
-    /** A refusal comes on this thread at once: what would try again at once would never return. */
+    /** Retries. A synchronous refusal is left to {@link #publishRefused}, because an immediate retry would recurse without end. */
     private void failed(MemberException failure, Runnable published) {
         if (failure.text().equals(EtcdError.STOPPED.text())) {
             LOG.info("stopped before the local member was published to the cluster through raft");
@@ -84,7 +84,7 @@ public final class MemberPublisher implements ClusterVersions.Proposer {
         }
     }
 
-    /** Publishes what was refused at once. Called every few seconds. */
+    /** Retries a publication that was refused synchronously. Called every few seconds. */
     public void publishRefused() {
         Runnable published = refused;
         if (published != null) {

@@ -7,18 +7,18 @@ import java.util.Optional;
 /**
  * What automatic compaction keeps.
  *
- * @param byRevision whether {@code amount} counts revisions; else it is milliseconds
+ * @param byRevision whether {@code amount} is in revisions rather than milliseconds
  */
 public record Retention(boolean byRevision, long amount) {
 
     private static final long HOUR_MILLIS = 3_600_000;
 
     /**
-     * Reads etcd's two flags.
+     * Parses {@code --auto-compaction-mode} and {@code --auto-compaction-retention}.
      *
      * @param retention revisions, hours, or a duration such as {@code 1h30m}
      * @return empty for 0: no automatic compaction
-     * @throws IllegalArgumentException where they cannot be understood
+     * @throws IllegalArgumentException if either is invalid
      */
     public static Optional<Retention> parse(String mode, String retention) {
         boolean byRevision =

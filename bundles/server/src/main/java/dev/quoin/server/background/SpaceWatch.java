@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the free disk space and the replicated state's share of the heap. Where either runs out, it raises NOSPACE unless the
- * other voters are a quorum with room, and it disarms that alarm when the reason has passed. The timer's thread.
+ * Watches the free disk space and the replicated state's share of the heap. If either runs out, it raises NOSPACE unless the
+ * other voters that have room form a quorum, and it disarms that alarm when the reason has passed. The timer's thread.
  */
 public final class SpaceWatch implements Runnable {
 

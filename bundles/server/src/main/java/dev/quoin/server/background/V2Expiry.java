@@ -9,12 +9,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * On the leader, proposes a SYNC request with its time once a node of the v2 tree is due. Runs whether or not this member
+ * On the leader, proposes a SYNC request with its time once a node of the v2 tree has expired. Runs whether or not this member
  * serves the v2 API, because other members may.
  */
 public final class V2Expiry implements Runnable {
 
-    /** How often, as in etcd. */
+    /** As in etcd. */
     public static final long INTERVAL_MILLIS = 500;
 
     private final Supplier<V2Store> tree;

@@ -1,4 +1,4 @@
-/** What a member does by itself: ticks, lease expiry, compaction, watching its disk. */
+/** A member's periodic tasks: lease and v2 expiry, compaction, the version monitor, the check of free space. */
 @NullMarked
 package dev.quoin.server.background;
 

@@ -11,12 +11,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /**
- * {@code /quoin/hash?index=N} on the peer port: what this member's key-values hashed to after entry N. 409 before it is
- * applied, 410 where it is not remembered. etcd has no such page.
+ * {@code /quoin/hash?index=N} on the peer port: this member's {@link RunningHash} after entry N. 409 before the entry is
+ * applied, 410 if its hash is no longer kept. etcd has no such page.
  */
 final class AppliedHashHandler {
 
-    /** Where it is. */
     static final String PATH = "/quoin/hash";
 
     private final AppliedHashes hashes;
@@ -27,7 +26,7 @@ final class AppliedHashHandler {
         this.cluster = cluster;
     }
 
-    /** Answers. An event loop. */
+    /** Runs on an event loop. */
     void handle(HttpRequest request, HttpResponder responder) {
         if (Responses.refusedMethod(request, responder) || cluster.refuses(request, responder)) {
             return;

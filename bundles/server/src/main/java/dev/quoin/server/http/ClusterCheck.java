@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Turns members of other clusters away, as etcd does, where they say of which cluster they are.
+ * Refuses a request whose {@code X-Etcd-Cluster-ID} names another cluster, as etcd does.
  *
  * @param id this member's cluster, in hexadecimal digits
  */
 record ClusterCheck(String id) {
 
-    /** Answers 412 to a member of another cluster; whether it did. */
+    /** Answers 412 and returns true if the request is from another cluster. */
     boolean refuses(HttpRequest request, HttpResponder responder) {
         List<String> named = request.headers().getOrDefault("x-etcd-cluster-id", List.of());
         if (named.isEmpty() || named.get(0).equals(id)) {

@@ -7,19 +7,18 @@ import dev.quoin.api.endpoint.HttpResponder;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** {@code /debug/vars}: of Go's page, the command line and Raft's status. */
+/** {@code /debug/vars}, with two of etcd's variables: the command line and Raft's status. */
 public final class DebugVarsHandler {
     private static final Pattern SHOWN = Pattern.compile("(?<= )(--?(?:name|data-dir|wal-dir|config-file|snapshot-count"
             + "|(?:listen-(?:client|client-http|peer|metrics)|advertise-client|initial-advertise-peer)-urls"
             + "|initial-cluster|initial-cluster-state|heartbeat-interval|election-timeout|quota-backend-bytes"
             + "|compatibility-level|storage-backend))(?:=| (?!-))(\\S*)");
 
-    /** What the page tells of Raft. */
     public record RaftStatus(long id, long term, long leader, long commit, long applied) {}
 
     private DebugVarsHandler() {}
 
-    /** Raft's status is null while the member is away. */
+    /** {@code status} is empty while the member is not running; the page then shows null. */
     public static void handle(HttpRequest request, HttpResponder responder, Optional<RaftStatus> status) {
         if (Responses.refusedMethod(request, responder)) {
             return;
@@ -30,7 +29,10 @@ public final class DebugVarsHandler {
         responder.respond(200, "application/json; charset=utf-8", body + "\n");
     }
 
-    /** Anybody may read the page, and any bundle's flag may hold a secret, so only flags that are known to hold none are shown. */
+    /**
+     * The page needs no credentials, and any bundle's flag may hold a secret, so only flags that are known to hold none are
+     * shown.
+     */
     static JsonArray commandLine(String command) {
         JsonArray words = new JsonArray();
         words.add(command.split(" ", 2)[0]);

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
-/** {@code /members/hashkv}: what members compare to find out whether they have the same history. */
+/** {@code /members/hashkv}: the HashKV that members compare in their corruption checks. */
 final class HashKvHandler {
 
     private final Supplier<MvccStore> store;
@@ -76,7 +76,7 @@ final class HashKvHandler {
         }
     }
 
-    /** The revision asked for; 0 where the question does not say, empty where it is none. */
+    /** The revision in the request's body; 0 if it names none, empty if the body is malformed. */
     private static OptionalLong revision(byte[] body) {
         try (JsonReader json =
                 new JsonReader(new InputStreamReader(new ByteArrayInputStream(body), StandardCharsets.UTF_8))) {

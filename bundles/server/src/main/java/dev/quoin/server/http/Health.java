@@ -5,37 +5,35 @@ import java.util.Collection;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What the pages ask the member. Any thread. */
+/** The state of a running member, for {@code /health}, {@code /livez} and {@code /readyz}. Any thread. */
 public interface Health {
 
     /** etcd's name of a raised alarm that is not excluded, such as {@code NOSPACE}, or null. */
     @Nullable
     String alarm(Collection<String> excluded);
 
-    /** Whether there is a leader. */
     boolean hasLeader();
 
-    /** Whether this member does not vote. */
     boolean learner();
 
-    /** Runs with null once a linearizable read works, or with why it does not. */
+    /** Tries a linearizable read, and calls {@code outcome} with null or with the failure. */
     void read(Consumer<@Nullable MemberException> outcome);
 
-    /** Whether the log's disk has stalled and has not been found well since. */
+    /** Whether the log's disk has stalled and has not recovered yet. */
     boolean diskStalled();
 
     /** Which entries that this member acknowledged its log lacks, or the empty string. */
     String missingEntries();
 
-    /** What differs from other members' data, or the empty string. */
+    /** How the data differs from other members', or the empty string. */
     String difference();
 
-    /** Why this member does not serve although it runs, its data being wrong, and what to do; or the empty string. */
+    /** Why this member is fenced and how to repair it, or the empty string. */
     String fence();
 
-    /** What was found to be damaged in what this member has stored, or the empty string. */
+    /** The damage that the scrub has found, or the empty string. */
     String damage();
 
-    /** Whether the level is at least 3.5: then health carries a reason. */
+    /** Whether {@code /health} has the field {@code reason}, as from level 3.5 on. */
     boolean givesReason();
 }

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code /health} as etcd answers it: alarms first, then the leader, then a read through the log. */
+/** {@code /health} as etcd answers it: alarms first, then the leader, then a linearizable read. */
 public final class HealthHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(HealthHandler.class);
@@ -30,7 +30,6 @@ public final class HealthHandler {
         this.failures = meters.counter("etcd_server_health_failures", "The total number of failed health checks");
     }
 
-    /** Answers a request. */
     public void handle(HttpRequest request, HttpResponder responder) {
         if (Responses.refusedMethod(request, responder)) {
             return;
@@ -60,9 +59,7 @@ public final class HealthHandler {
         }
     }
 
-    /**
-     * @param reason why the member is not well, or the empty string
-     */
+    /** @param reason why the member is unhealthy, or the empty string */
     private void answer(HttpResponder responder, boolean withReason, String reason) {
         boolean well = reason.isEmpty();
         (well ? successes : failures).increment();

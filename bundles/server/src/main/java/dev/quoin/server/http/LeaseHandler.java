@@ -20,8 +20,8 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * {@code /leases} and {@code /leases/internal}: what followers ask their leader about leases. Protobuf both ways, answered
- * once everything is applied that was committed when the question came.
+ * {@code /leases} and {@code /leases/internal}: the renewals and TTL queries that followers forward to the leader, in protobuf.
+ * Each is answered after {@link CaughtUp}.
  */
 final class LeaseHandler {
 
@@ -107,7 +107,7 @@ final class LeaseHandler {
         if (known == null) {
             Responses.refuse(responder, 404, Map.of(), NOT_FOUND);
         } else if (!lessor.get().primary()) {
-            // etcd 3.4 tells of a time that never ends; whoever asks is better off asking the leader.
+            // etcd 3.4 would answer with an infinite TTL here. An error makes the follower retry with the leader.
             Responses.refuse(responder, 500, Map.of(), NOT_PRIMARY);
         } else {
             answer(

@@ -17,7 +17,7 @@ import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code /members}, which a joining member reads, and {@code /members/promote/}, which followers ask of their leader. */
+/** {@code /members}, which a joining member reads, and {@code /members/promote/}, which followers forward to the leader. */
 final class MembersHandler {
 
     static final String PROMOTE = "/members/promote/";
@@ -34,7 +34,7 @@ final class MembersHandler {
         this.clusterId = MemberIds.hex(clusterId);
     }
 
-    /** As this member knows them: not linearizable. */
+    /** Lists the members from this member's state, without a read index. */
     void list(HttpRequest request, HttpResponder responder) {
         if (!Responses.refusedMethod(request, responder)) {
             answer(responder, membership.members());

@@ -11,7 +11,7 @@ import java.util.Map;
 
 /**
  * Guards {@code /members/promote/} on the peer port. As in etcd, a follower forwards its client's token in the
- * {@code Authorization} header, and the leader checks it. A peer's certificate never counts as a user.
+ * {@code Authorization} header, and the leader checks it. A peer's certificate never identifies a user.
  */
 public final class PeerAuthorization {
     private PeerAuthorization() {}

@@ -15,7 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** What a member answers to other members on its peer port, beside Raft's messages and its version. */
+/** Routes etcd's HTTP requests on the peer port, other than Raft's messages and {@code /version}. */
 public final class PeerHandlers {
 
     private static final String DOWNGRADE = "/downgrade/enabled";
@@ -47,7 +47,7 @@ public final class PeerHandlers {
         this.clusterId = clusterId;
     }
 
-    /** Answers, or says that there is no such page. An event loop. */
+    /** Answers 404 for an unknown path. Runs on an event loop. */
     public void handle(HttpRequest request, HttpResponder responder) {
         String path = request.path();
         switch (path) {
@@ -67,7 +67,7 @@ public final class PeerHandlers {
         }
     }
 
-    /** A member that joins wants to hear it from the whole cluster. */
+    /** Tells a joining member whether a downgrade is in progress, after a read index. */
     private void downgrade(HttpRequest request, HttpResponder responder) {
         if (Responses.refusedMethod(request, responder)) {
             return;

@@ -8,10 +8,10 @@ import dev.quoin.server.membership.Conditions;
 import dev.quoin.server.membership.MemberIds;
 import java.util.function.Supplier;
 
-/** What a member answers on its peer port to others of its kind; etcd's members answer 404 to all of it. */
+/** Routes Quoin's own HTTP requests on the peer port; etcd members answer 404 to all of them. */
 public final class QuoinHandlers {
 
-    /** All of them are below. */
+    /** The prefix of all their paths. */
     public static final String PATH = "/quoin/";
 
     private final ClusterCheck cluster;
@@ -26,7 +26,7 @@ public final class QuoinHandlers {
         this.storeFormat = new StoreFormatHandler(store, cluster);
     }
 
-    /** Answers, or says that there is no such page. An event loop. */
+    /** Answers 404 for an unknown path. Runs on an event loop. */
     public void handle(HttpRequest request, HttpResponder responder) {
         switch (request.path()) {
             case AppliedHashHandler.PATH -> appliedHash.handle(request, responder);

@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * {@code /livez} and {@code /readyz}: named checks, all of them or the one in the path, as lines where {@code verbose} is
- * asked for. There at every level.
+ * {@code /livez} and {@code /readyz}, at every level. They run all their named checks, or the one in the path; with
+ * {@code verbose} the response has a line for each.
  */
 public final class ReadyHandler {
 
@@ -37,9 +37,9 @@ public final class ReadyHandler {
     private final Map<String, Boolean> results = new ConcurrentHashMap<>();
 
     /**
-     * @param waitingFor tells what a starting member waits for, or the empty string
-     * @param absence tells which bundles the member or its clients lack, or the empty string
-     * @param settings tells the bad or unknown keys of the configurations
+     * @param waitingFor what a starting member waits for, or the empty string
+     * @param absence which bundles the member or its clients lack, or the empty string
+     * @param settings the bad or unknown keys of the configurations
      */
     public ReadyHandler(
             Supplier<Optional<Health>> health,
@@ -54,7 +54,6 @@ public final class ReadyHandler {
         this.absence = absence;
     }
 
-    /** Answers a request. */
     public void handle(HttpRequest request, HttpResponder responder) {
         if (Responses.refusedMethod(request, responder)) {
             return;
@@ -81,7 +80,7 @@ public final class ReadyHandler {
         });
     }
 
-    /** Lines about what fails no check. */
+    /** Warning lines for problems that fail no check. */
     private String warnings(Optional<Health> present, List<String> checks, boolean withSettings) {
         StringBuilder lines = new StringBuilder();
         // All members may have these at once, and etcd is ready with each: failing a check would leave none to serve.
@@ -132,7 +131,7 @@ public final class ReadyHandler {
                 : List.of(BUNDLES, CORRUPTION, LOG_DISK, REPLICAS, STORED, SERIALIZABLE, LINEARIZABLE);
     }
 
-    /** Tells what is wrong, by check. */
+    /** Runs the checks, and gives the listener the error of each that failed, by name. */
     private void run(
             Optional<Health> present, List<String> checks, boolean liveness, Consumer<Map<String, String>> listener) {
         Map<String, String> errors = new HashMap<>();

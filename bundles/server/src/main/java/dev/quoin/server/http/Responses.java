@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What the pages have in common. */
+/** Headers and error responses that the HTTP handlers share. */
 public final class Responses {
 
     static final String JSON = "application/json";
@@ -16,12 +16,12 @@ public final class Responses {
 
     private Responses() {}
 
-    /** Answers 405 to anything but a GET; whether it did. */
+    /** Answers 405 and returns true unless the method is GET. */
     static boolean refusedMethod(HttpRequest request, HttpResponder responder) {
         return refusedMethod(request, responder, "GET");
     }
 
-    /** Answers 405 to anything but one method; whether it did. */
+    /** Answers 405 and returns true unless the request has this method. */
     static boolean refusedMethod(HttpRequest request, HttpResponder responder, String method) {
         if (request.method().equals(method)) {
             return false;
@@ -30,12 +30,11 @@ public final class Responses {
         return true;
     }
 
-    /** Answers that there is no such page. */
     public static void notFound(HttpResponder responder) {
         refuse(responder, 404, Map.of(), "404 page not found");
     }
 
-    /** Answers an error as Go's library does: a line of text that no browser is to guess the type of. */
+    /** Answers an error as Go's {@code http.Error} does: one line of plain text, with {@code nosniff}. */
     static void refuse(HttpResponder responder, int status, Map<String, String> more, String text) {
         Map<String, String> headers = new HashMap<>(more);
         headers.put("Content-Type", TEXT);

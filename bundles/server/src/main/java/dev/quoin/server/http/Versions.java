@@ -1,7 +1,7 @@
 package dev.quoin.server.http;
 
 /**
- * What {@code /version} tells.
+ * The content of {@code /version}.
  *
  * @param server the version announced
  * @param cluster the cluster's version, or the empty string

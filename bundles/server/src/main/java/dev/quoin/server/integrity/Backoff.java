@@ -3,7 +3,7 @@ package dev.quoin.server.integrity;
 import dev.quoin.api.env.Clock;
 import java.time.Duration;
 
-/** When something may be tried again: at once the first time, then after pauses that double. One thread at a time. */
+/** Exponential backoff: the first attempt is due at once, later ones after pauses that double. One thread at a time. */
 final class Backoff {
 
     private final Clock clock;
@@ -12,20 +12,16 @@ final class Backoff {
 
     private long triedNanos;
 
-    /** 0 before the first time. */
+    /** 0 before the first attempt. */
     private long pauseNanos;
 
-    /**
-     * @param min the first pause
-     * @param max the longest
-     */
     Backoff(Clock clock, Duration min, Duration max) {
         this.clock = clock;
         this.minNanos = min.toNanos();
         this.maxNanos = max.toNanos();
     }
 
-    /** Whether it may be tried now. If so, the next pause begins. */
+    /** Whether an attempt is due. If so, the next pause begins. */
     boolean due() {
         long now = clock.nanos();
         if (pauseNanos > 0 && now - triedNanos < pauseNanos) {
@@ -36,7 +32,7 @@ final class Backoff {
         return true;
     }
 
-    /** The next time is a first one. */
+    /** Makes the next attempt due at once, with the shortest pause after it. */
     void reset() {
         pauseNanos = 0;
     }

@@ -8,9 +8,8 @@ import java.util.Arrays;
 import java.util.function.Supplier;
 
 /**
- * Reads back the records of all buckets but that of the key-values, a piece at a time. Reading checks each record's sum. It
- * begins with forgetting what the engine keeps in memory, since it is the disk that is to be read; whatever is in memory
- * afterwards was read from there, or written since. One thread at a time.
+ * Reads the records of all buckets except {@link Bucket#KEY} in pieces, which verifies their checksums. It first drops the
+ * engine's cache, so that the records come from the disk. One thread at a time.
  */
 final class BucketWalk {
 
@@ -25,7 +24,7 @@ final class BucketWalk {
         this.store = store;
     }
 
-    /** Reads about so many bytes on; 0 at the end. */
+    /** Reads about {@code bytesMax} further bytes, and returns how many it read; 0 at the end. */
     long read(long bytesMax) throws BackendException {
         if (!begun) {
             begun = true;

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares what the members' histories hashed to at their last compactions, as etcd does from 3.5 on: the leader asks, from
- * the newest compaction to the oldest that it has not seen to agree, until all could be compared.
+ * etcd's compaction hash check, from 3.5 on. The leader compares the hash of each compaction with the other members', newest
+ * first, until it finds a mismatch or a compaction on which all members agree.
  */
 public final class CompactionHashCheck implements Runnable {
 
@@ -31,8 +31,8 @@ public final class CompactionHashCheck implements Runnable {
     private volatile long agreedUpTo;
 
     /**
-     * @param namesMembers whether a majority says which member is wrong, as from 3.6 on
-     * @param alarm raises CORRUPT for a member, or for 0 where it is not known which is wrong
+     * @param namesMembers whether the alarm names the members outside the majority, as from 3.6 on
+     * @param alarm raises CORRUPT for a member, or for 0 if the corrupt member is unknown
      */
     public CompactionHashCheck(
             Supplier<MvccStore> store, PeerHashes peers, RaftLoop loop, boolean namesMembers, LongConsumer alarm) {
@@ -43,7 +43,7 @@ public final class CompactionHashCheck implements Runnable {
         this.alarm = alarm;
     }
 
-    /** Begins a comparison where this member leads, and returns at once; nothing while the last one goes on. */
+    /** Starts a round if this member leads. Does not block. */
     @Override
     public void run() {
         if (loop.leading() && peers.others() > 0) {
@@ -71,7 +71,7 @@ public final class CompactionHashCheck implements Runnable {
                         conclude(own, answers) ? CompletableFuture.completedFuture(at + 1) : check(hashes, at + 1));
     }
 
-    /** Whether no older compaction has to be looked at. */
+    /** Acts on the answers for one compaction; false if the next older one must be checked too. */
     private boolean conclude(KvHash own, List<PeerHash> answers) {
         CompactionVerdict verdict = CompactionVerdict.of(peers.self(), own, answers, peers.others());
         if (verdict.differ()) {

@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What the hashes of one compaction say, by etcd's rule: only those with the same compaction before it are comparable. Of
- * several hashes that of more than half of all members is right.
+ * The result of comparing the hashes of one compaction, by etcd's rule: hashes are comparable only if the previous compaction
+ * was the same, and a hash that more than half of all members have is correct.
  *
  * @param differ whether two comparable members have different hashes
  * @param complete whether all members could be compared
- * @param wrong the members that are not among the majority; empty where there is none
+ * @param wrong the members outside the majority; empty if there is no majority
  */
 record CompactionVerdict(boolean differ, boolean complete, Set<Long> wrong) {
 

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the history with the other members' as etcd does: once before it is served, and from time to time on the
- * leader. Two hashes are comparable only where both members have compacted to the same revision.
+ * etcd's corruption check, which compares HashKV with the other members: once before this member serves, and periodically on
+ * the leader. Two hashes are comparable only if both members have compacted to the same revision.
  */
 public final class CorruptionCheck implements Runnable {
 
@@ -35,9 +35,7 @@ public final class CorruptionCheck implements Runnable {
     private final LongConsumer alarm;
     private final CheckRounds rounds = new CheckRounds("failed to check hash KV");
 
-    /**
-     * @param alarm raises CORRUPT; gets the first member that differs, which need not be the wrong one
-     */
+    /** @param alarm raises CORRUPT for the first member that differs, which need not be the corrupt one */
     public CorruptionCheck(
             Supplier<MvccStore> store,
             PeerHashes peers,
@@ -53,7 +51,7 @@ public final class CorruptionCheck implements Runnable {
         this.alarm = alarm;
     }
 
-    /** Whether what this member has agrees with all members that can be asked now. May take long; may block. */
+    /** The initial check: whether this member's hash equals that of every comparable member that answers. Blocks. */
     public boolean agrees() throws IOException {
         LOG.info("starting initial corruption check");
         KvHash own = newest();
@@ -83,7 +81,7 @@ public final class CorruptionCheck implements Runnable {
         return mismatches == 0;
     }
 
-    /** Compares on the leader; returns at once, and does nothing while the last comparison goes on. */
+    /** Starts a round of the periodic check if this member leads. Does not block. */
     @Override
     public void run() {
         if (loop.leading()) {
@@ -138,7 +136,7 @@ public final class CorruptionCheck implements Runnable {
         return true;
     }
 
-    /** A follower is never ahead of what its leader has now, and has the leader's history up to what it had then. */
+    /** A follower must not be ahead of {@code after}, and must have the hash of {@code before} if it is comparable. */
     private static boolean agrees(KvHash before, KvHash after, PeerHash peer) {
         String what = "";
         if (peer.revision() > after.currentRevision()) {

@@ -13,20 +13,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Whether it is this member whose data is wrong: most members have one history at a revision, as their stores hold it, and
- * this one has another. Then it is fenced; nothing that it applies makes it right again.
+ * Fences this member if a majority of the voters have the same HashKV at a revision, and this member has another. Further
+ * entries cannot repair such a difference.
  */
 public final class DivergenceCheck {
 
-    /** The whole history is read on every member, and etcd's write nothing meanwhile: not in each round. */
+    /** Long pauses, because every member reads its whole history for this, and etcd members do not write meanwhile. */
     private static final Duration PAUSE_MIN = Duration.ofSeconds(30);
 
     private static final Duration PAUSE_MAX = Duration.ofMinutes(10);
 
-    /** After so long without a difference the next one is a new one. Longer than all answers take. */
+    /** After this long without a difference the backoff is reset. It is longer than a round can take. */
     private static final long CALM_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    /** Of two that differ nobody can tell which is right. */
+    /** Two voters that differ have no majority. */
     private static final int VOTERS_MIN = 3;
 
     private final Supplier<MvccStore> store;
@@ -49,16 +49,12 @@ public final class DivergenceCheck {
         this.backoff = new Backoff(clock, PAUSE_MIN, PAUSE_MAX);
     }
 
-    /** Sees to it that a fenced member stays so. */
+    /** See {@link Fencing#enforce}. */
     void enforce() {
         fencing.enforce();
     }
 
-    /**
-     * Another member has other key-values. As long as that lasts, the members are asked less and less often.
-     *
-     * @param revision where to compare
-     */
+    /** Starts a round at a revision, unless the backoff delays it. Called while another member's key-values differ. */
     void consider(long revision) {
         if (!fencing.fenced() && peers.voters().size() >= VOTERS_MIN) {
             rounds.start(() -> due() ? compare(revision) : CheckRounds.DONE);
@@ -85,8 +81,8 @@ public final class DivergenceCheck {
     }
 
     /**
-     * Whether more than half of the voters have one history that is not the own one; those that have compacted to another
-     * revision do not count. Learners may have theirs from the one that is wrong.
+     * Whether more than half of the voters share a hash that differs from {@code own}, at the same compaction revision.
+     * Learners are ignored, because they may have their data from the corrupt member.
      */
     static boolean majorityDiffers(KvHash own, List<PeerHash> answers, Set<Long> voters) {
         return answers.stream()

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a member whose data is wrong from answering and leading, also after a restart, until its backend has been replaced
- * by another member's. Any thread.
+ * Keeps a member whose data is corrupt from serving and leading, also after a restart, until its backend has been replaced by
+ * another member's. Any thread.
  */
 public final class Fencing {
 
@@ -29,13 +29,13 @@ public final class Fencing {
     private volatile @Nullable String reason;
     private volatile boolean noted;
 
-    /** Damage for which this member is not fenced yet. */
+    /** The reason given to {@link #damaged}; it fences the member once the other voters form a quorum without damage. */
     private volatile @Nullable String damage;
 
     /**
-     * @param stateFile outlives this process
+     * @param stateFile keeps the fence across restarts
      * @param enabled false lets the member serve whatever is found, or was found by an earlier process
-     * @param keepAway keeps this member from answering and leading; run again from time to time
+     * @param keepAway stops this member from serving and leading; run periodically while it is fenced
      */
     public Fencing(
             StateFile stateFile,
@@ -55,7 +55,7 @@ public final class Fencing {
                 () -> fenced() ? 1 : 0);
     }
 
-    /** Goes on as fenced where an earlier process was. Before anything is served. */
+    /** Restores a fence from the state file. Call it before the member serves. */
     public void resume() throws IOException {
         String before = stateFile.read().fence();
         if (!before.isEmpty()) {
@@ -73,20 +73,19 @@ public final class Fencing {
         }
     }
 
-    /** Whether this member is fenced. */
     public boolean fenced() {
         return reason != null;
     }
 
-    /** Why this member is fenced and what to do, for a person; empty where it is not. */
+    /** Why this member is fenced and how to repair it, for the operator; empty if it is not fenced. */
     public String reason() {
         String why = reason;
         return why == null ? "" : why + HELP;
     }
 
     /**
-     * A stored record is damaged. A read of that record fails by itself, so the member is fenced only once the other voters are a
-     * quorum without damage: where most members are damaged, each serves what it still can. Does not block.
+     * A stored record is damaged. A read of that record fails by itself, so the member is fenced only once the other voters
+     * form a quorum without damage: if most members are damaged, each serves what it still can. Does not block.
      */
     void damaged(String why) {
         conditions.set(Condition.CORRUPT, true);
@@ -94,7 +93,7 @@ public final class Fencing {
         enforce();
     }
 
-    /** This member's data is wrong, and a quorum has the right data. Does not block. */
+    /** Fences this member. Call it only if a quorum has the correct data. Does not block. */
     synchronized void fence(String why) {
         conditions.set(Condition.CORRUPT, true);
         if (enabled && !fenced()) {
@@ -106,7 +105,10 @@ public final class Fencing {
         }
     }
 
-    /** Keeps a fenced member fenced, here and on disk, and asks again about a damaged one. Periodic; does not block. */
+    /**
+     * If the member is fenced, runs {@code keepAway} and records the fence in the state file. If it is only damaged, asks the
+     * other voters again. Called periodically; does not block.
+     */
     void enforce() {
         String why = reason;
         if (why == null) {

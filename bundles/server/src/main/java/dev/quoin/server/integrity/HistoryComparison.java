@@ -20,11 +20,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the whole history with that of one other member, once after each start and each installed snapshot. What this member
- * had then is in none of the running sums: a value that was wrong by then, in a record that is whole, shows only here.
+ * Compares HashKV with one other member, once after each start and each installed snapshot. The running hashes of
+ * {@link ReplicaComparison} do not cover the values that were stored by then, so only this finds a wrong one whose checksum is
+ * valid.
  *
- * <p>Members of etcd are not asked, since they write nothing while they read their history for it. What does not come to an
- * answer is tried again, less and less often; where the two differ, at once when the other one has begun again.
+ * <p>etcd members are not asked, because they do not write while they compute the hash. A comparison that fails or finds a
+ * difference is repeated with backoff, and after a difference at once when the other member has restarted.
  */
 public final class HistoryComparison {
 
@@ -61,14 +62,14 @@ public final class HistoryComparison {
     }
 
     /**
-     * A round of comparisons has come to its end. Returns at once.
+     * Starts a comparison if one is due. Called after each round of {@link ReplicaComparison}; does not block.
      *
-     * @param own this member's state
-     * @param others the states of members of Quoin that have come as far; one at least
+     * @param own this member's running hash
+     * @param others the running hashes of the Quoin members that answered, by id; not empty
      */
     void consider(RunningHash own, SortedMap<Long, RunningHash> others) {
 
-        // Not all ask the same one when all have been started.
+        // Asks the member with the next higher id, which spreads the load when all members start together.
         SortedMap<Long, RunningHash> above = others.tailMap(peers.self());
         Map.Entry<Long, RunningHash> next =
                 (above.isEmpty() ? others : above).entrySet().iterator().next();

@@ -27,12 +27,12 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What looks after the data being right: the same as the other members', and the same as it was stored. */
+/** Wires and schedules the checks of this member's data: against the other members', and against its own checksums. */
 public final class Integrity {
 
     private static final Logger LOG = LoggerFactory.getLogger(Integrity.class);
 
-    /** In which a member has read a history of some gigabytes. */
+    /** The time-out for another member's HashKV, enough for a history of some gigabytes. */
     private static final Duration READING = Duration.ofMinutes(1);
 
     private final CorruptionCheck corruption;
@@ -44,7 +44,6 @@ public final class Integrity {
     private final CompactionHashCheck compactions;
     private final Proposals proposals;
 
-    /** What is checked. */
     public record State(
             Supplier<StateStore> store,
             Supplier<MvccStore> keyValues,
@@ -52,7 +51,7 @@ public final class Integrity {
             AppliedHashes hashes,
             StateFile file) {}
 
-    /** How requests get to the log and to the disk. */
+    /** The parts of the member through which the checks propose, read and reach other members. */
     public record Paths(
             RaftLoop loop,
             Proposals proposals,
@@ -61,9 +60,7 @@ public final class Integrity {
             PeerRequests peers,
             Conditions conditions) {}
 
-    /**
-     * @param fence keeps this member from answering and from leading; run again from time to time
-     */
+    /** @param fence stops this member from serving and leading; run periodically while it is fenced */
     public Integrity(
             MemberOptions options,
             CompatibilityLevel level,
@@ -121,7 +118,7 @@ public final class Integrity {
                 options.integrity().scrub());
     }
 
-    /** Has all of it done from time to time. */
+    /** Schedules the checks that are enabled. */
     public void start(Ticker ticker) {
         MemberOptions.Integrity wanted = options.integrity();
         ticker.every(ReplicaComparison.INTERVAL_MILLIS, comparison);
@@ -171,7 +168,7 @@ public final class Integrity {
         }
     }
 
-    /** Raises CORRUPT for a member, or for 0 where it is not known which is wrong. */
+    /** Raises CORRUPT for a member, or for 0 if the corrupt member is unknown. */
     private void raiseCorrupt(long member) {
         AlarmRequest request = AlarmRequest.newBuilder()
                 .setAction(AlarmAction.ACTIVATE)

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the other members for the hash of their history, over their peer ports. Nothing here blocks. */
+/** Asks the other members for their HashKV, over their peer ports. Nothing here blocks. */
 public final class PeerHashes {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerHashes.class);
@@ -45,28 +45,26 @@ public final class PeerHashes {
         this.inquiry = inquiry;
     }
 
-    /** The member that asks. */
     public long self() {
         return self;
     }
 
-    /** How many other members there are. */
     public int others() {
         return membership.members().size() - 1;
     }
 
-    /** The members that vote, this one among them where it does. */
+    /** The ids of all voters, which may include this member. */
     public Set<Long> voters() {
         return membership.voters().stream().map(ClusterMember::id).collect(Collectors.toSet());
     }
 
-    /** The answers for a revision of those that gave one. */
+    /** The hashes at a revision of the other members that answer. Never fails. */
     public CompletableFuture<List<PeerHash>> ask(long revision) {
         return MemberInquiry.askOthers(membership.members(), self, member -> ask(member, revision))
                 .thenApply(answers -> List.copyOf(answers.values()));
     }
 
-    /** The answer of one member; nothing where it gives none, or is none any more. */
+    /** The hash of one member; empty if it does not answer or has been removed. */
     public CompletableFuture<Optional<PeerHash>> ask(long memberId, long revision) {
         ClusterMember member = membership.member(memberId);
         return member == null ? CompletableFuture.completedFuture(Optional.empty()) : ask(member, revision);
@@ -113,7 +111,7 @@ public final class PeerHashes {
         }
     }
 
-    /** Go leaves out what is zero. */
+    /** Go's JSON omits a field that is zero. */
     private static long number(JsonObject object, String name) {
         JsonElement value = object.get(name);
         return value == null ? 0 : value.getAsLong();

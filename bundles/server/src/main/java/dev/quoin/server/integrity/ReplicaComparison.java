@@ -17,15 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the key-values with the other members' after the same entry, every few seconds. Each round compares what the round
- * before noted, so that the others have had time to apply it.
+ * Compares the {@link RunningHash} after the same entry with the other members', every few seconds. Each round compares the
+ * entry that the previous round chose, so that the others have had time to apply it.
  *
- * <p>A difference is told, and nothing more: which of two is wrong it does not say. Where three members vote,
- * {@link DivergenceCheck} finds out whether it is this one. What was there before is left to {@link HistoryComparison}.
+ * <p>A difference is only reported, since it does not show which member is corrupt. With three or more voters,
+ * {@link DivergenceCheck} finds out whether it is this one. {@link HistoryComparison} covers the data from before the start.
  */
 public final class ReplicaComparison implements Runnable {
 
-    /** How often. */
     public static final long INTERVAL_MILLIS = 2_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaComparison.class);
@@ -47,10 +46,10 @@ public final class ReplicaComparison implements Runnable {
     private volatile Set<Long> differing = Set.of();
 
     /**
-     * What lies between two members' sums over what they wrote, for as long as both run.
+     * The difference between two members' hashes of their writes, which stays constant until one of them restarts its hash.
      *
-     * @param own revision after which the own sum began
-     * @param other revision after which the other's began
+     * @param own the revision after which this member's hash began
+     * @param other the revision after which the other member's hash began
      */
     private record Distance(long own, long other, long high, long low) {}
 
@@ -73,7 +72,7 @@ public final class ReplicaComparison implements Runnable {
                 () -> differing.size());
     }
 
-    /** What is wrong, for a person; empty where nothing is. Any thread. */
+    /** Describes the difference for the operator; empty if there is none. Any thread. */
     public String difference() {
         Set<Long> now = differing;
         if (now.isEmpty()) {
@@ -83,7 +82,7 @@ public final class ReplicaComparison implements Runnable {
                 + now.stream().map(MemberIds::hex).collect(Collectors.joining(", "));
     }
 
-    /** Begins a round, and returns at once; nothing while the last one goes on. */
+    /** Enforces the fence, and starts a round. Does not block. */
     @Override
     public void run() {
         judgement.enforce();
@@ -111,13 +110,13 @@ public final class ReplicaComparison implements Runnable {
                 found.add(answer.getKey());
             }
         }
-        tell(own, found);
+        logDifference(own, found);
         differing = Set.copyOf(found);
         if (!answers.isEmpty()) {
             histories.consider(own.hash(), new TreeMap<>(answers));
         }
         if (histories.differs() || answers.keySet().stream().anyMatch(found::contains)) {
-            // Where all of them have something: one that missed a write is behind.
+            // The lowest revision, which all of them have: a member that missed a write is behind.
             long revision = answers.values().stream()
                     .mapToLong(RunningHash::revision)
                     .reduce(own.hash().revision(), Math::min);
@@ -144,7 +143,7 @@ public final class ReplicaComparison implements Runnable {
                 && own.liveLow() == other.liveLow();
     }
 
-    private void tell(Applied own, Set<Long> found) {
+    private void logDifference(Applied own, Set<Long> found) {
         if (found.isEmpty()) {
             if (!differing.isEmpty()) {
                 LOG.atInfo().addKeyValue("applied-index", own.index()).log("the members' key-values agree again");

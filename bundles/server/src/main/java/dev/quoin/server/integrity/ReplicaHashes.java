@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * Asks the other members what their key-values hashed to after an entry. Members of etcd do not know the page, and who is
- * behind or far ahead has no answer: neither says anything about the data.
+ * Asks the other members for their {@link RunningHash} after an entry. etcd members, and members that are behind or far ahead,
+ * give none; that is no sign of corruption.
  */
 public final class ReplicaHashes {
 
@@ -36,7 +36,6 @@ public final class ReplicaHashes {
         this.inquiry = inquiry;
     }
 
-    /** The other members there are now. */
     Set<Long> others() {
         return membership.members().stream()
                 .map(ClusterMember::id)
@@ -44,7 +43,7 @@ public final class ReplicaHashes {
                 .collect(Collectors.toSet());
     }
 
-    /** The answers of those that gave one, by member. Never fails. */
+    /** The hashes of the members that answer, by id. Never fails. */
     public CompletableFuture<Map<Long, RunningHash>> ask(long index) {
         Question question = Question.of(PATH + index);
         Reading<RunningHash> reading = Reading.ofGood(response -> parse(response, index));
@@ -66,7 +65,7 @@ public final class ReplicaHashes {
                     half(object, "written_high"),
                     half(object, "written_low")));
         } catch (JsonParseException | IllegalStateException | NumberFormatException | NullPointerException e) {
-            // Not what a member of this kind answers.
+            // A malformed response.
             return Optional.empty();
         }
     }

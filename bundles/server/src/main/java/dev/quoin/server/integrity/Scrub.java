@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads back everything that is stored, slowly, round after round: each record against its own sum, and all key-values
- * together against the sum that is kept up in memory. What is rarely read is found to be damaged while there are still
- * members that have it whole.
+ * The background checksum scan. It reads the whole store at a limited rate, verifies each record's checksum, and compares the
+ * key-values with the running hash in memory. That finds damage in rarely read data while other members still have an intact
+ * copy.
  *
  * <p>A finding is read a second time, and then reported to {@link Fencing#damaged}.
  */
@@ -44,7 +44,7 @@ public final class Scrub implements Runnable {
     private final Counter rounds;
     private final AtomicBoolean running = new AtomicBoolean();
 
-    // Only while running is held.
+    // Touched only by the thread that has set running.
     private @Nullable BucketWalk buckets;
     private @Nullable StoredWalk walk;
     private long nextRoundNanos;
@@ -53,7 +53,6 @@ public final class Scrub implements Runnable {
     private volatile String damage = "";
     private volatile boolean wanted;
 
-    /** What is read back. */
     public record Stored(Supplier<StateStore> store, Supplier<MvccStore> keyValues) {}
 
     public Scrub(
@@ -82,17 +81,17 @@ public final class Scrub implements Runnable {
                 () -> damage.isEmpty() ? 0 : 1);
     }
 
-    /** What was found to be damaged, for a person; empty where nothing was. Any thread. */
+    /** Describes the damage for the operator; empty if none was found. Any thread. */
     public String damage() {
         return damage;
     }
 
-    /** Has a round begun as soon as the present one is over: what is stored has come from elsewhere, unread. Any thread. */
+    /** Starts a new round as soon as the current one ends, for a store that a snapshot has replaced. Any thread. */
     public void again() {
         wanted = true;
     }
 
-    /** Reads the next piece where it is time for one, and returns at once; nothing while the last one is being read. */
+    /** Reads the next piece, or starts a round if one is due, unless a piece is still being read. Does not block. */
     @Override
     public void run() {
         if (!damage.isEmpty() || !running.compareAndSet(false, true)) {
@@ -139,7 +138,7 @@ public final class Scrub implements Runnable {
         } catch (CorruptRecordException e) {
             found(String.valueOf(e.getMessage()));
         } catch (BackendException | RuntimeException e) {
-            // A store that was replaced, or one that failed: that is told elsewhere.
+            // The store was replaced or has failed, which the scrub need not report.
             LOG.atWarn().setCause(e).log("aborted a scrub round");
             walk = null;
         } finally {
@@ -158,7 +157,7 @@ public final class Scrub implements Runnable {
         }
     }
 
-    /** The first time it may have been the memory that it was read into: the same is read again. */
+    /** A first finding may be an error in memory rather than on disk, so the data is read again before it is reported. */
     private void found(String what) {
         if (!suspected) {
             suspected = true;

@@ -8,11 +8,11 @@ import dev.quoin.rpc.etcdserverpb.AuthUserAddRequest;
 import dev.quoin.rpc.etcdserverpb.InternalRaftRequest;
 
 /**
- * Which forms of entries may be proposed at a cluster version: one that an older member does not know ends that member, at
- * each of its starts. This list is the only one; what is not on it is never proposed.
+ * The one list of the entry forms that may be proposed at each cluster version. An entry that an older member does not know
+ * crashes that member, again at each start.
  *
- * <p>Changes of membership are not on it because there is one form only, {@code ConfChange}: servers of all versions end
- * on the second, {@code ConfChangeV2}.
+ * <p>Membership changes are not listed, because only {@code ConfChange} is ever proposed: etcd servers of all versions crash on
+ * {@code ConfChangeV2}.
  */
 public final class AllowedEntries {
 
@@ -21,9 +21,7 @@ public final class AllowedEntries {
     private final Membership membership;
     private final CompatibilityLevel level;
 
-    /**
-     * @param level what a cluster of this member alone begins with
-     */
+    /** @param level this member's level, which a cluster of one uses until its version is decided */
     public AllowedEntries(Membership membership, CompatibilityLevel level) {
         this.membership = membership;
         this.level = level;
@@ -77,7 +75,7 @@ public final class AllowedEntries {
         return membership.versions().minor();
     }
 
-    /** What every version knows, told without going through the message's fields. */
+    /** A fast path, without reflection, for the frequent requests that every version applies. */
     private static boolean isPlain(InternalRaftRequest request) {
         return (request.hasPut() || request.hasTxn() || request.hasDeleteRange() || request.hasLeaseGrant())
                 && request.getUnknownFields().asMap().isEmpty();
@@ -134,15 +132,15 @@ public final class AllowedEntries {
         return password.isEmpty() && !hashedPassword.isEmpty() ? 5 : 0;
     }
 
-    /** Members of etcd end on two kinds of alarms that are raised, and again at each start. */
+    /** Raising one of two kinds of alarm crashes etcd members, again at each start. */
     private static int since(AlarmRequest request) {
         if (request.getAction() != AlarmAction.ACTIVATE) {
             return 0;
         }
         return switch (request.getAlarm()) {
-            // 3.5 does not know what to do with it.
+            // etcd 3.5 cannot apply an unknown alarm type.
             case UNRECOGNIZED -> NEVER;
-            // Up to 3.4 it is stored under an empty key where no member is named either.
+            // Up to 3.4 this alarm is stored under an empty key if it names no member.
             case NONE -> request.getMemberID() == 0 ? 5 : 0;
             case NOSPACE, CORRUPT -> 0;
         };

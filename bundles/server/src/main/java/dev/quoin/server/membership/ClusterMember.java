@@ -5,7 +5,6 @@ import java.util.List;
 /**
  * A member of the cluster.
  *
- * @param id its id
  * @param peerUrls where other members reach it
  * @param learner whether it does not vote
  * @param name its name; empty until it has published itself
@@ -13,7 +12,6 @@ import java.util.List;
  */
 public record ClusterMember(long id, List<String> peerUrls, boolean learner, String name, List<String> clientUrls) {
 
-    /** Copies the lists. */
     public ClusterMember {
         peerUrls = List.copyOf(peerUrls);
         clientUrls = List.copyOf(clientUrls);

@@ -63,7 +63,7 @@ public final class Conditions {
                 .thenApply(free -> 2 * Collections.frequency(free.values(), true) > voters.size());
     }
 
-    /** etcd and earlier releases lack the page, and count as free of every condition. */
+    /** Empty without a valid response. etcd and earlier releases answer 404, and are taken to be free of every condition. */
     private static Optional<Boolean> isFree(@Nullable PeerResponse response, Condition condition) {
         if (response == null || (response.status() != 200 && response.status() != 404)) {
             return Optional.empty();

@@ -6,15 +6,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a committed configuration change still fits. Replicated state: every member decides the same, as etcd does, from
- * the entry and the members before it. The one setting counts only where etcd counts it, from cluster version 3.6 on.
+ * Validates a committed configuration change against the current members, as etcd does. Every member must reach the same
+ * result; {@code --max-learners} is the only setting involved, and only from cluster version 3.6 on, as in etcd.
  */
 public final class ConfChangeRules {
 
     /** Learners that a cluster below version 3.6 can hold. */
     private static final int LEARNERS_MAX = 1;
 
-    /** etcd's words, which are also what its peer pages answer. */
+    /** etcd's error texts, which its peer HTTP handlers also send. */
     public static final String ID_NOT_FOUND = "membership: ID not found";
 
     public static final String NOT_LEARNER = "membership: can only promote a learner member";
@@ -47,7 +47,7 @@ public final class ConfChangeRules {
         };
     }
 
-    /** What a refusal is to a client: removed and unknown are the same to it. */
+    /** The client's error for a refusal. A removed member and an unknown one give the same error. */
     public static EtcdError error(String refusal) {
         return switch (refusal) {
             case ID_REMOVED, ID_NOT_FOUND -> EtcdError.MEMBER_NOT_FOUND;

@@ -19,17 +19,16 @@ public final class Connections {
         this.clock = clock;
     }
 
-    /** The time now. */
     public long now() {
         return clock.nanos();
     }
 
-    /** Whether a member can be reached at all; oneself always. */
+    /** Whether a member is connected now; always true for this member. */
     public boolean reachable(long id) {
         return id == self || transport.activeSince(id) != 0;
     }
 
-    /** Whether a member was reachable before a time and has been since; oneself always. */
+    /** Whether a member has been connected without a break since {@code nanos}; always true for this member. */
     public boolean reachableSince(long nanos, long id) {
         if (id == self) {
             return true;
@@ -38,7 +37,7 @@ public final class Connections {
         return since != 0 && since - nanos < 0;
     }
 
-    /** How many of the members have been reachable since a time, oneself among them. */
+    /** How many of the members, this one included, have been connected since {@code nanos}. */
     public int countSince(long nanos, Collection<ClusterMember> members) {
         int count = 0;
         for (ClusterMember member : members) {
@@ -49,7 +48,7 @@ public final class Connections {
         return count;
     }
 
-    /** Whether more than half of the members, learners counted as etcd counts them, have been reachable since a time. */
+    /** Whether more than half of the members have been connected since {@code nanos}. As in etcd, learners are included. */
     public boolean quorumSince(long nanos, List<ClusterMember> members) {
         return countSince(nanos, members) >= members.size() / 2 + 1;
     }

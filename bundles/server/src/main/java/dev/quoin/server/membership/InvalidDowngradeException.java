@@ -2,7 +2,7 @@ package dev.quoin.server.membership;
 
 import java.io.IOException;
 
-/** The cluster's version is above what this member announces: it would not know what the others may write from now on. */
+/** The cluster version is above this member's, so the other members may propose entries that it cannot apply. */
 public final class InvalidDowngradeException extends IOException {
 
     private static final long serialVersionUID = 1L;

@@ -13,17 +13,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The members in the database's buckets. Quoin reads the v2 tree; tools read these, and so does etcd from 3.6 on, which would
- * go on with whoever was left here by mistake. The apply thread.
+ * take a stale record here for a member. The apply thread.
  */
 final class MemberBuckets {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberBuckets.class);
     private static final byte[] REMOVED = "removed".getBytes(StandardCharsets.UTF_8);
 
-    /** The members that the database named when it was read. */
+    /** The ids that {@link #read} found. */
     private List<Long> found = List.of();
 
-    /** The members that the database names. Outside a transaction. */
+    /** The members in the bucket. Call it outside a transaction. */
     List<ClusterMember> read(StateStore store) throws IOException {
         List<Long> ids = new ArrayList<>();
         List<ClusterMember> members = new ArrayList<>();
@@ -49,8 +49,8 @@ final class MemberBuckets {
     }
 
     /**
-     * Names these members and no others. Whom else the database named came from elsewhere: etcdctl 3.4 leaves the members of the
-     * old cluster in a database that it restores, and some releases of etcd 3.5 did not note there that a learner was promoted.
+     * Makes the bucket hold exactly these members. It may be stale: etcdctl 3.4 leaves the members of the old cluster in a
+     * database that it restores, and some releases of etcd 3.5 did not record there that a learner was promoted.
      */
     void align(StoreTxn txn, List<ClusterMember> members) {
         for (long id : found) {

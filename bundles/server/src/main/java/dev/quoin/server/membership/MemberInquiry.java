@@ -14,8 +14,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts a question to another member, at one of its peer URLs after the other, until an answer comes that says something. Any
- * thread; nothing here blocks, and no answer is a failure.
+ * Sends a GET request to another member, trying its peer URLs in turn until a {@link Reading} accepts a response. Any thread;
+ * does not block. The futures complete empty if no URL gives such a response.
  */
 public final class MemberInquiry {
 
@@ -25,12 +25,7 @@ public final class MemberInquiry {
     private final String clusterId;
     private final Duration timeout;
 
-    /**
-     * A question.
-     *
-     * @param headers beside the one that names the cluster
-     * @param body may be empty
-     */
+    /** A GET request. The header {@code X-Etcd-Cluster-ID} is added to {@code headers}. */
     @SuppressWarnings("ArrayRecordComponent") // handed through, never compared
     public record Question(String path, Map<String, String> headers, byte[] body) {
 
@@ -39,19 +34,19 @@ public final class MemberInquiry {
         }
     }
 
-    /** Reads what came of a question. On an event loop. */
+    /** Interprets the response from one URL. Runs on an event loop. */
     @FunctionalInterface
     public interface Reading<T> {
 
         /**
-         * What an answer says; nothing where it says nothing, and the next URL is asked.
+         * The result, or empty to try the next URL.
          *
-         * @param response null where none came
-         * @param failure why none came
+         * @param response null if the request failed
+         * @param failure why it failed
          */
         Optional<T> read(String url, @Nullable PeerResponse response, @Nullable Throwable failure);
 
-        /** Reads good answers only. */
+        /** Interprets only responses with status 200. */
         static <T> Reading<T> ofGood(Function<PeerResponse, Optional<T>> good) {
             return (url, response, failure) ->
                     response == null || response.status() != OK ? Optional.empty() : good.apply(response);
@@ -65,7 +60,7 @@ public final class MemberInquiry {
         this.timeout = timeout;
     }
 
-    /** The first answer that says something, or nothing. */
+    /** The first result that {@code reading} returns, or empty. */
     public <T> CompletableFuture<Optional<T>> ask(ClusterMember member, Question question, Reading<T> reading) {
         return ask(member.peerUrls(), 0, question, reading);
     }

@@ -38,16 +38,16 @@ public final class Membership {
     private volatile List<ClusterMember> members = List.of();
     private volatile Set<Long> removed = Set.of();
 
-    /** The learners of a cluster that this member joins, as it was told before its log came. */
+    /** The learners that the cluster listed when this member joined; used until the log has added them. */
     private volatile Set<Long> learnersAtJoining = Set.of();
 
-    /** The membership that a tree holds. */
+    /** Loads the membership from the tree. */
     public Membership(Supplier<V2Store> tree) throws IOException {
         this.tree = tree;
         recover();
     }
 
-    /** Takes over what the tree holds now. The apply thread. */
+    /** Reloads the members and the cluster version from the tree. The apply thread. */
     public void recover() throws IOException {
         byId.clear();
         for (V2Node node : children(MEMBERS)) {
@@ -67,8 +67,8 @@ public final class Membership {
     }
 
     /**
-     * Takes over what the database alone holds: whether a downgrade is under way, and what the first members were called in the
-     * entries that added them, until they publish themselves. After {@link #recover()}; the apply thread, outside a transaction.
+     * Loads what only the database holds: the downgrade in progress, and the names of initial members that have not published
+     * their attributes yet. After {@link #recover()}; the apply thread, outside a transaction.
      */
     public void recoverStored(StateStore store) throws IOException {
         for (ClusterMember stored : buckets.read(store)) {
@@ -90,7 +90,6 @@ public final class Membership {
         return members.stream().filter(member -> !member.learner()).toList();
     }
 
-    /** A member, or null. */
     public @Nullable ClusterMember member(long id) {
         for (ClusterMember member : members) {
             if (member.id() == id) {
@@ -100,13 +99,13 @@ public final class Membership {
         return null;
     }
 
-    /** Whether a member is one that does not vote; until the log has come to its addition, what was told at joining counts. */
+    /** Whether a member is a learner. Until the entry that adds it is applied, the list from {@link #joins} decides. */
     public boolean learner(long id) {
         ClusterMember member = member(id);
         return member == null ? learnersAtJoining.contains(id) : member.learner();
     }
 
-    /** Who is in the cluster that this member joins. Before anything is served. */
+    /** Records the members of the cluster that this member joins. Call it before the member serves. */
     public void joins(List<ClusterMember> listed) {
         learnersAtJoining = listed.stream()
                 .filter(ClusterMember::learner)
@@ -129,10 +128,7 @@ public final class Membership {
         return versions;
     }
 
-    /**
-     * Has the database name the members that the tree names, as etcd from 3.5 on. For a transaction before which both are at
-     * the same entry.
-     */
+    /** Copies the tree's members to the database, as etcd does from 3.5 on. Tree and database must be at the same entry. */
     public void align(StoreTxn txn) {
         versions.align(txn);
         if (versions.ownAtLeast(CompatibilityLevel.V3_5)) {
@@ -141,20 +137,19 @@ public final class Membership {
     }
 
     /**
-     * Whether entries are applied by the rules of a level or a later one. They are the cluster's where it has decided on a
-     * version, so that members of different levels apply alike; until then, which 3.0.0 counts as, they are this member's.
+     * Whether entries are applied by the rules of {@code level} or later. The cluster version decides, so that members of
+     * different levels apply alike; while it is undecided or 3.0.0, this member's level does.
      */
     public boolean appliesFrom(CompatibilityLevel level) {
         return versions.appliesFrom(level);
     }
 
-    /** Adds a member. */
     public void add(StoreTxn txn, ClusterMember member) throws V2Exception {
         tree.get().create(path(member.id(), "raftAttributes"), false, MembershipJson.raftAttributes(member), false, 0);
         change(txn, member);
     }
 
-    /** Changes what Raft decides about a member. */
+    /** Changes a member's peer URLs and learner flag; ignores an unknown member. */
     public void updateRaftAttributes(StoreTxn txn, long id, List<String> peerUrls, boolean learner) throws V2Exception {
         ClusterMember known = byId.get(id);
         if (known == null) {
@@ -166,8 +161,8 @@ public final class Membership {
     }
 
     /**
-     * Gives a member other URLs. From 3.5 on (3.5.31, 3.6.12) etcd leaves it the learner or voter that it is; before, the entry
-     * says which, so that its proposer has to know.
+     * Changes a member's peer URLs. From 3.5 on (3.5.31, 3.6.12) etcd keeps its learner flag; before, it takes the flag from
+     * the entry.
      */
     public void updatePeerUrls(StoreTxn txn, ClusterMember subject) throws V2Exception {
         ClusterMember known = byId.get(subject.id());
@@ -208,7 +203,6 @@ public final class Membership {
         tree.get().set(VERSION, false, version, 0, false);
     }
 
-    /** Whether a downgrade is in progress. */
     public boolean downgrading() {
         return versions.downgradeTarget().isPresent();
     }
@@ -218,7 +212,7 @@ public final class Membership {
         versions.setDowngrade(txn, enabled, target);
     }
 
-    /** The member that a path is the attributes of, or 0. */
+    /** The member id in an {@link #attributesPath}; 0 for any other path. */
     public static long memberOfAttributesPath(String path) {
         String end = "/attributes";
         if (!path.startsWith(MEMBERS + "/") || !path.endsWith(end)) {

@@ -37,7 +37,7 @@ public final class MembershipJson {
         void write(JsonWriter json) throws IOException;
     }
 
-    /** What the {@code cluster} bucket says of a downgrade: {@code {"target-version":…,"enabled":…}}. */
+    /** The downgrade record of the {@code cluster} bucket: {@code {"target-version":…,"enabled":…}}. */
     static String downgrade(String target, boolean enabled) {
         return render(json -> json.beginObject()
                 .name("target-version")
@@ -90,7 +90,7 @@ public final class MembershipJson {
         });
     }
 
-    /** The part that Raft decides: {@code {"peerURLs":[…],"isLearner"?}}. */
+    /** The attributes that a configuration change sets: {@code {"peerURLs":[…],"isLearner"?}}. */
     public static String raftAttributes(ClusterMember member) {
         return render(json -> {
             json.beginObject();
@@ -99,7 +99,7 @@ public final class MembershipJson {
         });
     }
 
-    /** The part that the member publishes itself: {@code {"name"?,"clientURLs"?}}. */
+    /** The attributes that the member publishes itself: {@code {"name"?,"clientURLs"?}}. */
     public static String attributes(String name, List<String> clientUrls) {
         return render(json -> {
             json.beginObject();
@@ -108,7 +108,7 @@ public final class MembershipJson {
         });
     }
 
-    /** What makes a learner a voter: {@code {"id":…,"peerURLs":null,"isPromote":true}}. */
+    /** The context of a configuration change that promotes a learner: {@code {"id":…,"peerURLs":null,"isPromote":true}}. */
     public static String promotion(long id) {
         return render(json -> {
             json.setSerializeNulls(true);

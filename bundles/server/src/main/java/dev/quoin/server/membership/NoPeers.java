@@ -10,10 +10,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Where no peer transport is installed: nobody can be reached. */
+/** Stands in while no peer transport is installed: requests fail, and messages are dropped. */
 public final class NoPeers implements PeerTransport, PeerRequests {
 
-    /** Says so to whoever asks for a member. */
+    /** The message of every failed request. */
     public static final String ABSENT = "the feature of the peer transport is not installed";
 
     @Override
@@ -22,9 +22,7 @@ public final class NoPeers implements PeerTransport, PeerRequests {
     }
 
     @Override
-    public void send(List<Message> messages) {
-        // Nobody can be reached.
-    }
+    public void send(List<Message> messages) {}
 
     @Override
     public void sendSnapshot(Message message, SnapshotCargo cargo) {
@@ -32,24 +30,16 @@ public final class NoPeers implements PeerTransport, PeerRequests {
     }
 
     @Override
-    public void putPeer(long id, List<String> peerUrls) {
-        // Nobody can be reached.
-    }
+    public void putPeer(long id, List<String> peerUrls) {}
 
     @Override
-    public void putRemote(long id, List<String> peerUrls) {
-        // Nobody can be reached.
-    }
+    public void putRemote(long id, List<String> peerUrls) {}
 
     @Override
-    public void removePeer(long id) {
-        // Nobody can be reached.
-    }
+    public void removePeer(long id) {}
 
     @Override
-    public void removeAllPeers() {
-        // Nobody can be reached.
-    }
+    public void removeAllPeers() {}
 
     @Override
     public long activeSince(long id) {
@@ -57,7 +47,5 @@ public final class NoPeers implements PeerTransport, PeerRequests {
     }
 
     @Override
-    public void close() {
-        // Nothing was opened.
-    }
+    public void close() {}
 }

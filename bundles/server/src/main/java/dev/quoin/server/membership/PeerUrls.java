@@ -9,7 +9,7 @@ public final class PeerUrls {
     private PeerUrls() {}
 
     /**
-     * Whether there is one at least, and every etcd of a cluster version takes each.
+     * Whether there is at least one URL, and every etcd release of the cluster version accepts each.
      *
      * @param clusterVersion such as {@code 3.5.0}; empty while it is not decided
      */

@@ -7,21 +7,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which changes of membership are refused before they are proposed, because the cluster could lose its quorum by them:
- * etcd's {@code --strict-reconfig-check}. What one member sees decides, so it is not part of the replicated state.
+ * etcd's {@code --strict-reconfig-check}: refuses a membership change before it is proposed if the cluster could lose its
+ * quorum by it. The result depends on this member's connections, so it is not part of the replicated state.
  */
 public final class Reconfiguration {
 
-    /** How long members must have been reachable to count as healthy, as in etcd. */
+    /** How long members must have been reachable to be considered healthy, as in etcd. */
     private static final long HEALTHY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final boolean strict;
     private final Membership membership;
     private final Connections connections;
 
-    /**
-     * @param strict whether anything is refused at all
-     */
+    /** @param strict the value of {@code --strict-reconfig-check} */
     public Reconfiguration(boolean strict, Membership membership, Connections connections) {
         this.strict = strict;
         this.membership = membership;
@@ -56,7 +54,7 @@ public final class Reconfiguration {
         if (!startedQuorum(id, 0)) {
             return EtcdError.NOT_ENOUGH_STARTED_MEMBERS;
         }
-        // One that is down is no part of the quorum that is at work.
+        // Removing an unreachable member cannot reduce the active quorum.
         if (!connections.reachable(id)) {
             return null;
         }
@@ -70,7 +68,7 @@ public final class Reconfiguration {
         return strict && !startedQuorum(0, 1) ? EtcdError.NOT_ENOUGH_STARTED_MEMBERS : null;
     }
 
-    /** A single member that has started may always get a second one: how a restored cluster grows. */
+    /** A single started voter may always get a second one, so that a restored cluster can grow. */
     private boolean canAddVoter() {
         List<ClusterMember> voters = membership.voters();
         long started = voters.stream().filter(ClusterMember::started).count();
@@ -78,7 +76,7 @@ public final class Reconfiguration {
         return (started == 1 && size == 2) || started >= size / 2 + 1;
     }
 
-    /** Whether the voters without one of them, and with so many more that have started, have a quorum that has started. */
+    /** Whether the started voters form a quorum after removing the voter {@code without} and adding {@code more} started ones. */
     private boolean startedQuorum(long without, int more) {
         List<ClusterMember> rest = membership.voters().stream()
                 .filter(voter -> voter.id() != without)

@@ -6,10 +6,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A version as etcd's members announce it and as the cluster has it. */
+/** A member's etcd version, or a cluster version. */
 public record Version(int major, int minor, int patch) implements Comparable<Version> {
 
-    /** The lowest cluster version that any etcd of version 3 takes: what is set while not all members can be asked. */
+    /** The cluster version of a new cluster until all members have reported theirs. Every etcd 3 accepts it. */
     public static final Version LOWEST = new Version(3, 0, 0);
 
     private static final Pattern FORM = Pattern.compile("(\\d{1,4})\\.(\\d{1,4})\\.(\\d{1,4})(?:[-+].*)?");
@@ -17,7 +17,7 @@ public record Version(int major, int minor, int patch) implements Comparable<Ver
             .thenComparingInt(Version::minor)
             .thenComparingInt(Version::patch);
 
-    /** Reads {@code 3.4.23}; what follows the three numbers is left out. */
+    /** Reads {@code 3.4.23}; a suffix after the three numbers is ignored. */
     public static Optional<Version> parse(String text) {
         Matcher matcher = FORM.matcher(text);
         if (!matcher.matches()) {
@@ -34,7 +34,7 @@ public record Version(int major, int minor, int patch) implements Comparable<Ver
         return parse(level.clusterVersion()).orElseThrow();
     }
 
-    /** Without the patch, as a cluster's version is. */
+    /** This version with patch 0, the form of a cluster version. */
     public Version cluster() {
         return new Version(major, minor, 0);
     }
@@ -52,7 +52,7 @@ public record Version(int major, int minor, int patch) implements Comparable<Ver
         return minor < 5;
     }
 
-    /** Major and minor. */
+    /** Major and minor, such as {@code 3.5}. */
     public String series() {
         return major + "." + minor;
     }

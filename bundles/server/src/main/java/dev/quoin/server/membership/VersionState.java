@@ -125,8 +125,8 @@ public final class VersionState {
     }
 
     /**
-     * The member has applied the log up to its own first entry. Only from here on does a cluster version above its own stop it:
-     * the log of a downgraded cluster passes through such a version.
+     * Called when the member has applied its first own entry of this start. Only from then on does a cluster version above its
+     * own stop it: the log of a downgraded cluster passes through such a version.
      */
     public void caughtUp() throws InvalidDowngradeException {
         caughtUp = true;

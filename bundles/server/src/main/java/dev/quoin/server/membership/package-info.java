@@ -1,4 +1,4 @@
-/** Who is in the cluster, as the log says, kept in the v2 tree and in the database as etcd keeps it. */
+/** The cluster's members and version, kept in the v2 tree and in the database as etcd keeps them, and requests to other members. */
 @NullMarked
 package dev.quoin.server.membership;
 
