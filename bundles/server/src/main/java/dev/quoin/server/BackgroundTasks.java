@@ -14,7 +14,7 @@ import dev.quoin.server.integrity.Integrity;
 import dev.quoin.server.loop.Ticker;
 import org.jspecify.annotations.Nullable;
 
-/** What a member does from time to time, and how often. */
+/** Schedules a member's periodic tasks. */
 final class BackgroundTasks implements AutoCloseable {
 
     private static final long SWEEP_MILLIS = 100;
@@ -52,7 +52,6 @@ final class BackgroundTasks implements AutoCloseable {
                         dependencies.clock()));
     }
 
-    /** Schedules all tasks. */
     void start(MemberEvents events, Integrity integrity, @Nullable HeapLimit heap) {
         ticker.every(options.raft().heartbeatMillis(), consensus.loop()::tick);
         ticker.every(SWEEP_MILLIS, requests.proposals::expire);
@@ -95,7 +94,7 @@ final class BackgroundTasks implements AutoCloseable {
         compact(options.compaction());
     }
 
-    /** Compacts automatically in this way from now on. */
+    /** Applies new settings for automatic compaction. */
     void compact(MemberOptions.Compaction compaction) {
         autoCompaction.configure(compaction.mode(), compaction.retention());
     }

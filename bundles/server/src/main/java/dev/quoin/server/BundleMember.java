@@ -120,7 +120,7 @@ final class BundleMember implements Member, AutoCloseable {
         supervisor.transferLeadership();
     }
 
-    /** The bundle has released the member. */
+    /** Called when the bundle releases the service. */
     @Override
     public void close() {
         scope.close();

@@ -25,7 +25,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** Puts the member's pages on the listeners; they stay, and say so, while the member is away. */
+/** Registers the version, health and debug handlers. They stay registered, and report it, while the member is stopped. */
 @Component(
         property = {
             HttpHandler.PATHS + "=/version",
@@ -47,7 +47,7 @@ public final class ClientRoutes implements HttpHandler {
 
     private volatile @Nullable MemberComponent member;
 
-    /** Those of the member that went last. */
+    /** The versions of the member that was last unbound. */
     private volatile Optional<Versions> lastVersions = Optional.empty();
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
@@ -78,7 +78,7 @@ public final class ClientRoutes implements HttpHandler {
         }
     }
 
-    /** Metrics come and go without disturbing the pages. */
+    /** Dynamic, so that starting or stopping the metrics bundle does not restart this component. */
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC,
@@ -117,7 +117,10 @@ public final class ClientRoutes implements HttpHandler {
         return head.path().equals("/version") && versions(head.listener()).isEmpty();
     }
 
-    /** Other members decide the cluster's version by this answer, so they are not told what the member expects to be. */
+    /**
+     * The peer port reports only a running member's versions, never expected ones: the leader derives the cluster version from
+     * them.
+     */
     private Optional<Versions> versions(String listener) {
         return listener.equals("peer")
                 ? status().map(MemberStatus::running).map(EtcdServer::versions)
@@ -137,7 +140,7 @@ public final class ClientRoutes implements HttpHandler {
         return status().map(MemberStatus::waitingFor).orElse("");
     }
 
-    /** Replacing a bundle that the member can do without makes it no less ready. */
+    /** Why the readiness check {@code bundles} fails, or the empty string. Replacing an optional bundle does not fail it. */
     private String absence() {
         Absence known = absence;
         if (known == null) {

@@ -25,14 +25,12 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** From a proposal to a committed entry: Raft's loop, the log that it writes, and what cuts the log. */
+/** A member's Raft loop, with its log writer and the snapshots that truncate the log. */
 record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall, AtomicBoolean fenced) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Consensus.class);
 
-    /**
-     * @param failed told when a snapshot cannot be made durable
-     */
+    /** @param failed called when a snapshot cannot be made durable */
     static Consensus open(
             LevelSettings settings,
             MemberDependencies dependencies,
@@ -94,22 +92,22 @@ record Consensus(RaftLoop loop, SnapshotTaker snapshots, DiskStall stall, Atomic
         return rafts.start(config, start, snapshots);
     }
 
-    /** This member's data is wrong: it avoids leading, and where it has to lead it sends no snapshot of that data. */
+    /** Makes a member with corrupt data avoid leadership, and send no snapshot if it has to lead. */
     void fence() {
         fenced.set(true);
         loop.standBack();
     }
 
-    /** Elects this member at once where nobody else could be elected. */
+    /** Elects this member at once if it is the only voter. */
     void campaignIfAlone() {
         loop.electWhenAlone();
     }
 
     /**
-     * Ends the executors and closes the log, or leaves it open.
+     * Stops the executors, and closes the log unless {@code another} is set.
      *
      * @param another whether another member of this process follows
-     * @return whether nothing runs any more and nothing failed
+     * @return whether all executors have stopped without a failure
      */
     boolean closeExecutors(boolean another) {
         try {

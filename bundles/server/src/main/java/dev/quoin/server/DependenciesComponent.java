@@ -76,7 +76,7 @@ public final class DependenciesComponent {
                 filters);
     }
 
-    /** Metrics come and go without disturbing the member. */
+    /** Dynamic, so that starting or stopping the metrics bundle does not restart the member. */
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC,

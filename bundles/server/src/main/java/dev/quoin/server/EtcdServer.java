@@ -44,10 +44,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member that runs: everything between an opened directory and the requests, put together and taken apart again.
+ * One run of a member: builds its parts from an opened data directory, starts them and closes them.
  *
- * <p>The order of closing is the order of the work: refuse, end the timers, answer what waits, end the executors, close the
- * state. Each part is closed while what it needs still works.
+ * <p>Closing refuses new requests, stops the timers, fails waiting requests, stops the executors and closes the state, in this
+ * order, so that each part is closed while the parts that it needs still work.
  */
 final class EtcdServer implements AutoCloseable {
 
@@ -172,9 +172,9 @@ final class EtcdServer implements AutoCloseable {
     }
 
     /**
-     * Compares the data with the other members' before it is served, where that was asked for. May take long.
+     * Compares the data with the other members' before it is served, if the initial corruption check is enabled. May take long.
      *
-     * @throws BootException where another member has other data at the same revision
+     * @throws BootException if another member has other data at the same revision
      */
     void checkData() throws IOException, BootException {
         if (options.cluster().initialCorruptCheck() && !integrity.agreesWithPeers()) {
@@ -183,7 +183,7 @@ final class EtcdServer implements AutoCloseable {
         }
     }
 
-    /** Starts the executors and the timers; the member elects itself at once where nobody else could be elected. */
+    /** Starts the executors and the timers; the member elects itself at once if it is the only voter. */
     void start() {
         state.membership().versions().logCapabilities();
         peers.open();
@@ -211,13 +211,16 @@ final class EtcdServer implements AutoCloseable {
     /**
      * Hands leadership over to another member, if this one leads and another is there.
      *
-     * @param done run when that is over, however it ended; any thread
+     * @param done run when the transfer has succeeded or failed; any thread
      */
     void transferLeadership(Runnable done) {
         requests.transfers.away(done);
     }
 
-    /** How long a leadership transfer can take: Raft gives it up after one election time-out, and the new leader has to be heard of. */
+    /**
+     * How long a leadership transfer can take: Raft aborts it after one election time-out, and the new leader needs time to
+     * make contact.
+     */
     long transferMillisMax() {
         return 2 * options.raft().electionMillis();
     }
@@ -235,7 +238,7 @@ final class EtcdServer implements AutoCloseable {
         return closed;
     }
 
-    /** What keeps it from being ready; the empty string once it is. */
+    /** What the member waits for; the empty string once it is ready. */
     String waitingFor() {
         if (ready()) {
             return "";
@@ -271,10 +274,8 @@ final class EtcdServer implements AutoCloseable {
     }
 
     /**
-     * Closes it.
-     *
-     * @param next keeps the key index for the member that the same process may open after this one; null where none follows
-     * @param leavesOpen whether that one finds the log and the backend open
+     * @param next saves the key index for the next member of this process; null if none follows
+     * @param leavesOpen whether to leave the log and the backend open for that member
      */
     void close(@Nullable KeptIndex next, boolean leavesOpen) {
         closed = true;
@@ -296,7 +297,7 @@ final class EtcdServer implements AutoCloseable {
         }
     }
 
-    /** One that another member's database was put beside takes it over at its next opening. */
+    /** Requests a restart if {@code etcdutl rebuild} has fetched a database, which is imported only at a start. */
     private void lookForDatabase() {
         if (disk.exists(options.directory().fetchedDatabase())) {
             observer.restartRequired();
@@ -308,7 +309,7 @@ final class EtcdServer implements AutoCloseable {
         requests.fence();
     }
 
-    private void removedFromCluster(long toldBy) {
+    private void removedFromCluster(long reportedBy) {
         events.removed();
     }
 

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the framework hears of a member's runs: that one serves, and why one ended or could not begin. A launcher then ends the
- * process, while a container goes on. Any thread.
+ * Registers {@link Ready} while the member serves, and reports why a run ended or could not start. The launcher then ends the
+ * process; a container goes on. Any thread.
  */
 final class FrameworkNotifier {
 
@@ -22,14 +22,14 @@ final class FrameworkNotifier {
 
     private final BundleContext context;
 
-    /** Why the last run could not begin. In a container there is one every few seconds, and the log tells each cause once. */
+    /** Why the last start failed. A container retries every few seconds, and a repeated reason is not logged again. */
     private String refusal = "";
 
     FrameworkNotifier(BundleContext context) {
         this.context = context;
     }
 
-    /** The member serves, until what is returned is run. */
+    /** Registers {@link Ready}, and returns the task that unregisters it. */
     Runnable serves(ServiceFactory<Ready> ready) {
         ServiceRegistration<Ready> registration = context.registerService(Ready.class, ready, null);
         return () -> unregister(registration);
@@ -39,7 +39,7 @@ final class FrameworkNotifier {
         try {
             registration.unregister();
         } catch (IllegalStateException e) {
-            // The framework has taken it away already, with the bundle.
+            // The framework unregistered it when the bundle stopped.
             LOG.debug("already unregistered", e);
         }
     }
@@ -48,7 +48,7 @@ final class FrameworkNotifier {
         refusal = "";
     }
 
-    /** @param closing whether nobody waits for this run any more */
+    /** @param closing whether the start was canceled, so that the failure is only logged */
     void notOpened(Throwable failure, boolean closing) {
         String reason = failure instanceof LinkageError ? failure.toString() : String.valueOf(failure.getMessage());
         if (isNew(reason)) {
@@ -65,18 +65,18 @@ final class FrameworkNotifier {
         return isNew;
     }
 
-    /** The member cannot go on. */
+    /** Reports a fatal error. */
     void failed(String why) {
-        tell(Member.FATAL_FILTER, why);
+        notifyListeners(Member.FATAL_FILTER, why);
     }
 
-    /** The member had to end: its cluster goes on without it. */
+    /** Reports that the member was removed from its cluster. */
     void retired(String why) {
-        tell(Member.RETIRED_FILTER, why);
+        notifyListeners(Member.RETIRED_FILTER, why);
     }
 
     @SuppressWarnings({"rawtypes", "unchecked"}) // a service's type parameter is not known to the framework
-    private void tell(String filter, String why) {
+    private void notifyListeners(String filter, String why) {
         try {
             Collection<ServiceReference<Consumer>> references = context.getServiceReferences(Consumer.class, filter);
             for (ServiceReference<Consumer> reference : references) {

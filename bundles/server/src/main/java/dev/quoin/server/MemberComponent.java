@@ -13,7 +13,7 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 
-/** The member of this framework: there as long as its dependencies are, and serving once {@link MemberSupervisor} has opened it. */
+/** The member's component: active while its dependencies are, and serving once {@link MemberSupervisor} has opened it. */
 @Component(
         service = MemberComponent.class,
         immediate = true,
@@ -57,7 +57,7 @@ public final class MemberComponent {
         supervisor.close(NextMember.of(context), START_MILLIS_MAX);
     }
 
-    /** For the pages of this bundle. */
+    /** For this bundle's HTTP handlers. */
     MemberStatus status() {
         return supervisor.status;
     }

@@ -20,14 +20,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes on what Raft and the applier say: to those who wait, to the lessor, and to whoever observes the member. */
+/** Passes the events of Raft and of the applier on to waiting requests, the lessor and the {@link Observer}. */
 final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberEvents.class);
 
     private static final String REMOVED = "the member has been permanently removed from the cluster";
 
-    /** How long a member that was removed goes on, as in etcd. */
+    /** How long a removed member keeps running, as in etcd. */
     private static final long REMOVED_STOPS_AFTER_MILLIS = 1_000;
 
     private final Observer observer;
@@ -45,7 +45,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
     private volatile boolean ready;
     private long leader;
 
-    /** The apply thread's. */
+    /** Touched only by the apply thread. */
     private boolean publishing;
 
     /** This member was removed from its cluster. */
@@ -57,7 +57,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
         }
     }
 
-    /** Whoever runs the member. */
+    /** Receives the life-cycle events of one run; {@link MemberSupervisor} implements it. */
     interface Observer {
 
         /** The data directory is open. The cluster version is the empty string if there is none yet. */
@@ -66,7 +66,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
         /** The member serves. */
         void ready();
 
-        /** The member cannot go on. Any of its threads. */
+        /** The member must stop. Called on any of its threads. */
         void fatal(Throwable cause);
 
         /** The data directory holds a database that is imported at the next start. Called repeatedly. */
@@ -140,9 +140,9 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
 
     @Override
     public void termBegan(long term) {
-        // An entry of an earlier leader says nothing: what it revoked may still be waiting behind it. A second empty
-        // entry of the same term (a conf change that came to nothing) does not begin it again: what has run out since
-        // stays over.
+        // Only an entry of this member's own term promotes the lessor: after an earlier leader's entry, that leader's
+        // revocations may still be unapplied. A second empty entry of the term (a dropped conf change) must not promote
+        // it again, which would extend leases that have expired since.
         boolean leads = consensus.loop().leading() && term == consensus.loop().term();
         if (leads && !requests.primacy.still(term)) {
             state.keyValues().lessor().promote(electionMillis);
@@ -171,7 +171,7 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
                 .addKeyValue("error", REMOVED)
                 .log("server error");
         LOG.warn("data-dir used by this member must be removed");
-        // The others must learn from this leader, if it is one, that the change is committed.
+        // If this member leads, the delay lets the followers learn that its removal is committed.
         requests.ticker.after(REMOVED_STOPS_AFTER_MILLIS, () -> observer.fatal(new RemovedException(REMOVED)));
     }
 
@@ -188,20 +188,20 @@ final class MemberEvents implements RaftListener, EntryApplier.ApplyEvents {
         return ready;
     }
 
-    /** Looks after the cluster's version; called from time to time. */
+    /** Retries a refused publication, and updates the cluster version. Called periodically. */
     void monitorVersion() {
         publication.publishRefused();
         versions.monitor();
     }
 
-    /** Ends a downgrade that is complete; called from time to time. */
+    /** Ends a downgrade that is complete; called periodically. */
     void monitorDowngrade() {
         versions.monitorDowngrade();
     }
 
     /**
-     * Publishes this member once, as soon as its leader is one of the members that it has applied: to another, which it may hear
-     * before, the proposal would find no way and be lost until its time is over. The apply thread.
+     * Publishes this member's attributes once, as soon as the leader is in the applied membership. Before that the transport
+     * has no route to the leader, and the proposal would be lost until it times out. The apply thread.
      */
     private void publish() {
         if (!publishing && state.membership().member(consensus.loop().leader()) != null) {

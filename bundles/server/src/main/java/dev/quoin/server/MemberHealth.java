@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A running member as its pages see it. */
+/** The {@link Health} of a running member. */
 record MemberHealth(EtcdServer member) implements Health {
 
     @Override

@@ -6,7 +6,7 @@ import dev.quoin.server.apply.Quota;
 import dev.quoin.server.config.FeatureGates;
 import dev.quoin.server.membership.MemberIds;
 
-/** What is read off a member, under etcd's names. */
+/** Registers the gauges of a member's state. */
 final class MemberMeters {
 
     private final Meters meters;

@@ -11,7 +11,7 @@ import dev.quoin.server.scope.RequestSource;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** How far the member has come, across its restarts. Written by {@link MemberSupervisor}, read from any thread without a lock. */
+/** The member's life-cycle state, across its restarts. Written by {@link MemberSupervisor}, read from any thread without a lock. */
 final class MemberStatus implements RequestSource {
     private volatile @Nullable EtcdServer running;
 
@@ -22,7 +22,7 @@ final class MemberStatus implements RequestSource {
     private volatile String step = "starting";
     private volatile EtcdRelease release;
 
-    /** Null until the data directory has told it. */
+    /** Null until the data directory has been read. */
     private volatile @Nullable String clusterVersion;
 
     MemberStatus(MemberOptions options) {

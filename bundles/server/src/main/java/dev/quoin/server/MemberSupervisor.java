@@ -290,7 +290,7 @@ final class MemberSupervisor {
             }
         }
 
-        /** False where the server is no longer wanted. */
+        /** Starts the opened server; false if this run has been canceled. */
         boolean serve(EtcdServer opened) {
             synchronized (MemberSupervisor.this) {
                 if (!is(State.STARTING)) {
@@ -373,7 +373,7 @@ final class MemberSupervisor {
             }
         }
 
-        /** False where this run was over already. */
+        /** Marks this run as failed; false if it had already ended. */
         private boolean fail() {
             synchronized (MemberSupervisor.this) {
                 boolean active = is(State.STARTING) || is(State.RUNNING);

@@ -8,16 +8,16 @@ import org.osgi.framework.InvalidSyntaxException;
 
 /** Whether another member of this process follows one that ends. */
 enum NextMember {
-    /** The process ends, or the directory is to be let go. */
+    /** The process ends, or the member has failed: nothing is kept. */
     NONE,
 
-    /** The framework stays: if one follows, it is spared reading every record. */
+    /** The framework keeps running, so the key index is saved in case another member follows. */
     PERHAPS,
 
-    /** One follows as soon as this one has ended, and finds the log and the backend open. */
+    /** Another member starts as soon as this one has ended; the log and the backend are left open for it. */
     AT_ONCE;
 
-    /** What follows a member whose component ends. */
+    /** The case that applies when the member's component is deactivated. */
     static NextMember of(BundleContext context) {
         if (context.getBundle(Constants.SYSTEM_BUNDLE_ID).getState() != Bundle.ACTIVE) {
             return NONE;

@@ -28,7 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a member has to do with the others: messages, snapshots out and in, and plain requests. */
+/** Wires the communication with other members: Raft's messages, sending and receiving snapshots, and HTTP requests. */
 final class PeerPath implements AutoCloseable {
 
     private static final String MIN_CLUSTER_VERSION = "3.0.0";
@@ -57,7 +57,7 @@ final class PeerPath implements AutoCloseable {
             Peers.Removal removal) {
         this.options = settings.options();
         this.dependencies = dependencies;
-        // Not all of it: its entries and its tree would stay on the heap for good.
+        // Keeping booted itself would keep its entries and its v2 tree on the heap.
         this.memberId = booted.memberId();
         this.clusterId = booted.clusterId();
         this.joined = booted.remote();
@@ -84,20 +84,19 @@ final class PeerPath implements AutoCloseable {
                 state.authorizer().store());
     }
 
-    /** What other parts need to reach members. */
     PeerAccess access() {
         PeerTransports transports = dependencies.peers();
         return new PeerAccess(peers.transport(), transports == null ? new NoPeers() : transports.requests(), traffic);
     }
 
-    /** Connects what comes in with who takes it. Before the executors start. */
+    /** Routes incoming messages and snapshots to the Raft loop. Call it before the executors start. */
     void connect(Consensus consensus) {
         sender.connect(consensus.loop(), consensus.snapshots()::pin);
         receiver = new SnapshotReceiver(databases, trees, consensus.loop(), dependencies.executors());
         peers.connect(consensus.loop(), sender, receiver);
     }
 
-    /** Begins to talk to the others, where there is a way to them. */
+    /** Opens the peer transport, if one is installed. */
     void open() {
         PeerTransports transports = dependencies.peers();
         if (transports != null) {
@@ -114,7 +113,7 @@ final class PeerPath implements AutoCloseable {
         }
     }
 
-    /** Goes over to the state of a snapshot that the leader sent. The apply thread. */
+    /** Replaces the state with that of a snapshot from the leader. The apply thread. */
     void restore(Snapshot snapshot, SnapshotTaker snapshots, RaftLoop loop) throws IOException {
         List<ClusterMember> before = state.membership().members();
         install.install(snapshot);
@@ -131,12 +130,12 @@ final class PeerPath implements AutoCloseable {
         peers.putMembers();
     }
 
-    /** Whether a snapshot from the leader is being taken over. */
+    /** Whether a snapshot from the leader is being installed. */
     boolean installing() {
         return install.underWay();
     }
 
-    /** Ends the connections, so that nothing comes in any more. */
+    /** Closes the connections, so that no further message or snapshot arrives. */
     void disconnect() {
         peers.close();
         sender.close();
@@ -146,7 +145,7 @@ final class PeerPath implements AutoCloseable {
         }
     }
 
-    /** Closes what snapshots replaced. After the executors have ended. */
+    /** Closes the stores that snapshots have replaced. Call it after the executors have stopped. */
     @Override
     public void close() {
         install.close();

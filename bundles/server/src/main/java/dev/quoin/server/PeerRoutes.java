@@ -12,7 +12,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** Puts on the peer listener what members ask each other; the pages stay, and say so, while the member is away. */
+/** Registers the handlers of the peer port. They stay registered, and answer 503, while the member is stopped. */
 @Component(
         property = {
             HttpHandler.PATHS + "=/members",

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What entries change, and how far they have changed it. The apply thread changes it; everybody reads. */
+/** The state that entries change, with the applied index. The apply thread writes it; any thread reads. */
 record ReplicatedState(
         CurrentState current,
         Membership membership,
@@ -108,15 +108,15 @@ record ReplicatedState(
     }
 
     /**
-     * Makes durable what can be made durable, which closing the store does, and waits for that for a bounded time: a disk may
-     * hang. After the executors have ended.
+     * Closes the store, which syncs it, and waits a bounded time because the disk may hang. Call it after the executors have
+     * stopped.
      */
     @Override
     public void close() {
         close(StateStore::close);
     }
 
-    /** How the store ends: closed, or left to the next member. */
+    /** Closes the store, or leaves it open for the next member. */
     @FunctionalInterface
     interface StoreEnd {
         void of(StateStore store) throws BackendException;

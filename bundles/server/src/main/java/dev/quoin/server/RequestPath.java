@@ -64,7 +64,7 @@ import java.time.Duration;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** From a request to the log or to a read, and from its outcome to the answer. */
+/** Wires the services that answer requests, with the proposals, read indexes and checks that they share. */
 final class RequestPath {
 
     private static final Duration CONDITIONS_TIMEOUT = Duration.ofSeconds(1);
@@ -239,7 +239,7 @@ final class RequestPath {
                 maintained, proposals, guard, headers, transfers, workers, dependencies.clock(), dependencies.meters());
     }
 
-    /** Answers another member's request. An event loop. */
+    /** Answers another member's HTTP request. Runs on an event loop. */
     void answerPeer(HttpRequest request, HttpResponder responder) {
         if (request.path().startsWith(QuoinHandlers.PATH)) {
             quoinHandlers.handle(request, responder);
@@ -256,12 +256,12 @@ final class RequestPath {
         transfers.away(() -> {});
     }
 
-    /** Refuses what comes from now on. */
+    /** Refuses new requests. */
     void refuse() {
         guard.stop();
     }
 
-    /** Ends the streams and answers the reads that wait; nothing is proposed any more. */
+    /** Ends the watch streams, fails waiting reads and calls to the leader, and refuses new proposals. */
     void stop() {
         proposals.close();
         v2.refuse(EtcdError.STOPPED);
@@ -271,7 +271,7 @@ final class RequestPath {
         transfers.stopped();
     }
 
-    /** Answers what is still under way as unknown. After the executors have ended. */
+    /** Fails the pending proposals, whose outcome is unknown, and closes the pools. Call it after the executors have stopped. */
     void close() {
         proposals.stopped();
         auth.close();

@@ -10,7 +10,7 @@ import org.osgi.framework.ServiceReference;
 
 /**
  * What a member waits for while it starts, so that the order in which services appear does not matter. A condition is a
- * {@link BooleanSupplier} service with a {@code quoin.role}; one that nobody has registered is met.
+ * {@link BooleanSupplier} service with a {@code quoin.role}; a role without such a service is met.
  */
 final class StartConditions {
 

@@ -75,7 +75,7 @@ public final class Alarms {
         return false;
     }
 
-    /** Does what a request says; the response has no header yet. */
+    /** Lists, raises or disarms alarms; the response has no header yet. */
     AlarmResponse.Builder apply(StoreTxn txn, AlarmRequest request) {
         AlarmResponse.Builder response = AlarmResponse.newBuilder();
         AlarmMember subject = AlarmMember.newBuilder()
@@ -112,7 +112,7 @@ public final class Alarms {
         return response;
     }
 
-    /** An alarm of no kind and no member would be stored under an empty key, which ends every member of etcd 3.4. */
+    /** An alarm of no kind and no member would be stored under an empty key, which crashes every etcd 3.4 member. */
     private boolean isNothing(AlarmMember alarm) {
         return alarm.getAlarm() == AlarmType.NONE && (alarm.getMemberID() == 0 || ignoresNone.getAsBoolean());
     }

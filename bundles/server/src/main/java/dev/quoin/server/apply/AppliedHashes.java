@@ -6,8 +6,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the key-values hashed to after each of the last entries, and, for as many again, after each whose index is a multiple
- * of {@value #EVERY}, so that members that are not equally far can compare the same index.
+ * The {@link RunningHash} after each of the last {@value #KEPT_MAX} entries, and after as many entries whose index is a
+ * multiple of {@value #EVERY}, so that members with different applied indexes can compare the same entry.
  */
 public final class AppliedHashes {
 
@@ -19,14 +19,13 @@ public final class AppliedHashes {
     private final @Nullable Applied[] sparse = new @Nullable Applied[KEPT_MAX];
     private long last;
 
-    /** The state after an entry. */
     public record Applied(long index, RunningHash hash) {}
 
     public AppliedHashes(Supplier<MvccStore> store) {
         this.store = store;
     }
 
-    /** An entry was applied, and nothing after it. The apply thread. */
+    /** Records the hash; the entry at {@code index} must be the last one applied. The apply thread. */
     public void applied(long index) {
         Applied now = new Applied(index, store.get().runningHash());
         synchronized (this) {
@@ -38,12 +37,12 @@ public final class AppliedHashes {
         }
     }
 
-    /** The last entry that was noted, 0 before the first. */
+    /** The last index that was recorded, 0 before the first. */
     public synchronized long last() {
         return last;
     }
 
-    /** The state after an entry, or null where it is not remembered. */
+    /** The hash after an entry, or null if it is not kept. */
     public synchronized @Nullable Applied at(long index) {
         Applied found = newest[(int) (index % KEPT_MAX)];
         if (found == null || found.index() != index) {
@@ -52,7 +51,10 @@ public final class AppliedHashes {
         return found != null && found.index() == index ? found : null;
     }
 
-    /** What others are likely to remember, too: the last multiple where it lies after an index, else the last entry. */
+    /**
+     * An entry that other members probably keep too: the last multiple of {@value #EVERY} if it is above {@code after}, else
+     * the last entry.
+     */
     public synchronized @Nullable Applied comparable(long after) {
         long multiple = last - last % EVERY;
         return multiple > after && at(multiple) != null ? at(multiple) : at(last);

@@ -3,10 +3,9 @@ package dev.quoin.server.apply;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How far the state has come, and those who wait for it to come further. */
+/** The index of the last applied entry, and the tasks that wait for a higher one. */
 public final class AppliedIndex {
 
-    /** Someone waiting. */
     private record Waiter(long index, Runnable task) {}
 
     private final List<Waiter> waiters = new ArrayList<>();
@@ -31,7 +30,7 @@ public final class AppliedIndex {
         task.run();
     }
 
-    /** Sets the index and runs those who waited for it. The apply thread. */
+    /** Sets the index, and runs the tasks that waited for it. The apply thread. */
     public void reached(long newIndex) {
         List<Runnable> due = List.of();
         synchronized (waiters) {

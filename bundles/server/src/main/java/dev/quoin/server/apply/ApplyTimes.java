@@ -21,7 +21,7 @@ public final class ApplyTimes {
     private long[] times = new long[64];
     private int size;
 
-    /** The same applier, with the time noted before each call: a client that has its answer is then past that time. */
+    /** Wraps an applier to record the time before each batch, so that no client gets its response before the recorded time. */
     public Applier recording(Applier applier, Clock clock) {
         return new Applier() {
             @Override

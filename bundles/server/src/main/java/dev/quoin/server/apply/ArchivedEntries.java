@@ -11,7 +11,7 @@ import dev.quoin.rpc.etcdserverpb.Request;
 import java.io.IOException;
 import java.util.function.UnaryOperator;
 
-/** What leaves the member of an entry: all that changes a snapshot, and no password or token. */
+/** Prepares entries for a continuous backup: keeps all that changes a snapshot, and removes passwords and tokens. */
 public final class ArchivedEntries {
 
     private ArchivedEntries() {}

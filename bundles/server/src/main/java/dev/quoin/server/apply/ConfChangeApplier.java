@@ -19,7 +19,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Puts committed configuration changes into force: in Raft, in the tree, in the database and in the peer transport. */
+/** Applies committed configuration changes to Raft, the v2 tree, the database and the peer transport. */
 final class ConfChangeApplier {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConfChangeApplier.class);
@@ -33,7 +33,7 @@ final class ConfChangeApplier {
     private ConfState confState;
 
     /**
-     * @param raft puts a change into force in Raft
+     * @param raft applies a change to Raft
      * @param confState the configuration before the first change
      * @param self this member
      * @param removed run when this member was removed from the cluster
@@ -60,12 +60,12 @@ final class ConfChangeApplier {
         return confState;
     }
 
-    /** Goes on from the configuration of a snapshot. */
+    /** Continues from the configuration of a snapshot. */
     void restored(ConfState restored) {
         confState = restored;
     }
 
-    /** Applies a change; why it was refused, or the empty string. */
+    /** Applies a change, and returns why it was refused, or the empty string. */
     String apply(StoreTxn txn, ConfChange change) throws IOException, UnknownEntryException {
         if (change.changes().size() != 1) {
             throw new UnknownEntryException("ConfChangeV2");

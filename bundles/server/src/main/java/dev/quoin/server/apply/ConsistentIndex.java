@@ -26,7 +26,8 @@ public final class ConsistentIndex {
     private final boolean withRaftState;
     private long index;
 
-    // Null where it is not known what the store has: an older version, or another member, may have written it.
+    // The configuration in the store; null if that is unknown: an older version, or another member, may have written
+    // it.
     private @Nullable ConfState stored;
 
     private ConsistentIndex(long index, boolean withRaftState) {
@@ -68,7 +69,7 @@ public final class ConsistentIndex {
         txn.put(Bucket.META, INDEX_KEY, bytes(index));
     }
 
-    /** Goes on from what another store holds. */
+    /** Reads the index from the store that a snapshot has installed. */
     void reload(StateStore store) throws BackendException {
         index = read(store);
         stored = null;
@@ -78,7 +79,7 @@ public final class ConsistentIndex {
         return index;
     }
 
-    /** Moves the index forward, and what is beside it; never back. */
+    /** Advances the index, with the term and the configuration; ignores an index that is not higher. */
     void advance(StoreTxn txn, long newIndex, long term, ConfState confState) {
         if (newIndex <= index) {
             return;
@@ -97,7 +98,7 @@ public final class ConsistentIndex {
         }
     }
 
-    /** What a member of a later level has sent beside the index would be wrong from the next entry on. */
+    /** Deletes the term and configuration in a snapshot from a later level, which would be stale from the next entry on. */
     private void forgetRaftState(StoreTxn txn, ConfState confState) {
         if (stored == null) {
             txn.delete(Bucket.META, TERM_KEY);

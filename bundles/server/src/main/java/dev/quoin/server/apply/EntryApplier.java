@@ -27,11 +27,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Applies committed entries in groups: each group is one transaction of the store, with the consistent index in it, and
- * whoever waits is answered when it has ended.
+ * Applies committed entries in groups: each group is one transaction of the store, with the consistent index in it, and its
+ * waiting clients are answered when it has ended.
  *
- * <p>The v2 tree and the membership begin at the newest {@code .snap} and take every entry after it again; the store takes
- * only entries above its consistent index.
+ * <p>The v2 tree and the membership begin at the newest {@code .snap} and take every entry after it again; the store takes only
+ * entries above its consistent index.
  */
 public final class EntryApplier implements Applier {
 
@@ -55,15 +55,15 @@ public final class EntryApplier implements Applier {
     private final List<Runnable> answers = new ArrayList<>();
     private long begun = NO_TERM;
 
-    /** Whether the database names the members that the tree names; not before both are at the same entry. */
+    /** Whether the tree's members have been copied to the database, which waits until both are at the same entry. */
     private boolean membersAligned;
 
-    /** What the applier tells the member; the apply thread. */
+    /** The applier's events, called on the apply thread. */
     public interface ApplyEvents {
 
         /**
-         * An empty entry, which a leader begins its term with, was applied. Whoever sees it applied must find the leader
-         * at work, so this comes before the applied index moves.
+         * The empty entry with which a leader begins its term was applied. Called before the applied index moves, so that a
+         * request which waits for that index finds the lessor promoted.
          */
         void termBegan(long term);
 
@@ -73,11 +73,11 @@ public final class EntryApplier implements Applier {
         /** This member was removed from the cluster. */
         void removed();
 
-        /** A write was refused because the quota is exhausted: {@code answer} runs once the alarm is raised. */
+        /** A write is answered with NOSPACE because the quota is exhausted: {@code answer} runs once the alarm is raised. */
         void quotaExceeded(Runnable answer);
     }
 
-    /** Replaces what the applier works on by what a snapshot holds. */
+    /** Replaces the applier's {@link State} with the content of a snapshot. */
     @FunctionalInterface
     public interface Restorer {
 
@@ -103,10 +103,10 @@ public final class EntryApplier implements Applier {
             Restorer restorer) {}
 
     /**
-     * What changes of membership need beside the state.
+     * What membership changes need beside the state.
      *
      * @param self this member
-     * @param transport what is told of members that come and go
+     * @param transport updated when a member is added, changed or removed
      * @param learnersMax learners that the cluster may have from version 3.6 on
      */
     public record PeerSide(long self, PeerTransport transport, int learnersMax) {}
@@ -189,7 +189,7 @@ public final class EntryApplier implements Applier {
             for (int i = from; i < to; i++) {
                 Entry entry = entries.get(i);
                 applyEntry(txn, entry);
-                // Below it the key-values are ahead of the entry.
+                // Up to the consistent index the store is ahead of the entry, so its hash is not the entry's.
                 if (entry.index() > consistentIndex.get()) {
                     hashes.applied(entry.index());
                 }
@@ -272,7 +272,10 @@ public final class EntryApplier implements Applier {
         }
     }
 
-    /** The cluster's internal writes, in the forms that 3.5 and 3.6 give them; like those of v2 they are applied from the .snap on. */
+    /**
+     * Applies the v3 forms of the cluster version, member attributes and downgrades; false for any other request. Like v2
+     * entries they are replayed from the {@code .snap} on.
+     */
     static boolean applyMembership(Membership membership, StoreTxn txn, InternalRaftRequest request)
             throws IOException {
         try {

@@ -20,7 +20,7 @@ final class EntryCodec {
     private static final int METHOD_TAG = 0x12;
     private static final int HEADER_TAG = 100 << 3 | 2;
 
-    /** From here on the requests are the cluster's own: its version, a member's attributes, a downgrade. */
+    /** The fields from this number on set the cluster version, a member's attributes, or a downgrade. */
     private static final int MEMBERSHIP_FIELD_MIN = 1300;
 
     private EntryCodec() {}
@@ -46,7 +46,7 @@ final class EntryCodec {
                 && METHODS.contains(new String(data, from, length, StandardCharsets.US_ASCII));
     }
 
-    /** The id of the request in an entry, found without parsing the request itself; 0 where there is none. */
+    /** The id of the request in an entry, found without parsing the request itself; 0 if there is none. */
     static long requestId(byte[] data) throws IOException {
         CodedInputStream input = CodedInputStream.newInstance(data);
         while (!input.isAtEnd()) {
@@ -60,7 +60,7 @@ final class EntryCodec {
         return 0;
     }
 
-    /** Whether the request in an entry is one of the cluster's own about itself, found without parsing it. */
+    /** Whether the request in an entry has a field from {@link #MEMBERSHIP_FIELD_MIN} on, found without parsing it. */
     static boolean isMembership(byte[] data) throws IOException {
         return hasField(data, field -> field >= MEMBERSHIP_FIELD_MIN);
     }

@@ -24,7 +24,6 @@ public final class Headers {
         return memberId;
     }
 
-    /** A whole header. */
     public ResponseHeader at(long revision) {
         return ResponseHeader.newBuilder()
                 .setClusterId(clusterId)

@@ -10,10 +10,13 @@ import dev.quoin.rpc.etcdserverpb.RequestOp;
 import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import java.util.List;
 
-/** What a request would add to the state that {@link HeapLimit} counts, at most. It is 0 for one that always passes. Any thread. */
+/**
+ * Upper bounds of the heap that a request adds to the state under the {@link HeapLimit}; 0 for one that always passes. Any
+ * thread.
+ */
 public final class HeapCosts {
 
-    /** As the key-value store counts a new key with the reserve for deleting it, beside 3.5 times its length. */
+    /** The MVCC store's estimate for a new key with the reserve for deleting it, in addition to 3.5 times the key's length. */
     private static final int KEY_BYTES = 416;
 
     private static final int LEASE_BYTES = 400;

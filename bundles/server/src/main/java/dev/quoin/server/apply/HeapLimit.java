@@ -26,7 +26,7 @@ public final class HeapLimit {
     /** Heap that a member needs whatever it stores: code, caches, write batches. */
     private static final long BASE_BYTES = 48 << 20;
 
-    /** Of the rest, the log in memory, requests and responses get the remainder. */
+    /** The state's share of the heap above the base. The remainder is for the log in memory, requests and responses. */
     private static final int PERCENT = 60;
 
     /**
@@ -46,7 +46,7 @@ public final class HeapLimit {
     /**
      * The replicated state as it is now.
      *
-     * @param engineBytes what the storage engine keeps on the heap: the data itself, where it is the engine {@code memory}
+     * @param engineBytes what the storage engine keeps on the heap: all the data with the engine {@code memory}, else 0
      */
     public record Dependencies(
             Supplier<MvccStore> keyValues,
@@ -85,7 +85,6 @@ public final class HeapLimit {
                 () -> limitBytes);
     }
 
-    /** What requests would add. */
     public HeapCosts costs() {
         return new HeapCosts(dependencies);
     }
@@ -101,7 +100,7 @@ public final class HeapLimit {
                 + dependencies.tree().get().historyHeapBytes();
     }
 
-    /** What the v2 tree, the accounts and the alarms count: the state that grows even while NOSPACE is raised. */
+    /** The heap of the v2 tree, the accounts and the alarms: the state that grows even while NOSPACE is raised. */
     public long otherBytes() {
         return COPIES
                         * (dependencies.tree().get().heapBytes()
@@ -111,7 +110,7 @@ public final class HeapLimit {
 
     /** Reserves bytes for a write that is about to be proposed, if they fit beside those of the writes in flight. */
     public Verdict reserve(long bytes) {
-        // In this order, a write that is applied meanwhile counts twice rather than not at all.
+        // In this order, a write that is applied meanwhile is included twice rather than not at all.
         long proposed = proposedBytes.addAndGet(bytes);
         long used = usedBytes();
         if (used + proposed <= limitBytes) {
@@ -128,7 +127,7 @@ public final class HeapLimit {
         return Verdict.FULL;
     }
 
-    /** A write has been applied, or given up. */
+    /** Releases the reservation of a write that has been applied or has failed. */
     public void release(long bytes) {
         proposedBytes.addAndGet(-bytes);
     }
@@ -167,8 +166,8 @@ public final class HeapLimit {
     }
 
     /**
-     * Whether deleting any range is sure to fit. It is not where the data was written by a member with more memory. Writes that
-     * were under way when the limit was reached may have passed it a little.
+     * Whether deleting any range is sure to fit. That is not so if the data was written by a member with more memory. Writes
+     * that were under way when the limit was reached may have passed it a little.
      */
     public boolean coversEveryDeletion() {
         return usedBytes() < limitBytes + limitBytes / 8;

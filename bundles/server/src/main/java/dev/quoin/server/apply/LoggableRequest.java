@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Requests as etcd logs them: {@code put:<key:"k" value_size:3 >}. Values and passwords are nobody's business; of a value its
- * size is told.
+ * Requests as etcd logs them: {@code put:<key:"k" value_size:3 >}. Passwords and tokens are omitted, and a value is replaced by
+ * its size.
  */
 final class LoggableRequest {
 
@@ -34,7 +34,7 @@ final class LoggableRequest {
         return loggable.text.toString().trim();
     }
 
-    /** etcd gives this one a form of its own. */
+    /** etcd logs a lease grant in a special form. */
     private void grant(InternalRaftRequest internal) {
         LeaseGrantRequest grant = internal.getLeaseGrant();
         text.append("header:<");

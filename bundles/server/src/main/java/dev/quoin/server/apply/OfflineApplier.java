@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
 /** Applies {@link ArchivedEntries} to a copy of a snapshot, outside a member, with the member's appliers. One thread. */
 public final class OfflineApplier implements AutoCloseable {
 
-    /** That of a member with the default election time-out. */
+    /** The minimum TTL of a member with the default election time-out. */
     private static final long LEASE_TTL_SECONDS_MIN = 2;
 
     private static final int COMPACTION_BATCH = 10_000;
@@ -51,9 +51,8 @@ public final class OfflineApplier implements AutoCloseable {
         alarms.load(store);
         v2 = new V2Applier(() -> tree, membership, 0);
         auth = auths.open(store, AuthOptions.DEFAULTS);
-        // The log does not tell the member's options. With these a restored member loses nothing: it drops a tombstone
-        // that
-        // was kept at its next compaction, and raises a lease to its own least TTL. No hash depends on them.
+        // The log does not record the member's options. With these a restored member loses nothing: its next compaction
+        // drops any tombstone kept here, and it raises a lease to its own minimum TTL. No hash depends on them.
         keyValues = stores.open(store, new MvccOptions(COMPACTION_BATCH, 0, LEASE_TTL_SECONDS_MIN, true, false, true));
         Headers headers = new Headers(0, 0, () -> 0);
         TxnApplier txns =

@@ -25,8 +25,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations of one request inside its writing transaction. Nothing is read for a response that nobody waits for. For one
- * that is awaited, single small key-values are read at once; everything else is only pinned, and read after the entry is applied.
+ * The operations of one request inside its writing transaction. Nothing is read for a response that no client of this member
+ * awaits. For one that is awaited, single small key-values are read at once; everything else is only pinned, and read after the
+ * entry is applied.
  */
 final class Operations {
     /** Most bytes of key-values that are read into one response while it is applied. */

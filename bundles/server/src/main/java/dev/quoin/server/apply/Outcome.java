@@ -8,13 +8,13 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What applying a request came to: a response or a failure.
+ * The result of applying a request: a response or a failure.
  *
- * @param response the response, header whole, or null
+ * @param response the response with its complete header, or null
  * @param failure why there is none, or null
  * @param physical completes when a compaction is physically done, null for everything else
  * @param overQuota whether it was applied although it exceeds the quota, so that the alarm is to be raised
- * @param unread instead of the response: what is left to read for it; whoever takes the outcome delivers or closes it
+ * @param unread set instead of {@code response} if key-values remain to be read; the receiver must deliver or close it
  */
 public record Outcome(
         @Nullable MessageLite response,
@@ -30,7 +30,7 @@ public record Outcome(
         this(response, failure, physical, false, null);
     }
 
-    /** The outcome of a request whose response nobody reads. */
+    /** The outcome of a request that needs no response. */
     public static final Outcome NOTHING = new Outcome(null, null, null);
 
     static Outcome of(MessageLite response) {

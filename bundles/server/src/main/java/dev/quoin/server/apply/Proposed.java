@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /** The requests of this member's own clients that wait for their entry. */
 public interface Proposed {
 
-    /** The waiting request of this id as it was proposed, or null where nobody here waits for it. */
+    /** The waiting request of this id as it was proposed, or null if no client of this member waits for it. */
     @Nullable
     InternalRaftRequest request(long id);
 

@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Whether there is room for a write: in the database, by etcd's estimates. Any thread. */
+/** Checks a write against the database's quota, with etcd's estimates of its size. Any thread. */
 public final class Quota {
 
     /** What etcd takes when the quota is given as 0: 2 GiB. */
@@ -24,14 +24,14 @@ public final class Quota {
 
     /**
      * @param configuredBytes 0 for the default, negative for no quota
-     * @param countsNested whether what nested transactions put counts now, as in etcd from 3.5 on (3.5.33, 3.6.14)
+     * @param countsNested whether the puts of nested transactions are charged, as in etcd from 3.5 on (3.5.33, 3.6.14)
      * @param sizeBytes size of the database now
      */
     public Quota(long configuredBytes, BooleanSupplier countsNested, LongSupplier sizeBytes) {
         this(configuredBytes, countsNested, sizeBytes, null);
     }
 
-    /** @param heapLimit null for none; it counts also where there is no quota */
+    /** @param heapLimit null for none; it applies even without a quota */
     public Quota(
             long configuredBytes, BooleanSupplier countsNested, LongSupplier sizeBytes, @Nullable HeapLimit heapLimit) {
         this.heapLimit = heapLimit;
@@ -40,7 +40,7 @@ public final class Quota {
         this.maxBytes = inForce(configuredBytes);
     }
 
-    /** Holds to this quota from now on. An alarm that was raised before stays until it is disarmed. */
+    /** Changes the quota. An alarm that was raised before stays until it is disarmed. */
     public void configure(long configuredBytes) {
         maxBytes = inForce(configuredBytes);
     }
@@ -55,7 +55,7 @@ public final class Quota {
         return heapLimit;
     }
 
-    /** The limit that deletions have to be checked against now, or null where each of them fits. */
+    /** The limit that deletions have to be checked against now, or null if each of them fits. */
     public @Nullable HeapLimit deletionLimit() {
         return heapLimit == null || heapLimit.coversEveryDeletion() ? null : heapLimit;
     }
@@ -72,7 +72,7 @@ public final class Quota {
         return admits(LEASE_COST_BYTES);
     }
 
-    /** What a transaction costs: the dearer of its branches. */
+    /** The estimated bytes of a transaction: those of its larger branch. */
     public long cost(TxnRequest request) {
         return Math.max(cost(request.getSuccessList()), cost(request.getFailureList()));
     }

@@ -34,7 +34,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What each v3 request in the log does to the state. The same on every member, whatever its settings. */
+/** Applies the v3 requests in the log. The effect is the same on every member, whatever its settings. */
 public final class RequestApplier {
 
     /** Applies one kind of entry inside the store's transaction. */
@@ -67,7 +67,7 @@ public final class RequestApplier {
         register(InternalRaftRequest::hasPut, (txn, r) -> put(txn, r.getPut()));
         register(InternalRaftRequest::hasTxn, (txn, r) -> txn(txn, r.getTxn()));
         register(InternalRaftRequest::hasDeleteRange, (txn, r) -> deleteRange(txn, r.getDeleteRange()));
-        // Old versions of etcd logged reads. This member proposes none, so nobody waits for one.
+        // Old versions of etcd logged reads. This member proposes none, so no client here waits for one.
         register(InternalRaftRequest::hasRange, (txn, r) -> Outcome.NOTHING);
         register(InternalRaftRequest::hasCompaction, (txn, r) -> compact(txn, r.getCompaction()));
         register(InternalRaftRequest::hasLeaseGrant, (txn, r) -> grant(txn, r.getLeaseGrant()));
@@ -81,7 +81,10 @@ public final class RequestApplier {
         rows.add(new Row(kind, handler));
     }
 
-    /** Has every entry authorized, and adds those of the Auth service. Call it before the first entry is applied. */
+    /**
+     * Sets the applier that authorizes every entry and applies those of the Auth service. Call it before the first entry is
+     * applied.
+     */
     public void authorizeWith(AuthApplier applier) {
         auth = applier;
     }

@@ -18,11 +18,11 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Warns of requests that took longer than {@code --warning-apply-duration}, and counts them, and of those that could not be
- * applied; in etcd's words.
+ * Records request latencies, and logs etcd's warnings for requests that fail to apply or take longer than
+ * {@code --warning-apply-duration}.
  *
- * <p>The clock is read once for each entry: where one ends the next begins. Beginning and applying belong to the apply thread,
- * reads to any thread.
+ * <p>The clock is read once for each entry: where one ends the next begins. The methods for entries run on the apply thread,
+ * those for reads on any thread.
  */
 public final class SlowRequests {
 
@@ -51,7 +51,7 @@ public final class SlowRequests {
                 "The total number of slow apply requests (likely overloaded from slow disk).");
     }
 
-    /** When a read begins, to be given back at its end. */
+    /** The start time of a read, to be passed to {@link #read}. */
     public long readBegins() {
         return clock.nanos();
     }

@@ -16,7 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which branch each transaction of a nest takes, decided for all of them on the state before any of them writes.
+ * The branch that a transaction and each nested transaction takes, all decided on the state before any of them writes.
  *
  * @param request the transaction
  * @param succeeded whether its comparisons held
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 record TxnPath(TxnRequest request, boolean succeeded, List<TxnPath> nested) {
 
-    /** Judges one request of a branch. */
+    /** Returns why one operation of a branch is refused, or null. */
     @FunctionalInterface
     interface Check {
         @Nullable
@@ -85,7 +85,10 @@ record TxnPath(TxnRequest request, boolean succeeded, List<TxnPath> nested) {
         return null;
     }
 
-    /** Whether a put can be done: what it refers to exists. */
+    /**
+     * The error for a put whose lease, or whose key with {@code ignore_value} or {@code ignore_lease}, does not exist; else
+     * null.
+     */
     static @Nullable EtcdError putRefusal(RequestOp op, MvccStore store) throws BackendException {
         if (!op.hasRequestPut()) {
             return null;
@@ -97,7 +100,10 @@ record TxnPath(TxnRequest request, boolean succeeded, List<TxnPath> nested) {
         return put.getLease() != 0 && store.lessor().lookup(put.getLease()) == null ? EtcdError.LEASE_NOT_FOUND : null;
     }
 
-    /** Whether a range's revision can be read; a negative one, which alone stands for the newest, is not spared here. */
+    /**
+     * The error for a range whose revision cannot be read, else null. Unlike in a plain range, a negative revision does not
+     * mean the newest.
+     */
     static @Nullable EtcdError rangeRefusal(RequestOp op, long revision, long compactRevision) {
         if (!op.hasRequestRange()) {
             return null;

@@ -13,7 +13,10 @@ import dev.quoin.server.membership.MembershipJson;
 import java.io.IOException;
 import java.util.function.Supplier;
 
-/** Applies the v2 requests in the log: the tree's own operations, and the cluster's two internal writes. */
+/**
+ * Applies the v2 requests in the log: the tree's own operations, and the writes of member attributes and of the cluster
+ * version.
+ */
 final class V2Applier {
 
     private final Supplier<V2Store> tree;
@@ -71,7 +74,7 @@ final class V2Applier {
         }
     }
 
-    /** Continues with this store: at the start, and after a snapshot. */
+    /** Loads the tree's position from a store: at the start, and after a snapshot. */
     void load(StateStore store) throws IOException {
         lastClientWrite =
                 V2Position.read(store).map(V2Position::lastClientWrite).orElse(0L);

@@ -43,7 +43,7 @@ public final class V2Operations {
                 compares(request)
                         ? tree.compareAndDelete(path, text(request.getPrevValueBytes()), request.getPrevIndex())
                         : tree.delete(path, request.getDir(), request.getRecursive());
-            // An etcd member's quorum read: it is counted here, and answered there.
+            // An etcd member's quorum read: it only updates the statistics here, and that member answers it.
             case "QGET", "GET" -> tree.get(path, false, false);
             case "SYNC" -> {
                 tree.expire(request.getTime());

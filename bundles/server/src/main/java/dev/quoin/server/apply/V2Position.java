@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How far the v2 tree had come at the backend's consistent index. The tree itself is only in {@code .snap} files and the log, so
+ * The position of the v2 tree at the backend's consistent index. The tree itself is only in {@code .snap} files and the log, so
  * a repair of the log needs this to know whether a lost entry changed it.
  *
  * @param treeIndex the tree's own index, which numbers its changes alike on every member

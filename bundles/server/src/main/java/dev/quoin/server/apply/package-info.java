@@ -1,4 +1,4 @@
-/** What an entry does. Everything here runs under the apply thread and depends only on the entry and the state before it. */
+/** Applies committed entries. An entry's effect depends only on the entry and on the state before it. */
 @NullMarked
 package dev.quoin.server.apply;
 

@@ -4,11 +4,11 @@ import dev.quoin.api.raft.HardState;
 import dev.quoin.server.config.MemberState;
 
 /**
- * What a member's backend tells of the commit index. A hard state that moves it only is not synced, so a crash may leave a
- * backend that has applied more than the log says is committed. It was committed all the same, and a leader that did not
- * know could neither apply it again nor send its state to others before a majority has told it so.
+ * Raises the commit index at a start to the backend's applied index. A hard state that changes only the commit index is not
+ * synced, so after a crash the backend may be ahead of it. Those entries were committed all the same, and a leader that did not
+ * know so could neither apply them again nor send a snapshot until a majority had confirmed them.
  *
- * <p>The log of a member whose backend came from another one need not have had the same entries, so an index up to
+ * <p>If the backend was fetched from another member, the local log may hold other entries, so an index up to
  * {@link MemberState#rebuiltTo} proves nothing.
  */
 final class AppliedCommit {
@@ -16,7 +16,7 @@ final class AppliedCommit {
     private AppliedCommit() {}
 
     /**
-     * A hard state with the commit index that is known.
+     * {@code state} with {@code applied} as its commit index, if that is higher and was applied from this log.
      *
      * @param last the log's last index
      */

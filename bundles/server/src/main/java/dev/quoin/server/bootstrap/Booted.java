@@ -22,12 +22,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member starts from, opened.
+ * The opened log and store of a member, and the state from which Raft starts.
  *
  * @param initialPeers the initial members of a new cluster, empty when restarting
  * @param snapshot where the replay begins
  * @param tree the v2 tree at that point
- * @param acknowledged what this member acknowledged and has lost since reaches up to here
+ * @param acknowledged see {@link MemberState#lostEntries}
  * @param earlierReleaseUntil see {@link MemberState}
  * @param remote the cluster that is being joined, else null
  */

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens a member's directory: bootstraps a cluster in an empty one, or finds the newest point from which the log can be
- * replayed, rebuilding the backend where it is lost.
+ * replayed, rebuilding the backend if it is lost.
  *
  * <p>What must hold when it returns: the store's consistent index is at or above the snapshot's index (the entries between
  * would be lost otherwise), and the log holds every entry after the snapshot.
@@ -92,7 +92,7 @@ public final class Bootstrap {
         return restart(true);
     }
 
-    /** A directory that a crash could take away would take with it a log that was synced. */
+    /** Syncs the parent directories too: if a crash lost one of them, it would lose a synced log with it. */
     private void createDirectories() throws IOException {
         dependencies.disk().createDirectories(directory.snap());
         Path above = directory.root().toAbsolutePath().getParent();
@@ -139,7 +139,7 @@ public final class Bootstrap {
         return begin(self.id(), cluster.id(), List.of(), cluster);
     }
 
-    /** A new log, and after it a new store: a backend without a log is what a lost log looks like. */
+    /** Creates the log before the store, because a backend without a log would be taken for a member that lost its log. */
     private Booted begin(
             long memberId, long clusterId, List<BootstrapPeer> initialPeers, @Nullable RemoteCluster joined)
             throws IOException {

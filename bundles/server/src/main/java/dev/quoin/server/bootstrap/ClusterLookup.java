@@ -35,7 +35,7 @@ final class ClusterLookup {
         this.peers = peers;
     }
 
-    /** @param why what needs them, for the error where they are not installed */
+    /** @param why what needs the transport, for the error if it is not installed */
     static PeerTransports transports(MemberDependencies dependencies, String why) throws BootException {
         PeerTransports peers = dependencies.peers();
         if (peers == null) {
@@ -47,8 +47,8 @@ final class ClusterLookup {
     /**
      * The cluster that this member joins, checked as etcd does: as many members as configured, each known by its URLs.
      *
-     * @param configured the members of {@code --initial-cluster}; their ids count for nothing
-     * @param requested the level that this member is to have, where one was asked for
+     * @param configured the members of {@code --initial-cluster}; their ids are ignored
+     * @param requested the level that this member is to have, if one is configured
      */
     RemoteCluster join(InitialCluster configured, Optional<EtcdRelease> requested) throws BootException {
         RemoteCluster found = fitting(configured);
@@ -56,8 +56,9 @@ final class ClusterLookup {
     }
 
     /**
-     * The first list that fits. etcd takes the first that it gets, so that nobody joins while a member that lags behind, and
-     * may need the newcomer's vote to go on, answers before the others. Where none fits the first one is refused.
+     * The first member list that matches the configured one; throws the first mismatch if none does. etcd takes the first list
+     * that it gets, so a join fails there whenever a lagging member answers first, although that member may need the newcomer's
+     * vote to catch up.
      */
     private RemoteCluster fitting(InitialCluster configured) throws BootException {
         BootException refusal = null;
@@ -103,7 +104,7 @@ final class ClusterLookup {
                 .orElse(false);
     }
 
-    /** At least one other member must tell a cluster version that this one can serve, and none another one. */
+    /** The lowest cluster version that the other members report. At least one must report one, and all must be in the range. */
     private Version version(RemoteCluster cluster, Collection<String> own, Range allowed) throws BootException {
         Version lowest = null;
         for (ClusterMember member : cluster.members()) {
@@ -147,7 +148,7 @@ final class ClusterLookup {
                 : new Range(Version.LOWEST, highest);
     }
 
-    /** What the first member says that can be asked: it has asked the others. */
+    /** Whether a downgrade is in progress. The first answer suffices, because it follows a read index. */
     private boolean downgrading(RemoteCluster cluster, Collection<String> own) {
         for (ClusterMember member : cluster.members()) {
             if (SameUrls.same(own, member.peerUrls())) {
@@ -177,11 +178,11 @@ final class ClusterLookup {
     }
 
     /** The members as one of them lists them, if it answers. */
-    private Optional<RemoteCluster> ask(String url, Duration timeout, boolean tellFailures) {
-        return get(url, "/members", timeout, tellFailures).flatMap(response -> cluster(url, response, tellFailures));
+    private Optional<RemoteCluster> ask(String url, Duration timeout, boolean logFailures) {
+        return get(url, "/members", timeout, logFailures).flatMap(response -> cluster(url, response, logFailures));
     }
 
-    private static Optional<RemoteCluster> cluster(String url, PeerResponse response, boolean tellFailures) {
+    private static Optional<RemoteCluster> cluster(String url, PeerResponse response, boolean logFailures) {
         try {
             List<ClusterMember> members =
                     new ArrayList<>(MembershipJson.parseMembers(new String(response.body(), StandardCharsets.UTF_8)));
@@ -191,14 +192,14 @@ final class ClusterLookup {
             }
             return Optional.of(new RemoteCluster(Long.parseUnsignedLong(id, 16), members, Optional.empty()));
         } catch (IOException | NumberFormatException e) {
-            if (tellFailures) {
+            if (logFailures) {
                 LOG.atWarn().addKeyValue("address", url).setCause(e).log("failed to unmarshal cluster response");
             }
             return Optional.empty();
         }
     }
 
-    private Optional<PeerResponse> get(String url, String path, Duration timeout, boolean tellFailures) {
+    private Optional<PeerResponse> get(String url, String path, Duration timeout, boolean logFailures) {
         Throwable failure;
         try {
             PeerResponse response =
@@ -210,13 +211,13 @@ final class ClusterLookup {
         } catch (CompletionException e) {
             failure = e;
         }
-        if (tellFailures) {
+        if (logFailures) {
             LOG.atWarn().addKeyValue("address", url + path).setCause(failure).log("failed to get cluster response");
         }
         return Optional.empty();
     }
 
-    /** The highest cluster version that a member can serve where nothing else is asked for. */
+    /** The highest cluster version that this member can serve: that of the requested release, or else of the newest. */
     static Version highest(Optional<EtcdRelease> requested) {
         EtcdRelease[] releases = EtcdRelease.values();
         return requested.orElse(releases[releases.length - 1]).version().cluster();

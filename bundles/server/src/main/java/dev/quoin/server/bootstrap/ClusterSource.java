@@ -59,7 +59,7 @@ final class ClusterSource {
         return InitialCluster.joining(options.name(), members(), options.advertisePeerUrls());
     }
 
-    /** Says that the flags of a discovery service have no effect on a member with a log. */
+    /** Warns that the flags of a discovery service have no effect on a member with a log. */
     void warnIfIgnored() {
         if (settings.usesService()) {
             LOG.atWarn()
@@ -117,7 +117,7 @@ final class ClusterSource {
         }
     }
 
-    /** The member's thread is never interrupted, so it looks at intervals whether it is to stop. */
+    /** The member's thread is never interrupted, so each short wait first checks {@code closing}. */
     @CanIgnoreReturnValue
     private Optional<String> poll(CompletableFuture<String> members) throws BootException {
         if (closing.getAsBoolean()) {

@@ -20,20 +20,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a member the only one of its cluster: {@code --force-new-cluster}. What was not committed is dropped, and entries
- * that remove everybody else are committed by decree.
+ * Makes a member the only one of its cluster: {@code --force-new-cluster}. Uncommitted entries are dropped, and entries that
+ * remove all other members are appended and marked as committed.
  *
- * @param entries what the log holds then, after the snapshot
+ * @param entries the resulting log after the snapshot
  */
 record ForcedCluster(HardState hardState, List<Entry> entries) {
 
     private static final Logger LOG = LoggerFactory.getLogger(ForcedCluster.class);
     private static final byte[] NO_CONTEXT = {};
 
-    /** Where nothing is known of a member but that it exists, etcd assumes the default URL. */
+    /** The URL with which etcd adds this member if the log does not list it. */
     private static final String DEFAULT_PEER_URL = "http://localhost:2380";
 
-    /** Everybody that the configuration and the changes in the log name, without those that they remove. */
+    /** The ids of the members after the configuration changes in {@code entries} are applied to {@code start}. */
     static Set<Long> members(ConfState start, List<Entry> entries, Rafts rafts) {
         ConfState end = RepairedMembership.logged(start, entries, Long.MAX_VALUE, rafts);
         Set<Long> ids = new TreeSet<>(Long::compareUnsigned);
@@ -67,7 +67,7 @@ record ForcedCluster(HardState hardState, List<Entry> entries) {
         return new ForcedCluster(new HardState(hardState.term(), hardState.vote(), commit), entries);
     }
 
-    /** This member first: there must be a voter at any time. */
+    /** Adds this member, if necessary, before it removes the others: there must always be a voter. */
     private static List<Entry> changes(long self, Set<Long> members, HardState hardState, Rafts rafts) {
         List<ConfChange> changes = new ArrayList<>();
         if (!members.contains(self)) {

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 public record InitialCluster(long memberId, long clusterId, List<ClusterMember> members) {
 
     /**
-     * Reads the list.
+     * Parses {@code --initial-cluster}.
      *
      * @param list {@code name=peerURL,...}; empty for this member alone at its advertised URLs
      */
@@ -49,8 +49,8 @@ public record InitialCluster(long memberId, long clusterId, List<ClusterMember> 
     }
 
     /**
-     * Reads the list as a member that joins a running cluster has it: the advertised URLs count for nothing then, since the
-     * cluster knows them already.
+     * Parses the list for a member that joins a running cluster. The advertised URLs are not checked: the cluster already has
+     * them.
      */
     static InitialCluster joining(String name, String list, Collection<String> advertised) throws BootException {
         Map<String, List<String>> urlsByName = list.isEmpty() ? Map.of(name, List.copyOf(advertised)) : parse(list);

@@ -23,9 +23,9 @@ import org.slf4j.LoggerFactory;
  * Opens a member's key-value state with the key index that the member before it left in {@code member/snap/index}, so that a
  * member that restarts, since a bundle was updated, need not read every record first.
  *
- * <p>That counts within one process only. Another one reads the records all the same: that is how it finds what was damaged while
- * nothing ran. The file begins with a line that names the process and the store's consistent index; it is used once, and a
- * backend that was recreated meanwhile has taken it away.
+ * <p>The index is valid only in the process that wrote it. A new process reads all records, which finds damage that happened
+ * while the member was down. The file begins with a line that names the process and the store's consistent index; it is used
+ * once, and deleted when the backend is rebuilt.
  */
 public final class KeptIndex implements MvccStores {
 
@@ -48,14 +48,14 @@ public final class KeptIndex implements MvccStores {
         this.process = process;
     }
 
-    /** Process ids are used again, in a container at each start. */
+    /** Includes the start time, because process ids are reused, in a container at each start. */
     private static String thisProcess() {
         ProcessHandle self = ProcessHandle.current();
         return self.pid() + "@"
                 + self.info().startInstant().map(Object::toString).orElse("?" + System.nanoTime());
     }
 
-    /** Leaves the index for the next one, which does without where that fails. The apply thread, as its last task. */
+    /** Saves the key index for the next member, which reads all records if this fails. The apply thread, as its last task. */
     public void keep(StateStore store, MvccStore keyValues) {
         try {
             disk.delete(file);
@@ -84,7 +84,7 @@ public final class KeptIndex implements MvccStores {
             FileStart rest = new FileStart(source);
             ByteBuffer found = ByteBuffer.allocate(LINE_BYTES);
             while (found.hasRemaining() && rest.read(found) >= 0) {
-                // Until there is no more.
+                // A read may return less than was asked for.
             }
             if (found.flip().equals(line(ConsistentIndex.read(store)))) {
                 return stores.open(store, options, rest);

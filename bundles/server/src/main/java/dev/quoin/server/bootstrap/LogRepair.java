@@ -31,15 +31,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repairs a damaged log: a snapshot at the backend's index takes the place of the log up to there.
+ * Repairs a damaged log: a snapshot at the backend's index replaces the log up to there. The damaged files are kept.
  *
- * <p>Where the effects of all entries that cannot be read are in the backend, durably, nothing is lost by it. Where some are
- * not, what this member may have acknowledged is gone here, and the log begins empty behind the snapshot: the other members
- * have it, and {@link MemberState#lostEntries} keeps this one from electing a member that has not, until it got everything again. The
- * damaged log is kept. A member that has no others refuses: only a person can make up for the loss.
+ * <p>If the backend has durably applied all unreadable entries, nothing is lost. Otherwise this member may have lost entries
+ * that it acknowledged, and the log restarts empty after the snapshot. The other members have those entries, and
+ * {@link MemberState#lostEntries} keeps this one from voting for a candidate that lacks them until it has them again. A member
+ * without other voters refuses to start, because only the operator can restore the entries.
  *
- * <p>Nothing of the lost entries is guessed. That no change of membership is among them shows in the configuration that the
- * remaining entries give: it must be the one in the backend.
+ * <p>The content of lost entries is never guessed. To rule out a lost membership change, the configuration that the readable
+ * entries give must equal the one in the backend.
  */
 final class LogRepair {
 
@@ -61,7 +61,7 @@ final class LogRepair {
         this.stateFile = stateFile;
     }
 
-    /** Repairs the log, or throws what tells why not. */
+    /** Repairs the log, or throws a {@link BootException} that says why it cannot. */
     void repair(DamagedLogException damage, StateStore store) throws IOException, BootException {
         LOG.atError().setCause(damage).log("the log is damaged; the member tries to repair it");
         List<SnapshotMark> marks = dependencies.logs().marks(directory.wal());
@@ -150,7 +150,7 @@ final class LogRepair {
                 + " with 'etcdutl snapshot restore " + directory.root() + " --skip-hash-check --data-dir NEW'");
     }
 
-    /** The state file comes first: without it a log that ends too early must never be opened. */
+    /** Records the lost entries in the state file first, because the shortened log must never be opened without that record. */
     private void restartWithLostEntries(SnapshotMark from, SnapshotMark snapshot, SalvagedLog found)
             throws IOException {
         stateFile.update(state -> state.withLostEntries(found.end()));
@@ -164,13 +164,13 @@ final class LogRepair {
                                 + " member does not campaign, nor votes for one that lacks them, until the leader has sent all again");
     }
 
-    /** Whether somebody else votes, without whom nothing can have been committed. */
+    /** Whether there is another voter, which implies that every committed entry is on another member too. */
     private static boolean hasOthers(SalvagedLog found, ConfState members) throws IOException {
         long self = Metadata.parseFrom(found.metadata()).getNodeID();
         return members.voters().stream().anyMatch(voter -> voter != self);
     }
 
-    /** All that the log is dropped for is durable before: the state, the way to rebuild it, and the snapshot's file. */
+    /** Makes durable what replaces the log, before the log is dropped: the store, a checkpoint and the {@code .snap} file. */
     private void keep(StateStore store, SnapshotMetadata snapshot, ByteSource tree) throws IOException {
         store.commit(Durability.SYNCED);
         try (BackendSnapshot pinned = store.pin()) {
@@ -180,8 +180,9 @@ final class LogRepair {
     }
 
     /**
-     * Terms never fall along a log: where those on both sides are the same, the one between is known. What a lost entry may
-     * have replaced tells no upper bound: the lost one was of a later term.
+     * The term of the entry at {@code index}. Terms never decrease along a log, so if the entries on both sides have the same
+     * term, it is that one. An entry that a lost one may have overwritten gives no upper bound, because the lost one had a
+     * later term.
      */
     private static long term(StateStore store, SnapshotMetadata point, SalvagedLog found, long index)
             throws BackendException, BootException {
@@ -210,7 +211,7 @@ final class LogRepair {
                 "the term of the lost entry " + index + " is unknown: between " + below + " and " + above + HELP);
     }
 
-    /** A configuration without regard to order. */
+    /** A configuration with sorted ids, so that two can be compared. */
     static ConfState configuration(List<Long> voters, List<Long> learners) {
         return ConfState.of(
                 voters.stream().sorted(Long::compareUnsigned).toList(),

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 /**
  * A running cluster as one of its members described it.
  *
- * @param version the lowest cluster version that a member told, where one was asked for it and told any
+ * @param version the lowest cluster version that a member reported; empty until the members have been asked
  */
 public record RemoteCluster(long id, List<ClusterMember> members, Optional<Version> version) {
 
@@ -18,7 +18,7 @@ public record RemoteCluster(long id, List<ClusterMember> members, Optional<Versi
         return new RemoteCluster(id, members, Optional.of(found));
     }
 
-    /** As etcd prints it in what it says when it refuses to join. */
+    /** The form that etcd prints in its error when it refuses to join. */
     @Override
     public String toString() {
         return members.stream()

@@ -25,8 +25,8 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * The membership at the backend's index, where the log up to there cannot be read whole: from the backend's buckets, if the
- * log does not contradict them.
+ * The membership at the backend's index, for a log that is damaged or ends before that index. It is read from the backend's
+ * buckets, and refused if the log contradicts them.
  *
  * @param removed ids of removed members
  * @param version the cluster's version, or the empty string
@@ -40,7 +40,7 @@ record RepairedMembership(List<ClusterMember> members, List<Long> removed, Strin
      * Brings the v2 tree of a snapshot to the store's index, and returns the configuration there.
      *
      * @param entries those after the snapshot that can be read
-     * @throws BootException with the obstacle, where the missing entries may hold what the store does not, such as v2 keys
+     * @throws BootException with the obstacle, if the missing entries may hold what the store does not, such as v2 keys
      */
     static ConfState advance(V2Store tree, SnapshotMetadata point, List<Entry> entries, StateStore store, Rafts rafts)
             throws IOException, BootException {
@@ -88,7 +88,7 @@ record RepairedMembership(List<ClusterMember> members, List<Long> removed, Strin
                 members, removed, version == null ? "" : new String(version, StandardCharsets.UTF_8), kept);
     }
 
-    /** What the snapshot's configuration and the changes that can be read come to. */
+    /** The configuration after the readable changes up to {@code index} are applied to {@code start}. */
     static ConfState logged(ConfState start, List<Entry> entries, long index, Rafts rafts) {
         TreeSet<Long> voters = new TreeSet<>(start.voters());
         TreeSet<Long> learners = new TreeSet<>(start.learners());
@@ -143,7 +143,7 @@ record RepairedMembership(List<ClusterMember> members, List<Long> removed, Strin
                 setIfChanged(tree, Membership.versionPath(), version);
             }
             long treeIndex = position.map(V2Position::treeIndex).orElse(0L);
-            // The lost entries may have changed a value several times, and each change counted.
+            // The lost entries may have changed a value several times, and each change advanced the tree's index.
             while (!members.isEmpty() && tree.index() < treeIndex) {
                 ClusterMember any = members.get(0);
                 String anyPath = "/0/members/" + MemberIds.hex(any.id()) + "/raftAttributes";

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Whether URLs mean the same: by their text or, as etcd does it, by the addresses that their hosts have. */
+/** Compares URLs by their text or, as etcd does, by the addresses that their hosts resolve to. */
 final class SameUrls {
 
     private SameUrls() {}
@@ -21,7 +21,7 @@ final class SameUrls {
         return a.equals(b) || (a.size() == b.size() && resolved(a).equals(resolved(b)));
     }
 
-    /** A URL whose host has no address now, where the comparison needs one. */
+    /** A URL whose host does not resolve now, if {@link #same} would have to resolve it. */
     static Optional<String> unresolved(Collection<String> some, Collection<String> others) {
         if (some.size() != others.size() || Set.copyOf(some).equals(Set.copyOf(others))) {
             return Optional.empty();

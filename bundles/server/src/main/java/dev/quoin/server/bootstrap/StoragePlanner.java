@@ -64,7 +64,7 @@ public final class StoragePlanner {
     }
 
     /**
-     * What a member starts from.
+     * The plan for a member's start.
      *
      * @param damaged whether an earlier attempt found damage in the backend
      */
@@ -78,7 +78,7 @@ public final class StoragePlanner {
     }
 
     /**
-     * The current copy of a stopped member. A fetched database is none before the member has accepted it.
+     * The current copy of a stopped member. A fetched database is ignored until the member has accepted it.
      *
      * @param withLog false to leave the log unread; the plan then has no start, and a checkpoint is the newest one
      */

@@ -162,7 +162,7 @@ final class StoreReplacement {
         }
     }
 
-    /** Only a fetched database and a checkpoint after index 0 can be done without. */
+    /** Renames a damaged fetched database, or a checkpoint after index 0. Damage in any other source stops the start. */
     private void setAside(StoragePlan plan, DamagedImageException damage) throws IOException, BootException {
         boolean fetched = plan.source() == Source.FETCHED_DATABASE;
         if (!fetched && (plan.source() != Source.CHECKPOINT || plan.index() == 0)) {
@@ -199,7 +199,7 @@ final class StoreReplacement {
         // Raft never accepted the other snapshots.
         received.deleteUpTo(EVERY_INDEX);
         if (directory.hasEtcdDatabase(disk)) {
-            // Under its name it would replace a backend that is lost later.
+            // If it kept its name, this stale database would be imported again should the backend be lost.
             LOG.atInfo().addKeyValue("path", directory.etcdDatabase()).log("renaming etcd's database to db.imported");
             rename(directory.etcdDatabase(), directory.snap().resolve("db.imported"));
             checkpoints.deleteBefore(plan.source() == Source.ETCD_DATABASE ? plan.index() : 0);

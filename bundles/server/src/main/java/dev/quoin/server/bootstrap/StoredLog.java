@@ -83,7 +83,8 @@ final class StoredLog {
         LogPosition end = end(point, entries);
         HardState hardState = AppliedCommit.raised(content.hardState(), end.index(), applied, rebuiltTo(applied));
         if (hardState.commit() > content.hardState().commit()) {
-            // Raft will not say it again, and a snapshot's mark counts only behind a state that commits it.
+            // Raft will not emit this hard state again, and a snapshot's mark is valid only once a saved hard state
+            // commits it.
             log.save(hardState, List.of());
         }
         boolean force = options.cluster().forceNewCluster();
@@ -115,8 +116,8 @@ final class StoredLog {
         long commit = hardState.commit();
         MemberState state = stateFile.update(before -> before.withEarlierReleaseUpTo(commit));
         if (begun && applied > end.index()) {
-            // Applied entries were committed, and the leader may hold them for acknowledged. Each start derives this
-            // anew.
+            // Applied entries were committed, and the leader may have recorded this member's acknowledgement. This is
+            // not stored, because each start derives it again.
             state = state.withLostEntries(new LogPosition(Math.max(end.term(), ConsistentIndex.term(store)), applied));
         }
         return new Booted(
@@ -143,7 +144,7 @@ final class StoredLog {
         return new LogPosition(last.term(), last.index());
     }
 
-    /** Where the state file was damaged, all that has been applied may be another member's. */
+    /** After damage to the state file, assumes that the whole backend may have been fetched from another member. */
     private long rebuiltTo(long applied) throws IOException {
         return stateFile
                 .update(state -> state.rebuiltTo() == Long.MAX_VALUE ? state.withRebuiltTo(applied) : state)
@@ -158,8 +159,8 @@ final class StoredLog {
     }
 
     /**
-     * The initial members, where this one was killed before it had saved their entries: it has sent no message yet. One
-     * that joins a cluster begins with an empty log and has none.
+     * The initial members, if this member was killed before it saved their entries, and so before it sent any message. Empty
+     * for a joining member, whose log starts empty.
      */
     private List<BootstrapPeer> unfinished(Metadata metadata) throws BootException {
         if (options.initialClusterState().equals("existing")) {

@@ -14,14 +14,10 @@ import java.nio.file.Path;
  */
 public record DataDirectory(Path root, Path wal, Path snap) {
 
-    /** What holds all of a member's files below its root. */
+    /** The directory below the root that holds all of a member's files. */
     public static final String MEMBER = "member";
 
-    /**
-     * The directories of a member.
-     *
-     * @param walDir what {@code --wal-dir} names, or the empty string
-     */
+    /** The directories below {@code root}; {@code walDir} is the value of {@code --wal-dir}, or the empty string. */
     public static DataDirectory of(Path root, String walDir) {
         Path member = root.resolve(MEMBER);
         return new DataDirectory(

@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** etcd's {@code --feature-gates}: features by name, on or off. The launcher refuses what is not of this form. */
+/** etcd's {@code --feature-gates}: features by name, on or off. The launcher has validated the syntax. */
 public record FeatureGates(Map<String, Boolean> gates) {
 
     private static final String ALL_ALPHA = "AllAlpha";
@@ -65,7 +65,7 @@ public record FeatureGates(Map<String, Boolean> gates) {
     /**
      * Whether a feature that is off by default is on.
      *
-     * @param flag what its flag of before 3.6 says
+     * @param flag the value of the flag that enabled it before 3.6
      */
     boolean on(String name, boolean flag) {
         return gates.getOrDefault(name, flag || gates.getOrDefault(ALL_ALPHA, false));

@@ -20,7 +20,7 @@ public final class FreeSpace implements LongSupplier {
         this.directory = directory;
     }
 
-    /** {@link Long#MAX_VALUE} where the file system does not answer: that is no reason to refuse a write. */
+    /** {@link Long#MAX_VALUE} if the file system does not answer: that is no reason to refuse a write. */
     @Override
     public long getAsLong() {
         try {

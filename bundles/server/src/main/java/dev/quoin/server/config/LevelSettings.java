@@ -14,7 +14,7 @@ public record LevelSettings(MemberOptions options, CompatibilityLevel level) {
     private static final int TICKS_TO_TRANSFER = 2;
     private static final long MILLIS_PER_SECOND = 1_000;
 
-    /** For each follower. Entries for one that lags are copies, which wait on the heap for its connection. */
+    /** The limit for each follower. Entries for a lagging follower are copies, which wait on the heap for its connection. */
     private static final long INFLIGHT_BYTES_MAX =
             Math.max(1 << 20, Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 32));
 
@@ -33,8 +33,8 @@ public record LevelSettings(MemberOptions options, CompatibilityLevel level) {
     }
 
     /**
-     * When a write to the log has stalled: shortly before Raft, which falls silent after an election time-out, could not tell
-     * a successor any more.
+     * The duration from which a log write is a stall. It is just below the election time-out, after which Raft falls silent and
+     * could no longer transfer leadership.
      */
     public long stallMillis() {
         MemberOptions.Raft raft = options.raft();

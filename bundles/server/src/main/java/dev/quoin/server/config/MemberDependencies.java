@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The services that a member needs, each from another bundle.
  *
- * @param peers the way to other members; null where it is not installed, which a cluster of one can do without
- * @param executors what runs by itself
+ * @param peers the peer transport; null if it is not installed, which a cluster of one can do without
+ * @param executors makes the member's threads and timers
  * @param random draws election timeouts; used by one thread
- * @param auth users and tokens; null where the bundle is not installed
+ * @param auth users and tokens; null if the bundle is not installed
  */
 public record MemberDependencies(
         Rafts rafts,
@@ -78,7 +78,7 @@ public record MemberDependencies(
                 new FilterChain(executors));
     }
 
-    /** The same with another way to open key-value states. */
+    /** A copy with another {@link MvccStores}. */
     public MemberDependencies with(MvccStores others) {
         return new MemberDependencies(
                 rafts, logs, snapshots, images, backend, others, v2stores, disk, clock, meters, peers, executors,

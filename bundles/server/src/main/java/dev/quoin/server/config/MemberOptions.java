@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the operator decided about a member.
+ * A member's settings, parsed from {@link MemberConfig}.
  *
  * @param requestedRelease the level asked for, empty to take the directory's
  */
@@ -51,23 +51,21 @@ public record MemberOptions(
         }
     }
 
-    /** What is kept on disk. */
     public record Storage(int maxSnapshots, int maxWals, long quotaBytes) {}
 
-    /** Limits and warnings. */
     public record Limits(int maxRequestBytes, long warningApplyMillis) {}
 
-    /** Compaction: automatic, and how it deletes. */
+    /** The mode and retention of automatic compaction, and the batch size and pause of every compaction. */
     public record Compaction(String mode, String retention, int batchLimit, int sleepMillis) {}
 
     /**
-     * Dealings with the other members.
+     * Settings that concern the other members.
      *
      * @param strictReconfigCheck whether changes of membership that could cost the quorum are refused
      * @param maxLearners learners in the cluster, from cluster version 3.6 on
-     * @param leaseCheckpoint whether the remaining time of long leases is kept up on all members
+     * @param leaseCheckpoint whether the remaining time of long leases is replicated to all members
      * @param initialCorruptCheck whether the data is compared with the other members' before it is served
-     * @param forceNewCluster whether this member goes on alone with its data, whoever else was in its cluster
+     * @param forceNewCluster whether this member removes all other members and continues alone with its data
      * @param corruptCheckMillis time between comparisons of all members' data, 0 for none
      * @param downgradeCheckMillis time between checks whether a downgrade is complete, 0 for none
      */
@@ -82,12 +80,12 @@ public record MemberOptions(
             FeatureGates gates) {}
 
     /**
-     * What looks after the data.
+     * Settings of the integrity checks.
      *
      * @param compactHashCheck whether compactions are hashed and the hashes compared, from level 3.5 on
      * @param compactHashMillis time between such comparisons
      * @param leaseCheckpointPersist whether checkpoints of leases outlive a restart, which from level 3.6 on they always do
-     * @param scrub how fast what is stored is read back
+     * @param scrub the pace of the background checksum scan
      */
     public record Integrity(
             boolean compactHashCheck, long compactHashMillis, boolean leaseCheckpointPersist, ScrubSettings scrub) {}
@@ -96,12 +94,12 @@ public record MemberOptions(
     public record Safeguards(
             boolean diskSpaceAlarm, boolean slowDiskTransfer, boolean earlyElection, boolean fencing) {}
 
-    /** How long streams between members may be silent, and may take nothing. */
+    /** The read and write time-outs of the streams between members. */
     public record Streams(long readMillis, long writeMillis) {}
 
     /**
-     * These options with those of another's that may change while the member runs: the quota, and what automatic compaction
-     * keeps.
+     * These options, with the ones that may change while the member runs taken from {@code other}: the quota, and the mode and
+     * retention of automatic compaction.
      */
     public MemberOptions adjustedTo(MemberOptions other) {
         return new MemberOptions(

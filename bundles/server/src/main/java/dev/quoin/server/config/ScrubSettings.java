@@ -1,9 +1,9 @@
 package dev.quoin.server.config;
 
 /**
- * How fast it is read back.
+ * The pace of the background checksum scan.
  *
- * @param bytesPerSecond at most this much; 0 for nothing at all
- * @param roundMillis from the begin of a round to the begin of the next, unless the round takes longer
+ * @param bytesPerSecond the maximum rate; 0 disables the scan
+ * @param roundMillis from the start of a round to the start of the next, unless the round takes longer
  */
 public record ScrubSettings(long bytesPerSecond, long roundMillis) {}

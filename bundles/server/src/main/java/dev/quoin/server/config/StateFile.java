@@ -66,7 +66,7 @@ public final class StateFile {
     /**
      * The state; changes nothing.
      *
-     * @throws IOException also where a newer release has written the file
+     * @throws IOException also if a newer release has written the file
      */
     public synchronized MemberState read() throws IOException {
         String text = text(STATE);
@@ -108,7 +108,7 @@ public final class StateFile {
         set(STATE, encode(state));
         set(UPGRADED, null);
         set(REBUILT, null);
-        // Also where nothing changed: an earlier update may have failed between its rename and its sync.
+        // Also if nothing changed: an earlier update may have failed between its rename and its sync.
         disk.syncDirectory(directory.snap());
         return state;
     }
