@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The active backend without its wiring. */
+/** Opens the member's store, replaces it after a snapshot, and switches its engine. {@link SwitchableBackend} wires it. */
 final class ActiveStore implements ActiveBackend {
 
     private static final Logger log = LoggerFactory.getLogger(ActiveStore.class);
@@ -43,7 +43,7 @@ final class ActiveStore implements ActiveBackend {
     private @Nullable StoreDirectory home;
     private @Nullable String needed;
 
-    /** Whether the configuration is followed when the move under way has ended. */
+    /** Whether {@link #followConfiguration} is scheduled for the end of the running migration. */
     private boolean followsLater;
 
     ActiveStore(Disk disk, EngineRegistry offer, StoreMeters meters, Batching batching, String configured) {
@@ -64,7 +64,7 @@ final class ActiveStore implements ActiveBackend {
         return !configured.isEmpty() && !offer.has(configured);
     }
 
-    /** Takes over changed settings; to another engine the store goes over at once, while it serves. */
+    /** Applies changed settings. A changed engine starts a migration at once, while the store serves. */
     synchronized void configure(Batching changed, String engine) {
         boolean other = !engine.equals(configured);
         configured = engine;
@@ -126,7 +126,10 @@ final class ActiveStore implements ActiveBackend {
         return BufferedStore.start(engine, directory, batching, meters, limiter, this::closed);
     }
 
-    /** The files of a store that was replaced, or that was not to replace another, go with it. On its writer thread. */
+    /**
+     * Called on a store's writer thread when it has closed. Deletes its files if it was replaced, or was a replacement that was
+     * never activated.
+     */
     private synchronized void closed(BufferedStore ended, Runnable removal) {
         if (ended == store) {
             needed = ended.engine();
@@ -162,7 +165,7 @@ final class ActiveStore implements ActiveBackend {
             throw new BackendException("the store is already being replaced");
         }
         StoreDirectory directory = new StoreDirectory(disk, snapDirectory);
-        // Before the marker is read: a move that cannot be canceled any more changes it.
+        // Before the marker is read: a migration that can no longer be canceled changes it.
         replacing(true);
         try {
             BufferedStore opened = start(opener(snapDirectory).openNext(files), directory);
@@ -244,16 +247,19 @@ final class ActiveStore implements ActiveBackend {
         return opener(snapDirectory).target().durable();
     }
 
-    /** The open store, or null. Takes no lock: whoever is told of a move may ask, while a move is waited for. */
+    /**
+     * The open store, or null. Takes no lock: a migration's listener may call it while the lock's holder waits for that
+     * migration.
+     */
     @Nullable
     BufferedStore current() {
         return store;
     }
 
     /**
-     * Begins to go over to another engine.
+     * Starts a migration to another engine.
      *
-     * @param following the configured engine that this follows, or null where somebody chose it by hand
+     * @param following the configured engine to record in the marker; null if the operator chose the engine by command
      */
     synchronized Migration switchTo(String name, @Nullable String following, Consumer<MoveProgress> listener)
             throws MoveRefusedException {
@@ -278,12 +284,12 @@ final class ActiveStore implements ActiveBackend {
         return new MoveRefusedException(Reason.NOT_SERVING, "no store is open; the member is not serving");
     }
 
-    /** Goes over to the configured engine, if it is another one than the marker was written under. */
+    /** Migrates to the configured engine if the setting differs from the one recorded in the marker. */
     private synchronized void followConfiguration() {
         BufferedStore open = store;
         Migration underWay = open == null ? null : open.move();
         if (underWay != null) {
-            // Its end decides what the configuration is compared with.
+            // The running migration may change the marker, so compare after it has ended.
             followAfter(underWay);
             return;
         }
@@ -296,11 +302,11 @@ final class ActiveStore implements ActiveBackend {
                 open.rename(configured);
             } else {
                 Migration move = switchTo(configured, configured, new LoggedProgress());
-                move.afterwards(() -> tellFailure(move));
+                move.afterwards(() -> logFailure(move));
             }
         } catch (BackendException e) {
             if (e instanceof MoveRefusedException refused && refused.reason() == Reason.BUSY) {
-                // Another move began since the question above.
+                // Another migration has started since the check above.
                 followConfiguration();
                 return;
             }
@@ -320,8 +326,8 @@ final class ActiveStore implements ActiveBackend {
         followConfiguration();
     }
 
-    /** Nobody waits for a move that follows the configuration: the log is where its failure is found. */
-    private static void tellFailure(Migration move) {
+    /** Logs the failure of a migration that the configuration started, since no caller waits for it. */
+    private static void logFailure(Migration move) {
         BackendException failure = move.failure();
         if (failure != null) {
             log.warn(
@@ -333,7 +339,7 @@ final class ActiveStore implements ActiveBackend {
         }
     }
 
-    /** Gives up a move to an engine that goes away. */
+    /** Cancels a migration to an engine whose bundle is stopping. */
     void leaves(BackendFactory factory) {
         BufferedStore open = current();
         if (open != null) {
@@ -346,8 +352,8 @@ final class ActiveStore implements ActiveBackend {
     }
 
     /**
-     * Whether the engines on offer are enough. After an opening that means the one that was opened. Before it, the one that
-     * a new store would be made on: another, which happened to start earlier, must not be taken for the only one.
+     * Whether the required engine is registered: the one last opened, or before that the one that a new store would use.
+     * Another engine that happens to start first must not be taken for the only one.
      *
      * @param noneAwaited whether no further engine is to be expected
      */
@@ -371,7 +377,7 @@ final class ActiveStore implements ActiveBackend {
         return configured.isEmpty() ? EngineRegistry.PREFERRED : configured;
     }
 
-    /** Closes the store if somebody has not done so, or left it to the next one. */
+    /** Closes the store if the member has not, and any store that was left open for the next member. */
     void close() throws BackendException {
         left.close();
         BufferedStore open;

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What an operator can see and do of the engines. */
+/** The operator's commands: list the engines, switch, defragment. */
 final class BackendOperations implements Backends {
 
     private final EngineRegistry offer;

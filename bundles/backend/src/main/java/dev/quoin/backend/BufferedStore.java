@@ -70,7 +70,7 @@ final class BufferedStore implements StateStore {
         this.meters = meters;
     }
 
-    /** Is told on the writer thread, last, that a store is closed, and how to remove its files. */
+    /** Called as the writer thread's last action, with the task that deletes the closed store's files. */
     interface Closing {
         void closed(BufferedStore store, Runnable removal);
     }
@@ -100,7 +100,7 @@ final class BufferedStore implements StateStore {
         }
     }
 
-    /** Whether another store is being filled to replace this one: then it does not move any more. */
+    /** Sets whether another store is being filled to replace this one; if so, migrations are canceled and refused. */
     void replacing(boolean replaced) {
         replacing = replaced;
         if (replaced) {
@@ -108,7 +108,7 @@ final class BufferedStore implements StateStore {
         }
     }
 
-    /** Ends a move that goes on, one way or the other. */
+    /** Cancels a running migration, and waits for its end. One that is about to switch completes instead. */
     private void cancelMove(String reason) {
         Migration current = moving.get();
         if (current != null) {
@@ -121,7 +121,7 @@ final class BufferedStore implements StateStore {
         }
     }
 
-    /** Cancels a move to an engine that goes away. */
+    /** Cancels a migration to an engine whose bundle is stopping. */
     void leaves(BackendFactory factory) {
         Migration current = moving.get();
         if (current != null && current.target() == factory) {
@@ -129,7 +129,7 @@ final class BufferedStore implements StateStore {
         }
     }
 
-    /** From now on the marker is another store's to write. */
+    /** Forbids this store to write the marker, because another store replaces it. */
     void supersede() {
         markerLock.lock();
         try {
@@ -148,7 +148,10 @@ final class BufferedStore implements StateStore {
         }
     }
 
-    /** Ends what its owner began; returns whether another one could go on with it, since nobody writes and nothing failed. */
+    /**
+     * Cancels a migration, and drops the checkpoint writer. Returns whether the store is idle and has not failed, so that the
+     * next member can take it over.
+     */
     boolean rests() {
         cancelMove("the member is stopping");
         checkpoint = null;
@@ -240,7 +243,10 @@ final class BufferedStore implements StateStore {
         rewriteInTurn(nanosLeft, copied -> progress.accept(copied.keys())).await();
     }
 
-    /** The move under way cannot stand in for it: that one copies what was deleted since it began, too. */
+    /**
+     * Defragments after any running migration. That one does not suffice, because it also copies what was deleted since it
+     * began.
+     */
     private Migration rewriteInTurn(long nanosLeft, Consumer<MoveProgress> listener) throws BackendException {
         long begun = System.nanoTime();
         while (true) {
@@ -249,7 +255,7 @@ final class BufferedStore implements StateStore {
             try {
                 return rewrite(listener);
             } catch (MoveRefusedException e) {
-                // Another one that waited may have been first.
+                // Another waiting defragmentation may have started first.
                 if (!inTime || e.reason() != Reason.BUSY) {
                     throw e;
                 }
@@ -257,7 +263,7 @@ final class BufferedStore implements StateStore {
         }
     }
 
-    /** Begins to move to a new directory of the same engine. */
+    /** Starts a defragmentation: a migration to a new directory of the same engine. */
     Migration rewrite(Consumer<MoveProgress> listener) throws MoveRefusedException {
         long begun = System.nanoTime();
         Migration move = prepare(writer.factory(), null, listener);
@@ -270,9 +276,9 @@ final class BufferedStore implements StateStore {
     }
 
     /**
-     * Begins to move to another engine.
+     * Starts a migration to another engine.
      *
-     * @param configured the configured engine that this follows, or null
+     * @param configured the configured engine to record in the marker; null to keep the recorded one
      */
     Migration move(BackendFactory target, @Nullable String configured, Consumer<MoveProgress> listener)
             throws MoveRefusedException {
@@ -309,7 +315,7 @@ final class BufferedStore implements StateStore {
         return move;
     }
 
-    /** The move that goes on, or null. */
+    /** The running migration, or null. */
     @Nullable
     Migration move() {
         return moving.get();
@@ -320,7 +326,7 @@ final class BufferedStore implements StateStore {
         return moving.get() != null;
     }
 
-    /** Makes the marker name another configured engine, and nothing else. */
+    /** Records another configured engine in the marker, without changing the directory. */
     void rename(String configured) throws BackendException {
         writer.callAtBoundary(() -> underMarkerLock(() -> {
             directory.write(new Marker(writer.engine().directory, configured));
@@ -345,7 +351,7 @@ final class BufferedStore implements StateStore {
         whenServing.run();
     }
 
-    /** Sets what is run once the owner can write checkpoints. */
+    /** Sets the task to run when the member has provided its checkpoint writer. */
     void whenServing(Runnable task) {
         whenServing = task;
     }

@@ -13,22 +13,22 @@ import java.util.TreeMap;
 /** The storage engines that are installed, and the choice among them. Any thread. */
 final class EngineRegistry {
 
-    /** Taken where nothing is configured and it is on offer. */
+    /** The default engine, if it is installed. */
     static final String PREFERRED = "xodus";
 
     private final Map<String, BackendFactory> factories = new TreeMap<>();
     private final Set<BackendFactory> retired = new HashSet<>();
 
-    /** Engines that were asked for by name and were not there. */
+    /** The names that {@link #named} did not find. */
     private final Set<String> missed = new HashSet<>();
 
-    /** Takes an engine in; returns whether it was asked for before it was there. */
+    /** Adds an engine, and returns whether {@link #named} has failed to find it before. */
     synchronized boolean add(BackendFactory factory) {
         factories.put(factory.name(), factory);
         return missed.remove(factory.name());
     }
 
-    /** Keeps an engine for those who use it, until it is removed, but counts on it no more. */
+    /** Marks an engine whose bundle is stopping. Until it is removed it can still be opened, but is no longer listed. */
     synchronized void retire(BackendFactory factory) {
         retired.add(factory);
     }
@@ -38,18 +38,18 @@ final class EngineRegistry {
         retired.remove(factory);
     }
 
-    /** Whether no engine is there to stay. */
+    /** Whether there is no engine other than retired ones. */
     synchronized boolean isEmpty() {
         return retired.containsAll(factories.values());
     }
 
-    /** Whether an engine is there to stay. */
+    /** Whether an engine is registered and not retired. */
     synchronized boolean has(String name) {
         BackendFactory factory = factories.get(name);
         return factory != null && !retired.contains(factory);
     }
 
-    /** The engines that are there to stay, by name. */
+    /** The engines that are not retired, ordered by name. */
     synchronized List<BackendFactory> all() {
         return factories.values().stream()
                 .filter(factory -> !retired.contains(factory))
@@ -66,7 +66,7 @@ final class EngineRegistry {
         return factory;
     }
 
-    /** The engine whose files, with sums in them, have a format. */
+    /** The engine that reads a {@link ChecksummedFiles} format. */
     synchronized BackendFactory ofFormat(String format) throws BackendException {
         for (BackendFactory factory : factories.values()) {
             String own = factory.fileFormat();

@@ -20,7 +20,7 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
 
-/** Tells from the installed bundles whether a storage engine is still to be registered. */
+/** Inspects the installed bundles to find out whether a storage engine has yet to be registered. */
 final class InstalledEngines {
     private static final String FACTORY = BackendFactory.class.getName();
     private static final Pattern PROVIDED =

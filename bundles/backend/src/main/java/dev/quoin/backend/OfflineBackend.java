@@ -19,10 +19,10 @@ public final class OfflineBackend {
     }
 
     /**
-     * The same with other batches than a member's.
+     * Like {@link #of(Disk, List)}, with other batch limits.
      *
      * @param batchMillis age at which a batch is sent to the engine; 0 means the default
-     * @param batchOperations size at which it is; 0 means the default
+     * @param batchOperations number of operations at which it is sent; 0 means the default
      */
     public static ActiveBackend of(Disk disk, List<BackendFactory> engines, long batchMillis, int batchOperations) {
         EngineRegistry offer = new EngineRegistry();

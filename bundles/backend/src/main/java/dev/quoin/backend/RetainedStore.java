@@ -7,16 +7,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The store that its owner left open for the next one, who so goes on with it at once. At most one; any thread.
+ * The store that a stopping member left open, so that the next member need not reopen it. At most one; any thread.
  *
- * <p>Closing waits for the store's own thread, which asks {@link ActiveStore} whether its files go too: so nothing here is
- * called under that one's lock.
+ * <p>Closing waits for the store's writer thread, which calls {@link ActiveStore}. So a method that may close the store must
+ * not be called under that object's lock.
  */
 final class RetainedStore {
 
     private static final Logger log = LoggerFactory.getLogger(RetainedStore.class);
 
-    /** With the directory that it was opened for. */
     private record Left(BufferedStore store, Path directory) {}
 
     private @Nullable Left left;
@@ -25,7 +24,7 @@ final class RetainedStore {
         left = new Left(store, directory);
     }
 
-    /** The store, if it is of this directory and well; any other one is closed. */
+    /** Takes the store if it is of this directory and has not failed; otherwise closes it and returns null. */
     @Nullable
     BufferedStore take(Path directory) {
         Left taken = taken();
@@ -46,7 +45,7 @@ final class RetainedStore {
         return taken;
     }
 
-    /** That it fails concerns nobody who opens the directory next: what the store lacks is applied again from the log. */
+    /** A failure is only logged: the next start applies again from the log what the store lacks. */
     private static void close(@Nullable Left taken) {
         if (taken != null) {
             try {

@@ -13,7 +13,7 @@ import org.osgi.framework.ServiceRegistration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the service registered while the engine that counts is there. Any thread. */
+/** Keeps {@link ActiveBackend} registered while the engine that the store needs is registered. Any thread. */
 final class ServiceRegistrar {
 
     private static final Logger log = LoggerFactory.getLogger(ServiceRegistrar.class);
@@ -37,7 +37,7 @@ final class ServiceRegistrar {
         this.installed = new InstalledEngines(context);
     }
 
-    /** Begins to watch bundles: the last one awaited may have no engine after all. */
+    /** Registers {@link Backends}, and listens for bundle events: an awaited bundle may turn out to have no engine. */
     synchronized void start() {
         context.addBundleListener(listener);
         moves = context.registerService(
@@ -63,7 +63,7 @@ final class ServiceRegistrar {
     }
 
     void remove(BackendFactory factory) {
-        // First those who use the store, then the engine: whoever opens it at this moment still can.
+        // The engine is removed only after the member has stopped, so that a store that is being opened still finds it.
         offer.retire(factory);
         active.leaves(factory);
         update();
@@ -82,7 +82,7 @@ final class ServiceRegistrar {
         }
     }
 
-    /** While the engine that a store was left on may be about to come, nobody is to ask for it. */
+    /** Whether to register the service. It is held back while the engine that the marker names may still be starting. */
     private boolean isServed() {
         return active.served(this::noneAwaited) && (active.current() != null || isKeptEngineThere() || noneAwaited());
     }
@@ -105,15 +105,15 @@ final class ServiceRegistrar {
             Marker marker = directory.marker();
             return marker == null || offer.has(marker.engine());
         } catch (BackendException e) {
-            // Whoever opens the store says so.
+            // Opening the store reports this error.
             log.debug("the marker cannot be read", e);
             return true;
         }
     }
 
     /**
-     * Stops those who use the store, on this thread, while the engine still works; and closes the store for whoever did
-     * not.
+     * Unregisters the service, which stops the member on this thread while the engine still works, and closes the store if the
+     * member has not.
      */
     private void withdraw() {
         ServiceRegistration<ActiveBackend> registered = registration;

@@ -10,10 +10,9 @@ import dev.quoin.backend.directory.StoreDirectory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the engine that the marker names, or the chosen one where there is no marker. A configured engine that differs
- * from the one which the marker was written under means that somebody wants to go over to it: the store does so later, while
- * the member serves. A configured engine that has not changed means nothing, so that it does not undo a switch made while
- * serving.
+ * Opens the engine that the marker names, or the chosen one if there is no marker. If the configured engine differs from the
+ * setting recorded in the marker, the store migrates to it later, while the member serves. An unchanged setting has no effect,
+ * so that it does not undo a switch made by command.
  */
 final class StoreOpener {
 
@@ -27,7 +26,7 @@ final class StoreOpener {
         this.configured = configured;
     }
 
-    /** The engine that was chosen: what {@link #open()} ends with, or goes over to once the member serves. */
+    /** The engine that {@link #open()} opens, or that the store migrates to once the member serves. */
     BackendFactory target() throws BackendException {
         return target(directory.marker());
     }
@@ -43,7 +42,7 @@ final class StoreOpener {
         return !configured.isEmpty() && !configured.equals(marker.configured());
     }
 
-    /** Whether there is a store with something to keep. */
+    /** Whether the directory holds a durable store, or a store whose marker is lost. */
     boolean exists() throws BackendException {
         Marker marker = directory.marker();
         return marker == null
@@ -67,7 +66,7 @@ final class StoreOpener {
         }
         directory.removeLeftovers(marker);
         if (!active.durable() && target.durable()) {
-            // What keeps nothing has nothing that could be copied.
+            // An engine that is not durable starts empty, so there is nothing to migrate.
             return activated(directory.open(target, marker.next(target.name())), false);
         }
         OpenEngine engine = directory.open(active, marker.directory());
@@ -102,7 +101,7 @@ final class StoreOpener {
     /**
      * Opens an engine in a new directory beside the active one.
      *
-     * @param files what it holds; null for an empty store on the active engine
+     * @param files the store's files; null for an empty store on the active engine
      */
     OpenEngine openNext(@Nullable CopiedFiles files) throws BackendException {
         directory.create();

@@ -77,7 +77,7 @@ public final class SwitchableBackend {
         registrar.remove(factory);
     }
 
-    /** Metrics come and go without disturbing the stores. */
+    /** Dynamic, so that starting or stopping the metrics bundle does not close the store. */
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC,

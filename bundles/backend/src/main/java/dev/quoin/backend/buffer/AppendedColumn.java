@@ -17,7 +17,7 @@ final class AppendedColumn {
     private volatile Pairs arrays = new Pairs(new byte[INITIAL_PAIRS][], new byte[INITIAL_PAIRS][]);
     private int count;
 
-    /** Appends, where the key is greater than the last one; else does nothing and answers false. */
+    /** Appends a pair if its key is greater than the last one; else does nothing and returns false. */
     boolean append(byte[] key, byte[] value) {
         Pairs a = arrays;
         if (count > 0 && Arrays.compareUnsigned(a.keys[count - 1], key) >= 0) {
@@ -33,7 +33,7 @@ final class AppendedColumn {
         return true;
     }
 
-    /** Number of pairs; the appending thread, or after the last append. */
+    /** The number of pairs. Valid on the appending thread, or after the last append. */
     int count() {
         return count;
     }
@@ -66,7 +66,7 @@ final class AppendedColumn {
         return null;
     }
 
-    /** Both arrays, so that a reader gets a fitting pair of them. */
+    /** Holds both arrays, so that one volatile read gives a matching pair. */
     private static final class Pairs {
         final byte[][] keys;
         final byte[][] values;

@@ -110,7 +110,7 @@ public final class BatchQueue {
         return lock.isHeldByCurrentThread();
     }
 
-    /** Whether nobody has a transaction open or waits for one; looks for that a moment only, as a disk may hang. */
+    /** Whether the queue is usable, and no transaction is open or has to wait. It waits only briefly, as the disk may hang. */
     public boolean rests() {
         boolean entered = false;
         try {
@@ -126,7 +126,7 @@ public final class BatchQueue {
         }
     }
 
-    /** Waits until all that ended before is applied, and synced if asked for. */
+    /** Waits until all ended transactions are applied to the engine, and synced if {@code synced} is set. */
     public void flush(boolean synced) throws BackendException {
         lockOutsideTransaction();
         try {
@@ -145,7 +145,7 @@ public final class BatchQueue {
         }
     }
 
-    /** One use of a snapshot with exactly the transactions that ended before. */
+    /** A snapshot with exactly the transactions that have ended so far, which the caller must release. */
     public SharedSnapshot pin() throws BackendException {
         lockOutsideTransaction();
         try {
@@ -206,7 +206,7 @@ public final class BatchQueue {
         }
     }
 
-    /** Has the writer thread run a task between two batches, also after a failure; false where that thread has ended. */
+    /** Has the writer thread run a task between two batches, also after a failure; false if that thread has ended. */
     boolean atBoundary(WriterWork.BoundaryTask task) {
         lock.lock();
         try {
@@ -221,7 +221,7 @@ public final class BatchQueue {
         }
     }
 
-    /** Lets the writer thread apply what there is, and then end. */
+    /** Lets the writer thread apply the remaining batches, and then end. */
     public void close() {
         lockOutsideTransaction();
         try {
@@ -260,7 +260,7 @@ public final class BatchQueue {
                         return new WriterWork.Refresh();
                     }
                 } catch (InterruptedException e) {
-                    // Nobody else has this thread. The flag is clear again, which is what the engine needs.
+                    // No other code has this thread. The interrupt status is clear again, as the engine requires.
                 }
             }
         } finally {
@@ -276,7 +276,7 @@ public final class BatchQueue {
             return closing ? new WriterWork.Stop() : null;
         }
         if (syncWanted > syncedCount && appliedCount >= syncWanted) {
-            // Before further batches, which may never end.
+            // Before further batches, which could otherwise delay the sync for ever.
             return new WriterWork.Sync(appliedCount);
         }
         if (!sealed.isEmpty()) {
@@ -296,7 +296,7 @@ public final class BatchQueue {
         return null;
     }
 
-    /** The oldest batch is in the engine, of which {@code engine} is the newest snapshot. */
+    /** Records that the oldest sealed batch is applied; {@code engine} is the snapshot after it. */
     void applied(SharedSnapshot engine) {
         lock.lock();
         try {
@@ -317,7 +317,7 @@ public final class BatchQueue {
         }
     }
 
-    /** A newer snapshot of the same state. */
+    /** Replaces the engine's snapshot with a newer one of the same state. */
     void refreshed(SharedSnapshot engine) {
         lock.lock();
         try {
@@ -385,7 +385,7 @@ public final class BatchQueue {
         return snapshot;
     }
 
-    /** Somebody who waits for a batch to be applied, for the snapshot after it. */
+    /** A call of {@link #pin} that waits for the snapshot after batch {@code number}. */
     private static final class Pin {
         final long number;
 

@@ -6,14 +6,14 @@ import java.util.concurrent.TimeUnit;
  * When a batch is sealed and sent to the engine.
  *
  * @param intervalNanos age of its first transaction
- * @param operationsMax operations in it; a transaction may go over
+ * @param operationsMax number of its operations; the last transaction may exceed it
  */
 public record Batching(long intervalNanos, int operationsMax) {
 
     /** Bytes in a batch at which it is sealed too, so that large values do not pile up on the heap. */
     static final long BYTES_MAX = 8L << 20;
 
-    /** Sealed batches on their way to the engine; where there are so many, transactions wait. */
+    /** Maximum sealed batches that the engine has not applied; at this number new transactions wait. */
     public static final int PENDING_BATCHES_MAX = 4;
 
     public static final long DEFAULT_INTERVAL_MILLIS = 100;

@@ -5,7 +5,7 @@ import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.WriteBatch;
 import dev.quoin.backend.checksum.RecordChecksum;
 
-/** A sealed buffer as the engine is to store it: each value with its sum. */
+/** A sealed buffer as the engine is to store it: each value with its checksum. */
 public record ChecksummedBatch(WriteBuffer buffer) implements WriteBatch {
 
     @Override

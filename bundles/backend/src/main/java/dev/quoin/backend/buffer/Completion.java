@@ -7,7 +7,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Waiting for another thread, without giving way to an interrupt and without losing it. */
+/** Waits for a future uninterruptibly, and keeps the thread's interrupt status. */
 final class Completion {
 
     private Completion() {}
@@ -20,7 +20,7 @@ final class Completion {
         }
     }
 
-    /** The same with a bound, without the timer thread that a future would start and leave behind. */
+    /** Waits with a time-out. It avoids {@code orTimeout}, whose timer thread would outlive the bundle. */
     static void await(CompletableFuture<?> done, long millisMax, String late) throws BackendException {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millisMax);
         boolean interrupted = false;

@@ -28,7 +28,7 @@ public final class EngineWriter {
     private final StoreMeters meters;
     private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
-    // The writer thread's own.
+    // Touched only by the writer thread.
     private OpenEngine engine;
     private long syncedNanos = System.nanoTime() - SYNC_PERIOD_NANOS;
     private @Nullable Consumer<WriteBuffer> tee;
@@ -60,7 +60,7 @@ public final class EngineWriter {
                     } catch (RuntimeException | Error e) {
                         failure = new BackendException("closing storage engine " + engineName() + ": " + e, e);
                     }
-                    // Before anybody hears of the end, so that they can open the store again at once.
+                    // Before awaitEnd() returns, so that its caller can open the store again at once.
                     whenEnded.run();
                     if (failure == null) {
                         ended.complete(null);
@@ -99,7 +99,7 @@ public final class EngineWriter {
                 log.error("storage engine {} failed: {}", engineName(), e.getMessage(), e);
                 queue.fail(e);
             } catch (RuntimeException | Error e) {
-                // Whatever it was, the engine may hold half of something: stop writing, keep answering.
+                // The engine may hold part of a batch: stop writing, but keep serving reads.
                 log.error("storage engine {} failed", engineName(), e);
                 queue.fail(new BackendException("storage engine " + engineName() + ": " + e, e));
             }
@@ -165,7 +165,10 @@ public final class EngineWriter {
         Completion.await(ended, millisMax, "the storage engine is still closing");
     }
 
-    /** Runs a task on the writer thread, between two batches, and waits for it. A failure is the caller's only. */
+    /**
+     * Runs a task on the writer thread, between two batches, and waits for it. Its failure is thrown to the caller, and does
+     * not fail the store.
+     */
     public void callAtBoundary(WriterWork.BoundaryTask task) throws BackendException {
         CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
         boolean willRun = queue.atBoundary(() -> {
@@ -182,7 +185,7 @@ public final class EngineWriter {
         Completion.await(done);
     }
 
-    // ---- what such a task may do
+    // ---- for tasks of callAtBoundary()
 
     public OpenEngine engine() {
         return engine;
@@ -193,7 +196,7 @@ public final class EngineWriter {
         tee = copying;
     }
 
-    /** Goes over to an engine that holds the same state, of which {@code newest} is a snapshot. */
+    /** Switches to an engine that holds the same state, of which {@code newest} is a snapshot. */
     public void flipTo(OpenEngine target, SharedSnapshot newest) {
         engine = target;
         factory = target.factory;

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Overwrite {
 
-    /** The value, or null where the key was deleted. */
+    /** The value, or null if the key was deleted. */
     final byte @Nullable [] value;
 
     private final int txn;
@@ -27,7 +27,7 @@ final class Overwrite {
         return new Overwrite(value, txn, replaced.txn == txn ? replaced.before : replaced.alone());
     }
 
-    /** What a reader that sees transactions up to {@code txnLast} finds; null where it must look further down. */
+    /** What a reader that sees transactions up to {@code txnLast} finds; null if it must search the older layers. */
     @Nullable
     Overwrite seenAt(int txnLast) {
         return txn <= txnLast ? this : before;

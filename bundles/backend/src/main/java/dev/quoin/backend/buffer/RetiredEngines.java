@@ -19,7 +19,7 @@ final class RetiredEngines {
     private final Set<OpenEngine> waiting = new HashSet<>();
     private final Set<Thread> closing = new HashSet<>();
 
-    /** Takes over an engine; {@code whenClosed} is not run where the store is closed first. Any thread. */
+    /** Takes over an engine; {@code whenClosed} is not run if the store is closed first. Any thread. */
     void add(OpenEngine old, Runnable whenClosed) {
         synchronized (this) {
             waiting.add(old);
@@ -48,7 +48,10 @@ final class RetiredEngines {
         notifyAll();
     }
 
-    /** Closes what still waits for readers, and returns when all are closed. The writer's thread, which nobody interrupts. */
+    /**
+     * Closes the engines that still have readers, and waits until all are closed. The writer thread, which is never
+     * interrupted.
+     */
     synchronized void closeAll() {
         waiting.forEach(RetiredEngines::close);
         waiting.clear();

@@ -3,7 +3,7 @@ package dev.quoin.backend.buffer;
 import dev.quoin.backend.directory.SharedSnapshot;
 
 /**
- * What a reader looks through, newest first: the batch being written, those on their way, the engine. Immutable; replaced
+ * The layers that a read searches, newest first: the open batch, the sealed batches, the engine's snapshot. Immutable; replaced
  * when one of them changes. An array, because a loop over it is part of every read.
  */
 public final class View {

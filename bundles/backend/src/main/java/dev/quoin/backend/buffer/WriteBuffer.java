@@ -95,14 +95,14 @@ public final class WriteBuffer {
         return bytes;
     }
 
-    /** What ended transactions did to a key; null where they did not touch it. */
+    /** The last write of a key by an ended transaction; null if there is none. */
     @Nullable
     public Lookup find(Bucket bucket, byte[] key) {
         long seen = published;
         return find(bucket, key, (int) (seen >>> 32), (int) seen);
     }
 
-    /** The same with the writes of the transaction that is open; for its own thread. */
+    /** Like {@link #find(Bucket, byte[])}, but includes the open transaction. Only for that transaction's thread. */
     @Nullable
     public Lookup findOwn(Bucket bucket, byte[] key) {
         return find(bucket, key, Integer.MAX_VALUE, appended.count());
@@ -129,9 +129,8 @@ public final class WriteBuffer {
     }
 
     /**
-     * Hands the net effect over, one operation at most for each key, in key order within a bucket. Overwrites come
-     * before the column, because deletions may be what makes an appended key the greatest of its bucket. Only a buffer
-     * that is no longer written.
+     * Hands the net effect over, one operation at most for each key, in key order within a bucket. Overwrites come before the
+     * column, because deletions may be what makes an appended key the greatest of its bucket. The buffer must be sealed.
      */
     public void replay(WriteBatch.Visitor visitor) throws BackendException {
         for (Bucket bucket : Bucket.values()) {
@@ -163,7 +162,7 @@ public final class WriteBuffer {
         }
     }
 
-    /** An answer of the buffer: the value, or null for a deleted key. */
+    /** The result of a look-up: the value, or null for a deleted key. */
     public static final class Lookup {
         public final byte @Nullable [] value;
 

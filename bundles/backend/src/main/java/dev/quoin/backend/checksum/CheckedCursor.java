@@ -6,8 +6,8 @@ import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.CorruptRecordException;
 
 /**
- * A walk that checks each record. A walk over a whole bucket also checks at its end that no pair was missing, which no
- * record's sum can tell.
+ * A cursor that verifies each record's checksum. Over a whole bucket it also verifies the number of records, because no
+ * checksum reveals a missing one.
  */
 final class CheckedCursor implements BackendSnapshot.Cursor {
 

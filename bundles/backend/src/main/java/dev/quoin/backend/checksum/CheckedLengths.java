@@ -5,7 +5,7 @@ import dev.quoin.api.backend.BackendSnapshot;
 import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.CorruptRecordException;
 
-/** A walk that takes the sums off the lengths. At its end no pair may be missing. */
+/** A cursor over value lengths without their checksums. At its end it verifies the number of records. */
 final class CheckedLengths implements BackendSnapshot.Lengths {
 
     private final Bucket bucket;

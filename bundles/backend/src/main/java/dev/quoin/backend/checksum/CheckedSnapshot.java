@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** A pinned state, values without their sums after a check. */
+/** A snapshot that verifies the checksum of each value that is read, and removes it. */
 public final class CheckedSnapshot implements BackendSnapshot {
 
     private final BackendSnapshot stored;
@@ -17,9 +17,9 @@ public final class CheckedSnapshot implements BackendSnapshot {
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /**
-     * @param stored the engine's state, values with their sums
-     * @param release ends this use of it
-     * @param limiter waits until so many bytes may be copied
+     * @param stored the engine's snapshot, whose values have checksums
+     * @param release releases {@code stored}
+     * @param limiter blocks until the rate limit allows a number of bytes
      */
     public CheckedSnapshot(BackendSnapshot stored, Runnable release, LongConsumer limiter) {
         this.limiter = limiter;
@@ -45,7 +45,7 @@ public final class CheckedSnapshot implements BackendSnapshot {
         return new CheckedLengths(bucket, stored().lengths(bucket), stored().count(bucket));
     }
 
-    /** Whether no key that is in use is before this one. */
+    /** Whether a scan from this key covers the whole bucket: no stored key sorts before a run of zeros. */
     private static boolean isLeast(byte[] from) {
         for (byte b : from) {
             if (b != 0) {

@@ -3,12 +3,12 @@ package dev.quoin.backend.checksum;
 import dev.quoin.api.backend.StoreFiles;
 import java.io.IOException;
 
-/** An engine's files, whose values carry the sums of {@link RecordChecksum}. */
+/** An engine's files, whose values carry the checksums of {@link RecordChecksum}. */
 public record ChecksummedFiles(StoreFiles files) implements StoreFiles {
 
     private static final String SUMS = "+crc32c";
 
-    /** The format of an engine's files with sums in them. */
+    /** The format name for an engine's files with checksummed values. */
     public static String format(String engine) {
         return engine + SUMS;
     }

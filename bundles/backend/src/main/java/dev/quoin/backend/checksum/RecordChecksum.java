@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.zip.CRC32C;
 
 /**
- * The checksum behind each stored value. It covers bucket and key too, so that a value which turns up under another key
- * is found out. Engines such as Xodus 2 have none of their own and would hand out wrong bytes silently.
+ * The checksum at the end of each stored value. It covers bucket and key too, which detects a value under the wrong key.
+ * Engines such as Xodus 2 have no checksums, and would return wrong bytes silently.
  */
 public final class RecordChecksum {
 
@@ -21,7 +21,7 @@ public final class RecordChecksum {
 
     private RecordChecksum() {}
 
-    /** The value with its sum, a new array. */
+    /** A new array with the value and its checksum. */
     public static byte[] add(Bucket bucket, byte[] key, byte[] value) {
         byte[] stored = Arrays.copyOf(value, value.length + BYTES);
         int sum = sum(bucket, key, value, value.length);
@@ -31,7 +31,7 @@ public final class RecordChecksum {
         return stored;
     }
 
-    /** The value without its sum, a new array. */
+    /** Verifies the checksum, and returns the value without it in a new array. */
     public static byte[] strip(Bucket bucket, byte[] key, byte[] stored) throws CorruptRecordException {
         check(bucket, key, stored);
         return Arrays.copyOf(stored, stored.length - BYTES);

@@ -24,7 +24,6 @@ public record Marker(String directory, String configured) {
 
     private static final String HEAD = "quoin-backend 1\n";
 
-    /** Generation of a directory that was made because there was none. */
     public static final long FIRST_GENERATION = 1;
 
     public Marker {
@@ -33,7 +32,6 @@ public record Marker(String directory, String configured) {
         }
     }
 
-    /** The name of the engine. */
     public String engine() {
         return directory.substring(0, directory.lastIndexOf('-'));
     }
@@ -48,7 +46,7 @@ public record Marker(String directory, String configured) {
         }
     }
 
-    /** One further than {@link #next}, which a defragmentation that still goes on may be using. */
+    /** The directory two generations on, because a running defragmentation may be using {@link #next}. */
     public String afterNext(String engine) throws BackendException {
         return new Marker(next(engine), configured).next(engine);
     }

@@ -6,8 +6,8 @@ import dev.quoin.backend.size.MeasuredBackend;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * An open engine with the name of its directory, counted: whoever reads from it holds it, so that after a switch it is
- * closed when the last snapshot of it is.
+ * An open engine with the name of its directory. Each snapshot holds a reference to it, so that after a switch it is closed
+ * with its last snapshot.
  */
 public final class OpenEngine {
 
@@ -24,7 +24,7 @@ public final class OpenEngine {
         this.directory = directory;
     }
 
-    /** A snapshot of the newest state, held once for the caller. The thread that applies, or none applying. */
+    /** A snapshot of the newest state, which the caller must release. No other thread may be applying a batch. */
     public SharedSnapshot snapshot() throws BackendException {
         return new SharedSnapshot(this, backend.snapshot());
     }
@@ -39,7 +39,7 @@ public final class OpenEngine {
         }
     }
 
-    /** Gives up the opener's hold; {@code closing} runs once, on the thread that lets go of the engine last. */
+    /** Releases the opener's reference; {@code closing} runs once, on the thread that releases the last one. */
     public void retire(Runnable closing) {
         whenUnused = closing;
         release();

@@ -3,7 +3,7 @@ package dev.quoin.backend.directory;
 import dev.quoin.api.backend.BackendSnapshot;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** An engine's snapshot with a count of its users, closed with the last of them. Any thread. */
+/** A reference-counted snapshot of an engine, closed when its last user releases it. Any thread. */
 public final class SharedSnapshot {
 
     private final OpenEngine engine;
@@ -16,7 +16,7 @@ public final class SharedSnapshot {
         engine.hold();
     }
 
-    /** Adds a user; false where the last one has gone already. */
+    /** Adds a user; false if the snapshot is already closed. */
     public boolean acquire() {
         int n = users.get();
         while (n > 0) {
@@ -36,7 +36,7 @@ public final class SharedSnapshot {
         }
     }
 
-    /** The engine's bytes, values with their sums; while the caller is a user. */
+    /** The engine's snapshot, whose values have checksums. Valid until the caller releases it. */
     public BackendSnapshot stored() {
         return snapshot;
     }

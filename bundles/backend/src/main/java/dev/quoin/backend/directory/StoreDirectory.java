@@ -22,7 +22,7 @@ public final class StoreDirectory {
     private static final String NEW_MARKER = "active.tmp";
     private static final String STORE_NAME = ".+-[0-9]+";
 
-    /** A marker is four short lines; anything longer is none. */
+    /** A marker is four short lines; a longer file is damaged. */
     private static final int MARKER_BYTES_MAX = 4096;
 
     private final Disk disk;
@@ -35,7 +35,7 @@ public final class StoreDirectory {
         this.root = snapDirectory.resolve(FOLDER);
     }
 
-    /** Where a member will open its store; by default its directory has its name. */
+    /** The directory in which a member will open its store; the default data directory is {@code <name>.etcd}. */
     public static StoreDirectory ofMember(Disk disk, String dataDirectory, String name) {
         String root = dataDirectory.isEmpty() ? name + ".etcd" : dataDirectory;
         return new StoreDirectory(disk, Path.of(root, "member", "snap"));
@@ -73,7 +73,7 @@ public final class StoreDirectory {
         }
     }
 
-    /** The marker, or null where there is none. */
+    /** The marker, or null if there is none. */
     @Nullable
     public Marker marker() throws BackendException {
         Path file = root.resolve(MARKER);
@@ -96,7 +96,7 @@ public final class StoreDirectory {
         }
     }
 
-    /** The marker, or null where there is none or it is damaged. */
+    /** The marker, or null if there is none or it is damaged. */
     @Nullable
     public Marker intactMarker() throws BackendException {
         try {
@@ -112,7 +112,7 @@ public final class StoreDirectory {
         return !names.contains(NEW_MARKER) && names.stream().anyMatch(name -> name.matches(STORE_NAME));
     }
 
-    /** A name for a store of an engine that no directory has. */
+    /** A name {@code <engine>-<generation>} that no directory has yet. */
     public String unusedName(String engine) throws BackendException {
         List<String> names = names();
         long generation = Marker.FIRST_GENERATION;
@@ -130,7 +130,7 @@ public final class StoreDirectory {
         }
     }
 
-    /** Opens an engine in a directory that is not in use yet, made where it is missing. */
+    /** Opens an engine in a directory that is not open yet, and creates the directory if it is missing. */
     public OpenEngine open(BackendFactory factory, String directory) throws BackendException {
         Path path = path(directory);
         if (factory.durable() && !disk.exists(path)) {
@@ -162,7 +162,7 @@ public final class StoreDirectory {
         }
     }
 
-    /** Makes a directory for a store whose files are somewhere else already, and stay there too. */
+    /** Creates a store's directory with hard links to the files in {@code files}. */
     public void link(Path files, String directory) throws BackendException {
         Path path = path(directory);
         make(path);
@@ -206,7 +206,7 @@ public final class StoreDirectory {
         }
     }
 
-    /** Makes a marker durable that does not count yet. */
+    /** Writes a marker durably under the temporary name; {@link #activate} puts it into effect. */
     public void write(Marker marker) throws BackendException {
         Path temporary = root.resolve(NEW_MARKER);
         try {
@@ -220,7 +220,7 @@ public final class StoreDirectory {
         }
     }
 
-    /** Second step: the prepared marker takes effect. After a failure it is unknown which marker counts. */
+    /** Second step: the prepared marker takes effect. After a failure it is unknown which marker the next start will find. */
     public void activate() throws BackendException {
         Path file = root.resolve(MARKER);
         try {
@@ -249,7 +249,7 @@ public final class StoreDirectory {
         }
     }
 
-    /** Piece by piece, since requests go on meanwhile. */
+    /** Deletes a store's directory piece by piece, so as not to stall the requests that are served meanwhile. */
     public void remove(String name) throws BackendException {
         try {
             disk.discard(path(name));
@@ -259,8 +259,8 @@ public final class StoreDirectory {
     }
 
     /**
-     * Removes the store, but for the choice of its engine, which an empty directory of the next generation stands for.
-     * Where there is no marker that could be read, nothing stays.
+     * Deletes the store, but keeps the choice of its engine in a marker for an empty next generation. Without a readable marker
+     * nothing is kept.
      */
     public void discard(@Nullable Marker marker, boolean durable) throws BackendException {
         try {

@@ -20,7 +20,7 @@ final class CatchUp {
     private final Backend to;
     private long syncedBytes;
 
-    /** Is told after each batch how many are left; an exception ends the replay. */
+    /** Receives the number of batches left after each batch; an exception ends the replay. */
     interface Progress {
         void behind(int batches) throws BackendException;
     }

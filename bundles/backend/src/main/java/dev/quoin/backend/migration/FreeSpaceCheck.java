@@ -11,8 +11,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Whether a second store fits beside the first. A move is refused only if it cannot fit. What an engine adds to the records is
- * not known beforehand, so a copy that may fit begins, and ends early if it would take the room of the store that serves.
+ * Whether a second store fits beside the first. A migration is refused only if it cannot fit. What an engine adds to the
+ * records is not known beforehand, so a copy that may fit begins, and ends early if it would take the room of the store that
+ * serves.
  */
 public final class FreeSpaceCheck {
 
@@ -22,7 +23,7 @@ public final class FreeSpaceCheck {
     /** Left free on a busy member: one segment of the WAL. */
     private static final long RESERVE_BYTES_MAX = 64L << 20;
 
-    /** What the heap takes beside the pairs, in per cent. */
+    /** The heap overhead of a store in memory, in per cent of its pairs' bytes. */
     private static final long HEAP_OVERHEAD_PERCENT = 20;
 
     /** The part of the heap that stores in memory may take, all together. */
@@ -61,8 +62,7 @@ public final class FreeSpaceCheck {
     }
 
     /**
-     * Refuses to move a store where there is no room for what comes beside it: the copy, and a checkpoint where the store
-     * leaves the disk.
+     * Refuses a migration if there is no room for the copy, or for the checkpoint that a switch from disk to memory needs.
      *
      * @param bytesInUse live bytes of the store
      */
@@ -111,7 +111,7 @@ public final class FreeSpaceCheck {
         }
     }
 
-    /** A disk that does not tell is no reason to refuse: a write that fails ends the copy too. */
+    /** Unknown free space is no reason to refuse: a write that fails ends the copy too. */
     private long usableBytes() {
         try {
             return disk.usableBytes(directory);

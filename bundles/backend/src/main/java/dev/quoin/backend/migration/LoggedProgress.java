@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes into the log how far a move has come that nobody watches. One thread. */
+/** Logs the progress of a migration that the configuration started. One thread. */
 public final class LoggedProgress implements Consumer<MoveProgress> {
 
     private static final Logger log = LoggerFactory.getLogger(LoggedProgress.class);

@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Goes over to a new directory, on the same engine or another, while the store serves: pins a snapshot, has every later
- * batch handed over too, copies and checks the snapshot, replays the batches, and flips under one short pause of the
- * writer. Transactions begin and end all the while. A crash leaves the old directory valid before the marker's rename and
+ * Moves the store to a new directory, on the same engine or another, while it serves. It pins a snapshot, queues every later
+ * batch in a {@link TeeQueue}, copies and verifies the snapshot, replays the batches, and switches during one short pause of
+ * the writer thread. Transactions continue throughout. A crash leaves the old directory valid before the marker's rename and
  * the new one after it; a failure before the rename leaves the store as it was.
  */
 public final class Migration implements StoreMove {
@@ -66,7 +66,6 @@ public final class Migration implements StoreMove {
         void flip(WriterWork.BoundaryTask flip) throws BackendException;
     }
 
-    /** What it works on. */
     public record Dependencies(
             StateStore store,
             BatchQueue queue,
@@ -92,7 +91,7 @@ public final class Migration implements StoreMove {
         this.report = new ProgressReport(listener);
     }
 
-    /** Starts a thread of its own, which nobody interrupts; {@code whenEnded} runs on it before anybody hears of the end. */
+    /** Starts the copier thread, which is never interrupted; {@code whenEnded} runs on it before the end is reported. */
     public void start(Runnable whenEnded) {
         Thread copier = new Thread(
                 () -> {
@@ -145,7 +144,7 @@ public final class Migration implements StoreMove {
         return fate.compareAndSet(Fate.OPEN, Fate.CANCELED) || fate.get() == Fate.CANCELED;
     }
 
-    /** Cancels it unasked: whoever waits for it is told why. */
+    /** Cancels the migration; {@link #await()} then throws with the reason. */
     public void cancel(String reason) {
         canceledFor = " because " + reason;
         cancel();
@@ -167,7 +166,7 @@ public final class Migration implements StoreMove {
         return end;
     }
 
-    /** As {@link #await()}, for so many nanoseconds at most; false where it still goes on then. */
+    /** Like {@link #await()} with a time-out; false if the migration is still running then. */
     public boolean await(long nanos) throws BackendException {
         try {
             ended.get(nanos, TimeUnit.NANOSECONDS);
@@ -187,7 +186,7 @@ public final class Migration implements StoreMove {
         return target;
     }
 
-    /** Runs a task once the end was told, on the move's thread; at once where that has been. */
+    /** Runs a task on the copier thread after the end is reported, or at once if it has been. */
     public void afterwards(Runnable task) {
         var unused = notified.thenRun(task);
     }
@@ -202,7 +201,10 @@ public final class Migration implements StoreMove {
         }
     }
 
-    /** Between two pieces of the copy, of which the next has so many bytes. The queue spills to disk with every target. */
+    /**
+     * Checks for cancellation and for free space before a piece of {@code nextBytes} is copied. The queue spills to disk with
+     * every target.
+     */
     private void betweenPieces(TeeQueue tee, long nextBytes) throws BackendException {
         checkGoingOn();
         tee.sync();
@@ -314,7 +316,7 @@ public final class Migration implements StoreMove {
         return pairs;
     }
 
-    /** The pause. On the writer thread. */
+    /** Replays the last batches, replaces the marker and switches engines. Runs on the writer thread, which pauses for it. */
     private void flip(OpenEngine to, Marker marker, CatchUp written) throws BackendException {
         checkGoingOn();
         written.finish();
@@ -330,7 +332,7 @@ public final class Migration implements StoreMove {
         try {
             dependencies.directory().activate();
         } catch (BackendException e) {
-            // Which of the two counts after a restart is unknown, so neither may get further than the other.
+            // It is unknown which directory the marker names after a restart, so neither may be written any more.
             newest.release();
             dependencies.queue().fail(e);
             throw e;
@@ -347,7 +349,7 @@ public final class Migration implements StoreMove {
         }
     }
 
-    /** Leaves nothing of the new directory, unless it is unknown whether it is the one that counts. */
+    /** Deletes the new directory, unless the marker may already name it. */
     private void giveUp(@Nullable OpenEngine to, String name) throws BackendException {
         try {
             if (to != null) {

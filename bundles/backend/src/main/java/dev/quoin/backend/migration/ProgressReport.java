@@ -7,18 +7,18 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Adds up how far a move has come, and tells whoever listens. One thread writes, any reads. */
+/** Tracks a migration's progress, and reports it to the listener. One thread writes, any reads. */
 final class ProgressReport {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProgressReport.class);
-    private static final long TELL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long REPORT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final double NANOS_PER_SECOND = 1e9;
 
     private Consumer<MoveProgress> listener;
     private final long begunNanos = System.nanoTime();
     private long copyBegunNanos = begunNanos;
     private long copyEndedNanos;
-    private long toldNanos = begunNanos - TELL_NANOS;
+    private long reportedNanos = begunNanos - REPORT_NANOS;
     private Step step = Step.COPY;
     private long total;
     private long copied;
@@ -40,10 +40,10 @@ final class ProgressReport {
 
     void step(Step next) {
         step = next;
-        tell(true);
+        report(true);
     }
 
-    /** So much of a checkpoint is written. No total: it is being laid out, or all is written and made to count. */
+    /** Reports the written bytes of a checkpoint. {@code bytesTotal} is 0 while it is laid out, and while it is made durable. */
     void saved(long savedBytes, long bytesTotal) {
         if (bytesTotal > 0) {
             bytes = savedBytes;
@@ -51,10 +51,9 @@ final class ProgressReport {
         } else if (bytes == 0) {
             copyBegunNanos = System.nanoTime();
         }
-        tell(false);
+        report(false);
     }
 
-    /** The copy begins. */
     void copying(long keysTotal) {
         total = keysTotal;
         bytes = 0;
@@ -65,7 +64,7 @@ final class ProgressReport {
     void copied(long keys, long pairBytes) {
         copied += keys;
         bytes += pairBytes;
-        tell(false);
+        report(false);
     }
 
     void checking() {
@@ -75,10 +74,10 @@ final class ProgressReport {
 
     void checked(long keys) {
         checked += keys;
-        tell(false);
+        report(false);
     }
 
-    /** The copy is whole but for so many batches, which were written meanwhile. */
+    /** Starts the replay of the batches that were written during the copy. */
     void catchingUp(int batches) {
         catchUpBegunNanos = System.nanoTime();
         behindAtFirst = batches;
@@ -88,19 +87,19 @@ final class ProgressReport {
 
     void behind(int batches) {
         behind = batches;
-        tell(false);
+        report(false);
     }
 
-    private void tell(boolean now) {
+    private void report(boolean now) {
         long nanos = System.nanoTime();
-        boolean due = now || nanos - toldNanos >= TELL_NANOS;
+        boolean due = now || nanos - reportedNanos >= REPORT_NANOS;
         latest = at(nanos);
         if (due) {
-            toldNanos = nanos;
+            reportedNanos = nanos;
             try {
                 listener.accept(latest);
             } catch (RuntimeException | Error e) {
-                // Its bundle may have been updated since it began the move.
+                // Its bundle may have been updated since it started the migration.
                 LOG.warn("the listener of a backend migration failed; continuing without it", e);
                 listener = progress -> {};
             }

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Copies a snapshot into an empty engine as it is stored, sums included, and then reads it back. Every record is checked
- * against its sum on the way, so that damage is never copied.
+ * Copies a snapshot into an empty engine as it is stored, checksums included, and then reads it back. Every record's checksum
+ * is verified on the way, so that damage is never copied.
  */
 public final class SnapshotCopy {
 
@@ -28,10 +28,10 @@ public final class SnapshotCopy {
     private final Progress progress;
     private long unsynced;
 
-    /** Is told of each chunk; what it throws ends the copy. */
+    /** Is called for each chunk; an exception ends the copy. */
     public interface Progress {
 
-        /** A chunk of so many bytes is written next. */
+        /** Called before a chunk is written. */
         default void writing(long bytes) throws BackendException {}
 
         void copied(long keys, long bytes) throws BackendException;

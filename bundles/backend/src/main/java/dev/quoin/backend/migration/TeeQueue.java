@@ -46,7 +46,7 @@ final class TeeQueue implements AutoCloseable {
         this.memoryBytesMax = memoryBytesMax;
     }
 
-    /** Adds a sealed batch. Failing to spill must not harm the store, so it is told to the copier instead. */
+    /** Adds a sealed batch. Failing to spill must not harm the store, so {@link #poll} throws it to the copier instead. */
     synchronized void add(WriteBuffer batch) {
         if (failure != null || closed) {
             return;
@@ -81,7 +81,7 @@ final class TeeQueue implements AutoCloseable {
         unsynced += bytes.length;
     }
 
-    /** Syncs the file if much of it is not. The copier's: who writes to the store never waits for this disk. */
+    /** Syncs the file if much of it is unsynced. The copier calls this, so that the writer thread never waits for the sync. */
     void sync() throws BackendException {
         DiskFile open;
         synchronized (this) {
@@ -102,7 +102,7 @@ final class TeeQueue implements AutoCloseable {
         return memory.size() + spilled.size();
     }
 
-    /** The oldest batch, with sums, or null where there is none. */
+    /** Takes the oldest batch, with checksums; null if there is none. */
     synchronized @Nullable WriteBatch poll() throws BackendException {
         if (failure != null) {
             throw failure;
@@ -149,7 +149,7 @@ final class TeeQueue implements AutoCloseable {
         return BatchCodec.decode(bytes.array(), from.operations);
     }
 
-    /** Lets go of everything, the file too. */
+    /** Drops all batches, and deletes the file. */
     @Override
     public synchronized void close() throws BackendException {
         closed = true;

@@ -46,7 +46,7 @@ final class SizeRecord {
         return bucket == Bucket.LOCAL && Arrays.equals(key, KEY);
     }
 
-    /** The stored record; where it is missing, damaged or out of date, the result of counting. */
+    /** The stored record; if it is missing, damaged or out of date, one computed from {@link Bucket#KEY}. */
     static SizeRecord of(BackendSnapshot state) throws BackendException {
         SizeRecord stored = decode(state.get(Bucket.LOCAL, KEY));
         return stored != null && stored.describes(state) ? stored : count(state, Bucket.KEY);
@@ -67,7 +67,7 @@ final class SizeRecord {
         return new SizeRecord(0, bytes, records, last);
     }
 
-    /** What one record counts, given the length of its value with the checksum. */
+    /** The size of one record, given the length of its value with the checksum. */
     static long bytes(byte[] key, int storedBytes) {
         return (long) key.length + storedBytes - RecordChecksum.BYTES;
     }

@@ -8,7 +8,7 @@ package dev.quoin.backend.size;
  */
 public record Sizes(long inUse, long total) {
 
-    /** The sizes after a batch that leaves so many bytes in use. */
+    /** The sizes after a batch that leaves {@code bytes} in use. */
     Sizes with(long bytes) {
         return new Sizes(bytes, Math.max(total, bytes));
     }

@@ -6,7 +6,7 @@ import dev.quoin.api.backend.Bucket;
 import dev.quoin.api.backend.StoreFiles;
 import org.jspecify.annotations.Nullable;
 
-/** An engine's state without its {@link SizeRecord}, so that a copy of the state counts its own sizes. */
+/** An engine's state without its {@link SizeRecord}, so that a copy of the state computes its own sizes. */
 record WithoutSizeRecord(BackendSnapshot state) implements BackendSnapshot {
     @Override
     public byte @Nullable [] get(Bucket bucket, byte[] key) throws BackendException {
