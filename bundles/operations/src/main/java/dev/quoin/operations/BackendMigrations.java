@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Switching and defragmenting, as operations. */
+/** Runs a switch of the storage engine, or a defragmentation, as an operation. */
 final class BackendMigrations {
     private final MemberTracker tracker;
     private final Predicate<String> installed;
@@ -29,7 +29,7 @@ final class BackendMigrations {
         this.installed = installed;
     }
 
-    /** Refused at once where there is no such engine. */
+    /** Throws if no engine of this name is running. */
     void check(String engine) throws OperationException {
         List<InstalledBackend> engines = tracker.engines();
         if (engines.stream().noneMatch(one -> one.name().equals(engine))) {
@@ -58,7 +58,7 @@ final class BackendMigrations {
         return carry(operation, backends::defragment);
     }
 
-    /** The move that goes on, whoever began it. */
+    /** The store migration in progress, however it was started. */
     Optional<Operation> underWay() {
         Backends backends = tracker.backends();
         StoreMove move = backends == null ? null : backends.current();

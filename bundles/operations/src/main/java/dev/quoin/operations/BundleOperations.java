@@ -29,7 +29,6 @@ import org.osgi.framework.BundleContext;
 
 /** Answers queries about bundles, and runs operations on them on one thread. */
 final class BundleOperations implements Operations {
-    /** What it works with. */
     record Tools(
             BundleContext context,
             InstalledBundles bundles,
@@ -63,7 +62,7 @@ final class BundleOperations implements Operations {
         return new MemberState(
                 config.name(),
                 tools.tracker.version(),
-                Assembly.directory(config),
+                OperationsWiring.directory(config),
                 ready,
                 ready ? "" : reason(),
                 tools.tracker.figures(),
@@ -159,7 +158,7 @@ final class BundleOperations implements Operations {
     }
 
     Optional<String> dataWarning() {
-        return KarafData.warning(tools.context.getProperty(KarafData.PROPERTY), Path.of(Assembly.directory(config)));
+        return KarafData.warning(tools.context.getProperty(KarafData.PROPERTY), Path.of(OperationsWiring.directory(config)));
     }
 
     @Override

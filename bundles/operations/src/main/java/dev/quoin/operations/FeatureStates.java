@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 
 /**
- * The features as the launcher tells them, by two framework properties. Where another container installed the bundles, those
- * that the bundles themselves name: what else could be installed is the container's to say.
+ * Lists the features from two framework properties that the launcher sets. In a Karaf container, which sets neither, it
+ * lists the features that the installed bundles name in their manifests.
  */
 final class FeatureStates {
     private static final String KNOWN = "quoin.features.known";

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** The member and the engines, which come and go. */
+/** The current {@link Member}, {@link Backends} and {@link SettingsCheck} services, each of which may be absent. */
 final class MemberTracker {
     private static final int STATUS_SECONDS_MAX = 2;
     private static final int QUORUM_SECONDS_MAX = 3;
@@ -63,7 +63,6 @@ final class MemberTracker {
         return present == null ? List.of() : present.problems();
     }
 
-    /** The way to another engine, or null while there is none. */
     @Nullable
     Backends backends() {
         return backends;
@@ -83,13 +82,13 @@ final class MemberTracker {
                 .orElse("");
     }
 
-    /** The version announced, or the empty string. */
+    /** The etcd version that the member announces; empty if there is no member. */
     String version() {
         Member present = member;
         return present == null ? "" : present.announcedVersion();
     }
 
-    /** What the member says of itself; zeros where it does not answer within {@value #STATUS_SECONDS_MAX} s. */
+    /** The member's status; zeros if it does not answer within {@value #STATUS_SECONDS_MAX} s. */
     Figures figures() {
         Member present = member;
         if (present == null) {
@@ -141,7 +140,7 @@ final class MemberTracker {
             answer.get(QUORUM_SECONDS_MAX, TimeUnit.SECONDS);
             return true;
         } catch (ExecutionException e) {
-            // Refused, as by a learner.
+            // The request was refused, as it is by a learner.
             return present.hasLeader();
         } catch (TimeoutException e) {
             return false;

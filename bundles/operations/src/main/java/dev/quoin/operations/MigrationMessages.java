@@ -5,7 +5,7 @@ import dev.quoin.api.backend.MoveProgress;
 import dev.quoin.api.backend.StoreMove;
 import dev.quoin.api.operations.Step.Amount;
 
-/** How a move of the store is told to a person. */
+/** The texts that report a store migration to the user. */
 final class MigrationMessages {
     static final String AFTER_FAILURE = "See the member's log for details.";
 

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A move of the store that was not begun here: by a changed configuration, or by etcd's Defragment request. It tells nobody
- * how far it has come, so each listener has a thread that looks, until the end or until the listener is forgotten.
+ * A store migration that a configuration change or etcd's Defragment request started. It has no progress callback, so a
+ * thread for each listener polls it until it ends or the listener is removed.
  */
 final class ObservedMigration implements Operation {
     private static final Logger LOG = LoggerFactory.getLogger(ObservedMigration.class);
@@ -49,7 +49,7 @@ final class ObservedMigration implements Operation {
         return new Step(name(), text, outcome, advice, MigrationMessages.amount(progress), progress.millis());
     }
 
-    /** Of a move whose last step is told: that is all it may still wait for. */
+    /** The final message. Called after the last step, so {@code await} returns promptly. */
     private String ending() {
         try {
             move.await();

@@ -44,38 +44,38 @@ public final class OperationsComponent {
 
     private final MemberTracker tracker = new MemberTracker();
     private final Readiness readiness = new Readiness(tracker::waitingFor, tracker::hasQuorum);
-    private final Assembly assembly;
+    private final OperationsWiring wiring;
     private List<ServiceRegistration<?>> offered = List.of();
 
     @Activate
     public OperationsComponent(
             BundleContext context, @Reference ServiceComponentRuntime runtime, OperationsConfig config) {
-        assembly = new Assembly(context, runtime, tracker, readiness, config);
+        wiring = new OperationsWiring(context, runtime, tracker, readiness, config);
     }
 
-    /** Not in the constructor: the member is bound after it, and would be reported as missing until then. */
+    /** Registers the services. The constructor is too early: the member is not bound yet, and would appear missing. */
     @Activate
     void activate(BundleContext context) {
         offered = List.of(
-                context.registerService(Operations.class, assembly.operations(), null),
-                context.registerService(Absence.class, assembly.missing(), null),
-                context.registerService(AdminGrpc.AsyncService.class, new AdminService(assembly.operations()), null),
+                context.registerService(Operations.class, wiring.operations(), null),
+                context.registerService(Absence.class, wiring.missing(), null),
+                context.registerService(AdminGrpc.AsyncService.class, new AdminService(wiring.operations()), null),
                 context.registerService(
                         BiFunction.class.getName(),
-                        assembly.check(),
+                        wiring.check(),
                         FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ServiceRoles.UPDATE_CHECK))));
-        assembly.start();
+        wiring.start();
     }
 
     @Modified
     void modified(OperationsConfig config) {
-        assembly.configure(config);
+        wiring.configure(config);
     }
 
     @Deactivate
     void deactivate() {
         offered.forEach(ServiceRegistration::unregister);
-        assembly.close();
+        wiring.close();
     }
 
     @Reference(

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The threads that ask the framework about its bundles, for callers and after events. They end when nobody asks. */
+/** Runs admin calls, and the checks that follow bundle events. Its threads end when idle. */
 final class QueryExecutor implements Executor, AutoCloseable {
     private static final int WAITING_MAX = 64;
     private static final int THREADS = 2;
@@ -29,13 +29,13 @@ final class QueryExecutor implements Executor, AutoCloseable {
         threads.allowCoreThreadTimeOut(true);
     }
 
-    /** @throws RejectedExecutionException with too many that wait, and after the end */
+    /** @throws RejectedExecutionException if the queue is full, or after {@link #close} */
     @Override
     public void execute(Runnable question) {
         threads.execute(question);
     }
 
-    /** Runs what an event asks for, unless it comes too late or with too many others. */
+    /** Runs a task for an event. The task is dropped if the queue is full or the bundle is stopping. */
     void later(Runnable question) {
         try {
             threads.execute(() -> runUnlessIgnored(question));
@@ -44,7 +44,7 @@ final class QueryExecutor implements Executor, AutoCloseable {
         }
     }
 
-    /** This bundle's context is gone soon after that, also for who has begun to look at the others with it. */
+    /** A task that is still running when this bundle stops gets an IllegalStateException from the bundle context. */
     private void runUnlessIgnored(Runnable question) {
         try {
             if (!ignoring) {
@@ -58,12 +58,12 @@ final class QueryExecutor implements Executor, AutoCloseable {
         }
     }
 
-    /** From now on nothing is done after events; callers are answered still. */
+    /** Drops event tasks from now on. Admin calls still run. */
     void ignoreEvents() {
         ignoring = true;
     }
 
-    /** Callers that wait are answered still. */
+    /** Admin calls that are already queued still run. */
     @Override
     public void close() {
         ignoreEvents();

@@ -12,7 +12,9 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
 
-/** Answers for the member's pages about its health while the bundle that has them does not run. */
+/**
+ * Answers {@code /health}, {@code /livez} and {@code /readyz} with 503 while the bundle {@code server} is not running.
+ */
 final class UnavailableHandler implements HttpHandler {
     private static final Map<String, Object> PROPERTIES = Map.of(
             HttpHandler.PATHS,
@@ -29,7 +31,7 @@ final class UnavailableHandler implements HttpHandler {
         this.absence = absence;
     }
 
-    /** Puts the pages there or takes them away, as things stand. */
+    /** Registers this handler if {@code server} is missing, and unregisters it otherwise. */
     synchronized void show() {
         boolean wanted = absence.missing().contains(UnsatisfiedReferences.SERVER);
         if (wanted && registration == null) {

@@ -1,4 +1,4 @@
-/** The one thread on which bundles are stopped, started, updated and switched, and the socket by which it is asked to. */
+/** Stops, starts and updates bundles and switches the storage engine, on request over the admin socket. */
 @NullMarked
 package dev.quoin.operations;
 

@@ -173,7 +173,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
         operation.listen(listener);
     }
 
-    /** Steps that the caller does not take in time are left out, but for the last. */
+    /** Skips intermediate steps while the client is not reading. The first and last steps are always sent. */
     private static void tell(ServerCallStreamObserver<OperationEvent> call, Step step) {
         if (!call.isCancelled() && (step.isLast() || call.isReady() || step.elapsedMillis() == 0)) {
             call.onNext(Messages.event(step));

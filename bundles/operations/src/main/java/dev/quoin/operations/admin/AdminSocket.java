@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Unix socket of {@code bin/quoin}, in the data directory. Whoever can open it has full control. A member whose socket
- * cannot be opened still serves. The socket is opened again if its file is deleted, or once another process has given it up.
+ * The Unix socket of {@code bin/quoin}, in the data directory. Any process that can open it has full control. A member
+ * whose socket cannot be opened still serves. The socket is opened again if its file is deleted, or once another
+ * process has given it up.
  */
 public final class AdminSocket implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AdminSocket.class);
@@ -56,7 +57,7 @@ public final class AdminSocket implements AutoCloseable {
         this.questions = questions;
     }
 
-    /** Opens the socket, or says in the log why not. */
+    /** Opens the socket, or logs why it cannot, and starts the periodic check. */
     public synchronized void open() {
         if (!closed) {
             checkIn(tryToOpen());
@@ -119,7 +120,7 @@ public final class AdminSocket implements AutoCloseable {
                 .bossEventLoopGroup(made)
                 .workerEventLoopGroup(made)
                 .executor(questions)
-                // Set by default, and not known to such sockets: a warning for every connection.
+                // grpc-java sets this by default. Unix sockets lack it, so Netty would warn for every connection.
                 .withChildOption(ChannelOption.SO_KEEPALIVE, null)
                 .addService(new AdminService(operations))
                 .build();

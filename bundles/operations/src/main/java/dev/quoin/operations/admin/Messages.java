@@ -12,7 +12,7 @@ import dev.quoin.rpc.admin.OperationEvent;
 import dev.quoin.rpc.admin.StatusResponse;
 import java.util.Locale;
 
-/** From the contract's records to messages. */
+/** Converts the API's records to the admin service's protobuf messages. */
 final class Messages {
     private Messages() {}
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The file of the admin socket in the data directory: whose it is, and how it is created and removed. Not thread-safe. */
+/** Creates, identifies and deletes the admin socket's file in the data directory. Not thread-safe. */
 final class SocketFile {
     private static final Logger LOG = LoggerFactory.getLogger(SocketFile.class);
     private static final String STAGING_PREFIX = ".quoin-sock-";
@@ -59,7 +59,9 @@ final class SocketFile {
         }
     }
 
-    /** Whether a process listens there, or at the target of an older member's link. Throws if that cannot be told. */
+    /**
+     * Whether a process listens on the socket, or on the target if it is a link. Throws if that cannot be determined.
+     */
     boolean isInUse() throws IOException {
         if (Files.isSymbolicLink(path)) {
             Optional<Path> target = linkTarget();
@@ -77,7 +79,7 @@ final class SocketFile {
         try {
             return AdminSocketLink.resolve(directory).filter(Files::exists);
         } catch (IOException e) {
-            // Another user has put something in the way: no member of this user listens there.
+            // The link leads to another user's file, so no member of this user listens there.
             return Optional.empty();
         }
     }
@@ -116,12 +118,12 @@ final class SocketFile {
         }
     }
 
-    /** The name is unique, since Netty deletes the bound path when it closes, and by then that may lead anywhere. */
+    /** The name is unique because Netty deletes the bound path on close, when that path may refer to another file. */
     private static Path staged(Path staging) {
         return staging.resolve(String.valueOf(staging.getFileName()).substring(STAGING_PREFIX.length()) + ".sock");
     }
 
-    /** Removes what a process left that was killed in {@link #create}. */
+    /** Removes the staging directories of processes that were killed in {@link #create}. */
     private void removeOldStaging() {
         Instant limit = Instant.now().minus(STAGING_AGE_MAX);
         try (DirectoryStream<Path> all = Files.newDirectoryStream(directory, STAGING_PREFIX + "*")) {
@@ -141,7 +143,9 @@ final class SocketFile {
         Files.deleteIfExists(staging);
     }
 
-    /** Deletes the file if it is ours. Call it while the socket still listens: until then nobody replaces it. */
+    /**
+     * Deletes the file if it is ours. Call it while the socket still listens, so that no process replaces it meanwhile.
+     */
     void delete() {
         try {
             if (isOurs()) {

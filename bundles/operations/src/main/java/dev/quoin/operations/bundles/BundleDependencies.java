@@ -9,7 +9,7 @@ import org.osgi.framework.ServiceReference;
 import org.osgi.framework.namespace.PackageNamespace;
 import org.osgi.framework.wiring.BundleWiring;
 
-/** Who needs whom. */
+/** Finds the dependencies between bundles, by service and by package. */
 public final class BundleDependencies {
     private static final String ENGINE = "dev.quoin.api.backend.BackendFactory";
     private static final String ENGINE_NAME = "backend";
@@ -59,7 +59,7 @@ public final class BundleDependencies {
                         .anyMatch(service -> engine.equals(service.getProperty(ENGINE_NAME)));
     }
 
-    /** Whether other bundles use classes of this one: it can be replaced only together with them. */
+    /** Whether other bundles import this bundle's packages, so that replacing it refreshes them too. */
     public static boolean exportsToOthers(Bundle target) {
         BundleWiring wiring = target.adapt(BundleWiring.class);
         if (wiring == null) {

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.osgi.framework.Bundle;
 
-/** How bundles stand, for a person. */
+/** Describes the state of bundles for {@code quoin bundles}. */
 public final class BundleStates {
     private final InstalledBundles bundles;
     private final Components components;
@@ -41,7 +41,6 @@ public final class BundleStates {
                 .toList();
     }
 
-    /** One bundle. */
     public BundleState of(Bundle bundle) {
         return of(bundle, failures.look().getOrDefault(InstalledBundles.name(bundle), List.of()));
     }

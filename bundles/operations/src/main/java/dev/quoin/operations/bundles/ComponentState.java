@@ -15,10 +15,10 @@ import org.osgi.framework.Bundle;
 public record ComponentState(
         Bundle bundle, String name, Phase phase, List<String> services, Set<String> waits, String cause) {
 
-    /** Of a component with several configurations, the first of these that applies to one of them. */
+    /** A component with several configurations has the earliest phase in this list that any of them has. */
     public enum Phase {
         FAILED,
-        /** Active, or a delayed component that nobody uses. */
+        /** Active, or a delayed component whose service is not in use. */
         WORKING,
         /** Satisfied and due to be active, but not active. A component passes through this phase while it activates. */
         ACTIVATING,

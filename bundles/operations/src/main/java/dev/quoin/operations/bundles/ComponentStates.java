@@ -82,7 +82,7 @@ public final class ComponentStates {
                     .min(Comparator.comparing(ComponentState::phase))
                     .orElseGet(() -> state(bundle, component, Phase.INACTIVE, Set.of(), "")));
         }
-        // Nothing loads from a bundle that was replaced meanwhile.
+        // If the bundle was replaced meanwhile, its classes failed to load and the result is meaningless.
         return wiring.isCurrent() && bundle.getState() == Bundle.ACTIVE ? states : List.of();
     }
 

@@ -25,7 +25,7 @@ import org.osgi.service.component.runtime.dto.SatisfiedReferenceDTO;
 import org.osgi.service.component.runtime.dto.UnsatisfiedReferenceDTO;
 import org.osgi.util.promise.Promise;
 
-/** The components of bundles, as SCR describes them: who is bound to whom, and who waits. */
+/** Queries and controls the components of bundles through SCR, the Declarative Services runtime. */
 public final class Components {
     private static final String SERVICE = "osgi.service";
     private static final int SETTLING_SECONDS_MAX = 5;
@@ -38,8 +38,8 @@ public final class Components {
     }
 
     /**
-     * Interfaces that components of a bundle wait for. What is offered already is not among them: a component that has just been
-     * enabled is about to take it.
+     * The interfaces of a bundle's unsatisfied references. Those already registered are left out, since a component
+     * that has just been enabled is about to bind them.
      */
     public Set<String> waitsFor(Bundle bundle) {
         Set<String> interfaces = new LinkedHashSet<>();
@@ -63,15 +63,12 @@ public final class Components {
         try {
             return context != null && context.getServiceReferences(type, target) != null;
         } catch (InvalidSyntaxException | IllegalStateException e) {
-            // A target that cannot be read finds nothing; a bundle that has stopped meanwhile takes nothing.
+            // An invalid target filter matches no service, and a stopped bundle binds none.
             return false;
         }
     }
 
-    /**
-     * What components of a bundle wait for once it has settled: what another bundle is about to offer comes in a moment.
-     * Blocks for up to {@value #SETTLING_SECONDS_MAX} s where it does not come.
-     */
+    /** Like {@link #waitsFor}, but waits up to {@value #SETTLING_SECONDS_MAX} s for the missing services to appear. */
     public Set<String> stillWaitsFor(Bundle bundle) {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SETTLING_SECONDS_MAX);
         Set<String> interfaces = waitsFor(bundle);
@@ -91,7 +88,7 @@ public final class Components {
         return interfaces;
     }
 
-    /** Bundles whose services a component of this bundle is bound to for its whole life: it ends where one of them goes. */
+    /** The IDs of the bundles whose services this bundle's components bind statically, and so cannot outlive. */
     public Set<Long> livesOn(Bundle bundle) {
         Set<Long> providers = new LinkedHashSet<>();
         for (ComponentDescriptionDTO component : runtime.getComponentDescriptionDTOs(bundle)) {
@@ -110,12 +107,12 @@ public final class Components {
         return providers;
     }
 
-    /** Stops a component until it is enabled, and waits until it has stopped. False where there is no such component. */
+    /** Disables a component and waits until it is deactivated. Returns false if there is no such component. */
     public boolean disable(Bundle bundle, String component) {
         return change(bundle, component, false);
     }
 
-    /** Lets a component start when what it refers to is there. */
+    /** Enables a component, which activates once its references are satisfied. */
     public boolean enable(Bundle bundle, String component) {
         return change(bundle, component, true);
     }
@@ -136,7 +133,7 @@ public final class Components {
         return true;
     }
 
-    /** The interfaces that a bundle says it offers, whether or not it runs. */
+    /** The service interfaces that a bundle declares in its manifest, whether or not it is running. */
     public static Set<String> offers(Bundle bundle) {
         Set<String> interfaces = new LinkedHashSet<>();
         BundleRevision revision = bundle.adapt(BundleRevision.class);
@@ -154,7 +151,7 @@ public final class Components {
         return interfaces;
     }
 
-    /** Bundles that say they offer an interface. */
+    /** The bundles that declare a service of this interface. */
     public static List<Bundle> offering(String type, Collection<Bundle> bundles) {
         List<Bundle> found = new ArrayList<>();
         for (Bundle bundle : bundles) {

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/** The components that have failed, cached for callers that must not block. Any thread. */
+/** The components that have failed, cached for callers that must not block. Thread-safe. */
 public final class FailedComponents {
     private static final long AGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
@@ -40,7 +40,10 @@ public final class FailedComponents {
         return found;
     }
 
-    /** What the last look found. It also schedules one, at most once a second: SCR does not announce every failure. */
+    /**
+     * The result of the last {@link #look}. Schedules another, at most once a second: SCR does not announce every
+     * failure.
+     */
     public List<String> cached() {
         long last = requested.get();
         long now = System.nanoTime();

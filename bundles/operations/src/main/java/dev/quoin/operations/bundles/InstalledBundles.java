@@ -13,7 +13,7 @@ import org.osgi.framework.wiring.BundleWiring;
 
 /** The bundles of this framework. */
 public final class InstalledBundles {
-    /** How the symbolic names of the product's bundles begin. */
+    /** The prefix of the symbolic names of Quoin's bundles. */
     public static final String PREFIX = "dev.quoin.";
 
     private static final int SUGGESTIONS_MAX = 3;
@@ -31,7 +31,7 @@ public final class InstalledBundles {
         return framework.getState() != Bundle.ACTIVE && framework.getState() != Bundle.STARTING;
     }
 
-    /** Those of the product by name, or all but the framework itself. */
+    /** Quoin's bundles, or with {@code all} every bundle except the system bundle, sorted by name. */
     public List<Bundle> list(boolean all) {
         return Arrays.stream(context.getBundles())
                 .filter(bundle -> bundle.getBundleId() != Constants.SYSTEM_BUNDLE_ID)
@@ -80,19 +80,18 @@ public final class InstalledBundles {
                                 .anyMatch(wire -> isOurs(wire.getProvider().getBundle())));
     }
 
-    /** Its symbolic name; never null. */
+    /** A bundle's symbolic name, or a substitute if it has none. */
     public static String name(Bundle bundle) {
         String name = bundle.getSymbolicName();
         return name == null ? "bundle-" + bundle.getBundleId() : name;
     }
 
-    /** Its name as commands take it. */
+    /** A bundle's name without {@link #PREFIX}, as commands accept it. */
     public static String shortName(Bundle bundle) {
         String name = name(bundle);
         return name.startsWith(PREFIX) ? name.substring(PREFIX.length()) : name;
     }
 
-    /** Whether a bundle has no state: it attaches to another one. */
     public static boolean isFragment(Bundle bundle) {
         return bundle.getHeaders("").get(Constants.FRAGMENT_HOST) != null;
     }

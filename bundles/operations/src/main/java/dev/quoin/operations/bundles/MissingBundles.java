@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the member lacks, found again whenever a bundle comes or goes, and read by whoever refuses a caller. */
+/** The required bundles that are not running, recomputed on bundle events. Errors for refused requests quote it. */
 public final class MissingBundles implements Absence {
     private static final Logger LOG = LoggerFactory.getLogger(MissingBundles.class);
 
@@ -21,8 +21,8 @@ public final class MissingBundles implements Absence {
     private volatile boolean replacing;
 
     /**
-     * @param finder tells what is missing, and may block
-     * @param failure tells why the member failed though nothing is missing, or the empty string
+     * @param finder lists what is missing, and may block
+     * @param failure supplies the reason why the member failed, or the empty string
      */
     public MissingBundles(
             Supplier<List<String>> finder,
@@ -59,7 +59,7 @@ public final class MissingBundles implements Absence {
         return String.join(", ", now) + (now.size() == 1 ? " is" : " are") + " not running (" + cure(now.get(0)) + ")";
     }
 
-    /** A name is that of a bundle, or of an interface that no bundle offers. */
+    /** Advice for a missing bundle, or for an interface that no bundle declares. */
     private static String cure(String name) {
         if (name.matches(".*\\.\\p{Lu}[^.]*")) {
             return "no installed feature provides it";
@@ -78,28 +78,28 @@ public final class MissingBundles implements Absence {
         return replacing;
     }
 
-    /** Says that what is gone will be back in a moment, or no longer. */
+    /** Sets whether an update is in progress, during which missing bundles are expected back. */
     public void replacing(boolean now) {
         replacing = now;
     }
 
-    /** Counts a bundle as missing until it is given back: the member was stopped for its sake. */
+    /** Reports a bundle as missing until {@link #giveBack}, because the member was stopped to wait for it. */
     public void withhold(String name) {
         withheld.add(name);
         look();
     }
 
-    /** Ends {@link #withhold}, as the next {@link #look} finds. Returns whether it was withheld. */
+    /** Undoes {@link #withhold}, with effect from the next {@link #look}. Returns whether the bundle was withheld. */
     public boolean giveBack(String name) {
         return withheld.remove(name);
     }
 
-    /** Whether the member was stopped for the sake of a bundle that is not back yet. */
+    /** Whether the member is stopped until a withheld bundle starts again. */
     public boolean withholds() {
         return !withheld.names().isEmpty();
     }
 
-    /** Looks again, and says in the log what changed. */
+    /** Recomputes what is missing, and logs any change. */
     public synchronized void look() {
         components.look();
         Set<String> found = new LinkedHashSet<>(withheld.names());

@@ -11,8 +11,8 @@ import org.osgi.framework.wiring.BundleRequirement;
 import org.osgi.framework.wiring.BundleRevision;
 
 /**
- * Refuses a second version of a bundle beside the first. The framework's own refusal of a singleton does not say what to do;
- * and where a bundle is none, the older version goes on serving without a word.
+ * Refuses to resolve a second version of one of Quoin's bundles, with advice. The framework refuses only singletons,
+ * without advice; for other bundles the older version would silently keep serving.
  */
 public final class SingleVersions implements ResolverHookFactory {
     private final BundleContext context;
@@ -32,7 +32,7 @@ public final class SingleVersions implements ResolverHookFactory {
         return new Hook();
     }
 
-    /** Why a bundle may not be, or the empty string. */
+    /** Why a bundle may not be resolved; empty if it may. */
     private String refusal(Bundle late) {
         Bundle early = earlier(late);
         if (early == null) {

@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import org.osgi.framework.Bundle;
 
 /**
- * What the member and its clients lack: found from the bundle that holds the member along what each component waits for, and among
- * those that clients reach it through.
+ * Finds the bundles that the member or its clients need and that are not running. It follows the unsatisfied references
+ * of {@code server}, and of the bundles through which clients reach the member.
  */
 public final class UnsatisfiedReferences {
     /** The bundle that holds the member. */
@@ -27,14 +27,14 @@ public final class UnsatisfiedReferences {
     private final Components components;
     private final Supplier<String> missingEngine;
 
-    /** {@code missingEngine} names the engine that the store needs and that is not installed, or is empty. */
+    /** @param missingEngine supplies the name of the store's engine if that is not installed, else the empty string */
     public UnsatisfiedReferences(InstalledBundles bundles, Components components, Supplier<String> missingEngine) {
         this.missingEngine = missingEngine;
         this.bundles = bundles;
         this.components = components;
     }
 
-    /** Names of bundles that do not run and that the member needs; of an engine or of interfaces, where no bundle offers them. */
+    /** The names of the missing bundles. An engine or interface that no bundle declares is listed by its own name. */
     public List<String> find() {
         List<Bundle> all = bundles.list(true);
         Set<String> missing = new LinkedHashSet<>();
@@ -50,7 +50,7 @@ public final class UnsatisfiedReferences {
         return new ArrayList<>(missing);
     }
 
-    /** Whether clients reach the member through a bundle. None misses the service that archivers read. */
+    /** Whether clients reach the member through a bundle. The backup service of {@code archive} is optional. */
     private static boolean isDoor(Bundle bundle) {
         return InstalledBundles.name(bundle).equals(ENDPOINT)
                 || (Components.offers(bundle).contains(GRPC_SERVICE)
@@ -80,7 +80,7 @@ public final class UnsatisfiedReferences {
         }
     }
 
-    /** One that runs and still does not offer its service: it lacks something that it refers to in another way. */
+    /** For an active provider whose service is missing, also checks the providers of its optional references. */
     private void lookBehind(Bundle provider, Collection<Bundle> all, Set<Bundle> seen, Set<String> missing) {
         int before = missing.size();
         look(provider, all, seen, missing);

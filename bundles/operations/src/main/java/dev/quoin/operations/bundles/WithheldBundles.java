@@ -27,7 +27,7 @@ public final class WithheldBundles {
         store(names);
     }
 
-    /** Returns whether it was there. */
+    /** Returns whether the name was present. */
     synchronized boolean remove(String name) {
         Set<String> names = new LinkedHashSet<>(names());
         boolean removed = names.remove(name);

@@ -1,4 +1,4 @@
-/** What is installed, how it stands, and what needs what. */
+/** Inspects the installed bundles: their states, components and dependencies. */
 @NullMarked
 package dev.quoin.operations.bundles;
 

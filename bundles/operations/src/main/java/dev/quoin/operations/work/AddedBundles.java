@@ -32,7 +32,7 @@ public final class AddedBundles {
                         .startsWith(directory.resolve("x").toUri().toString().replaceFirst("x/?$", ""));
     }
 
-    /** Where the jar of a new bundle will stay. */
+    /** The permanent location of a new bundle's jar. */
     Path place(CandidateJar jar) {
         return directory == null ? jar.file().toAbsolutePath() : directory.resolve(jar.name() + ".jar");
     }

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The state before an update, to which {@link UpdateCheck} compares the state after it. Components are named by {@code
- * ComponentState.key()}.
+ * The state before an update, to which {@link UpdateCheck} compares the state after it. Components are named by
+ * {@code ComponentState.key()}.
  *
  * @param changed ids of the running bundles that get new content
  * @param restarted ids of those, and of the bundles that are refreshed with them
@@ -14,7 +14,7 @@ import java.util.Set;
  * @param broken the components that had failed
  * @param awaited the interfaces that some component waited for
  * @param offered the interfaces of all registered services, and {@code ports-open} if the ports were open
- * @param member how far the member has to get afterwards
+ * @param member the state that the member must reach afterwards
  */
 record Baseline(
         Set<Long> changed,

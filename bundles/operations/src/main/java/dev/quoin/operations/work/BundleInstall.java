@@ -49,7 +49,7 @@ public final class BundleInstall {
         this.overrides = overrides;
     }
 
-    /** Returns the result, for a person. */
+    /** Returns the result message for the user. */
     public String install(RunningOperation operation, List<Path> files) throws OperationException {
         List<CandidateJar> jars = read(files);
         List<Bundle> installed = new ArrayList<>();
@@ -157,7 +157,7 @@ public final class BundleInstall {
         }
     }
 
-    /** A service that an installed bundle declares may come later, as the member does while it is away. */
+    /** Refuses a bundle that waits for a service that no installed bundle declares. A declared one may appear later. */
     private void requireWorking(Bundle bundle) throws OperationException {
         if (absent(components.waitsFor(bundle)).isEmpty()) {
             return;

@@ -43,7 +43,7 @@ public final class BundleUninstall {
         this.engine = engine;
     }
 
-    /** Returns the result, for a person. */
+    /** Returns the result message for the user. */
     public String uninstall(Bundle target) throws OperationException {
         refuseIfMemberNeeds(target);
         refuseIfImported(target);

@@ -24,14 +24,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts another version in a bundle's place. One whose classes nobody uses is stopped, replaced and started; where the member
- * lives on it, the member ends first, in good order, and begins again. One whose classes others use is replaced together
- * with them, by the launcher, and so is this one. If the new version fails the {@link UpdateCheck}, the former one runs again.
+ * Replaces a bundle with another version. If no other bundle imports its packages, it is stopped, updated and started;
+ * a member that depends on it is stopped first and restarted afterwards. Otherwise, and for this bundle itself, the
+ * launcher refreshes it together with its importers. If the new version fails the {@link UpdateCheck}, the previous one
+ * is restored.
  */
 public final class BundleUpdate {
     private static final Logger LOG = LoggerFactory.getLogger(BundleUpdate.class);
 
-    /** What it works with. */
     public record Tools(
             BundleContext context,
             Overrides overrides,
@@ -50,7 +50,7 @@ public final class BundleUpdate {
         this.tools = tools;
     }
 
-    /** Whether it may be replaced at all. */
+    /** Refuses the bundles of the OSGi runtime, which cannot be changed while it runs. */
     public void check(Bundle target) throws OperationException {
         String name = InstalledBundles.name(target);
         if (name.startsWith("org.apache.felix.") || name.startsWith("org.osgi.")) {
@@ -60,7 +60,7 @@ public final class BundleUpdate {
         }
     }
 
-    /** Null where it goes on elsewhere. */
+    /** Returns the result message, or null if the launcher continues the operation. */
     public @Nullable String update(RunningOperation operation, Bundle target, @Nullable Path file)
             throws OperationException {
         if (file == null) {
@@ -72,7 +72,7 @@ public final class BundleUpdate {
         return replace(operation, target, staged, staged);
     }
 
-    /** Null where it goes on elsewhere. */
+    /** Returns the result message, or null if the launcher continues the operation. */
     public @Nullable String revert(RunningOperation operation, Bundle target) throws OperationException {
         if (tools.overrides.place(target) != null && tools.overrides.of(target).isEmpty()) {
             return "already at the distribution's version";
@@ -81,8 +81,8 @@ public final class BundleUpdate {
     }
 
     /**
-     * @param jar what to run; null for the distribution's own
-     * @param staged the same where it is new: it is kept once it runs
+     * @param jar the jar to run; null for the distribution's
+     * @param staged the same path if the jar is new, so that it is kept once it works; else null
      */
     private @Nullable String replace(
             RunningOperation operation, Bundle target, @Nullable Path jar, @Nullable Path staged)
@@ -116,10 +116,10 @@ public final class BundleUpdate {
     }
 
     /**
-     * How things stood before.
+     * The state before the update.
      *
      * @param ran whether the bundle was active
-     * @param member whether the member lives on the bundle
+     * @param member whether the member depends on the bundle
      * @param critical whether a failure of the bundle would end the process: the member or the ports depend on it
      */
     private record State(boolean ran, boolean member, boolean critical, Baseline baseline) {}
@@ -147,7 +147,7 @@ public final class BundleUpdate {
                 failureHandler.end();
             }
             if (before.member) {
-                // Also where the rollback failed: a container keeps running, and its user may repair the bundle.
+                // Even if the rollback failed: a container keeps running, and its user may repair the bundle.
                 tools.hold.begin();
             }
         }
@@ -205,7 +205,7 @@ public final class BundleUpdate {
         } catch (OperationException | RuntimeException | LinkageError thrown) {
             OperationException e = explained(thrown);
             if (failureHandler != null && !tools.check.shuttingDown()) {
-                // Otherwise it would take this failure too, and the process would stay up without a member.
+                // Unregisters the handler first, or it would intercept this failure and the process would stay up.
                 failureHandler.end();
                 tools.launcher.giveUp(e.reason());
             }
@@ -278,7 +278,7 @@ public final class BundleUpdate {
         }
         tools.missing.replacing(true);
         tools.thread.follow(operation, end.orElseThrow().whenComplete((text, failure) -> {
-            // Where this bundle is among those, nobody asks this object any more.
+            // Has no effect if this bundle was refreshed too: the new revision has its own MissingBundles.
             tools.missing.replacing(false);
             tools.missing.look();
         }));

@@ -29,7 +29,6 @@ record CandidateJar(Path file, String name, String version) {
         return jar;
     }
 
-    /** Reads a jar's manifest. */
     static CandidateJar read(Path file) throws OperationException {
         if (!Files.isReadable(file)) {
             throw new OperationException(

@@ -7,10 +7,7 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
 
-/**
- * While this is open, a member that gives up is the running operation's to mend: the launcher asks it first, and does not
- * end the process.
- */
+/** While registered, passes a member's fatal error to the running operation, so that the launcher does not exit. */
 final class FailureHandler {
     private final ServiceRegistration<?> registration;
     private boolean ended;

@@ -14,18 +14,18 @@ import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 
 /**
- * What the launcher offers, in types of the JDK: it stands outside the framework, so it can go on while this bundle is
- * itself stopped and started. A container has none of it.
+ * The launcher's services, which use only JDK types. The launcher runs outside the framework, so it can continue an
+ * update while this bundle restarts. A Karaf container has none of them.
  */
 public final class Launcher {
     private static final String EXCHANGE = "(quoin.role=" + ServiceRoles.EXCHANGE + ")";
     private static final String FATAL = "(quoin.role=" + ServiceRoles.FATAL + ")";
 
     /**
-     * An exchange that goes on, or has ended.
+     * A refresh by the launcher, in progress or finished.
      *
-     * @param operation its name
-     * @param end how it ended, for a person; exceptional where it failed
+     * @param operation the operation's name
+     * @param end completes with the result message, or exceptionally on failure
      */
     public record BundleRefresh(String operation, CompletableFuture<String> end) {}
 
@@ -35,13 +35,13 @@ public final class Launcher {
         this.context = context;
     }
 
-    /** Begins to replace a bundle together with all who use its classes. Empty where there is no launcher. */
+    /** Starts to replace a bundle and refresh its importers. Empty if there is no launcher. */
     Optional<CompletableFuture<String>> exchange(Map<String, Object> request) {
         Function<Map<String, Object>, CompletableFuture<String>> offered = service(Function.class, EXCHANGE);
         return offered == null ? Optional.empty() : Optional.of(offered.apply(request));
     }
 
-    /** The exchange that the launcher made last. */
+    /** The launcher's most recent refresh. */
     public Optional<BundleRefresh> latest() {
         Supplier<Map<String, Object>> offered = service(Supplier.class, EXCHANGE);
         Map<String, Object> latest = offered == null ? Map.of() : offered.get();
@@ -52,7 +52,7 @@ public final class Launcher {
         return Optional.empty();
     }
 
-    /** Ends the process, where there is a launcher: the member cannot go on. */
+    /** Reports a fatal error, on which the launcher, if there is one, ends the process. */
     void giveUp(String reason) {
         Consumer<String> taker = service(Consumer.class, FATAL);
         if (taker != null) {

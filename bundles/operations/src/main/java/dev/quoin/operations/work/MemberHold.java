@@ -7,8 +7,8 @@ import dev.quoin.operations.bundles.UnsatisfiedReferences;
 import org.osgi.framework.Bundle;
 
 /**
- * Stops and starts the member by the component that binds its dependencies. So it transfers leadership while they all still work,
- * and its health pages stay up.
+ * Stops and starts the member by disabling and enabling the component that binds its dependencies. The member thus
+ * transfers leadership while those dependencies still work, and its health endpoints stay up.
  */
 public final class MemberHold {
     private static final String COMPONENT = UnsatisfiedReferences.SERVER + ".AssembledParts";
@@ -23,7 +23,7 @@ public final class MemberHold {
         this.components = components;
     }
 
-    /** Returns when the member has ended. */
+    /** Stops the member, and waits until it has stopped. */
     void end() {
         for (Bundle bundle : bundles.list(false)) {
             if (isServer(bundle)) {
@@ -32,7 +32,7 @@ public final class MemberHold {
         }
     }
 
-    /** Lets the member start once its dependencies are there, unless it still waits for a stopped bundle. */
+    /** Lets the member start once its dependencies are present, unless a bundle is still withheld. */
     synchronized void begin() {
         if (missing.withholds()) {
             return;
@@ -44,7 +44,7 @@ public final class MemberHold {
         }
     }
 
-    /** Stops a member that has to wait for a stopped bundle: a restart of {@code server} enables all its components. */
+    /** Stops the member again if a bundle is withheld, because restarting {@code server} enables all its components. */
     synchronized void renew() {
         if (missing.withholds()) {
             end();

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class OperationThread implements AutoCloseable {
 
-    /** What an operation does; returns how it ended, for a person, or null where somebody else carries it on. */
+    /** The body of an operation. Returns the result message, or null if the operation ends elsewhere. */
     @FunctionalInterface
     public interface Work {
         @Nullable
@@ -35,7 +35,7 @@ public final class OperationThread implements AutoCloseable {
     private @Nullable RunningOperation latest;
     private boolean closed;
 
-    /** {@code nanos} as {@link System#nanoTime}. */
+    /** @param nanos a monotonic clock */
     public OperationThread(LongSupplier nanos) {
         this.nanos = nanos;
         // The queue holds one at most: another operation is refused while one is under way.
@@ -48,12 +48,15 @@ public final class OperationThread implements AutoCloseable {
         thread.allowCoreThreadTimeOut(true);
     }
 
-    /** Begins an operation, unless there is one. */
+    /** Starts an operation. Throws if another is in progress. */
     public RunningOperation begin(String name, Work work) throws OperationException {
         return execute(new RunningOperation(name, nanos), work);
     }
 
-    /** As {@link #begin}, for work that calls {@link RunningOperation#cancelBy}: it can be cancelled from the first moment on. */
+    /**
+     * Like {@link #begin}, for work that calls {@link RunningOperation#cancelBy}. An earlier cancellation is
+     * remembered.
+     */
     public RunningOperation beginCancellable(String name, Work work) throws OperationException {
         RunningOperation operation = new RunningOperation(name, nanos);
         operation.keepCancel();
@@ -67,7 +70,7 @@ public final class OperationThread implements AutoCloseable {
         return operation;
     }
 
-    /** Takes an operation that somebody else carries out, and tells its end. */
+    /** Adopts an operation that the launcher carries out, and ends it when {@code end} completes. */
     public synchronized void follow(RunningOperation operation, CompletableFuture<String> end) {
         latest = operation;
         var unused = end.whenComplete((text, failure) -> {

@@ -13,26 +13,26 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 
 /**
- * The directory of jars that this member prefers to the distribution's. A jar there has the name of the one that it stands
- * for, version and all, so that it does not outlive the distribution that it was made for. It comes and goes by a rename.
+ * The directory of updated jars, which take precedence over the distribution's. Each has the file name of the jar that
+ * it overrides, including the version, so that it no longer applies after an upgrade of the distribution.
  */
 public final class Overrides {
     private static final String STAGED = ".new";
 
     private final @Nullable Path directory;
 
-    /** Null where the container keeps updates itself. */
+    /** @param directory null in a container, which persists updates itself */
     public Overrides(@Nullable Path directory) {
         this.directory = directory;
     }
 
-    /** The jar that stands for the distribution's, if there is one. */
+    /** A bundle's override jar, if there is one. */
     public Optional<Path> of(Bundle bundle) {
         Path place = place(bundle);
         return place != null && Files.exists(place) ? Optional.of(place) : Optional.empty();
     }
 
-    /** Where the jar that stands for a bundle's would be; null in a container. */
+    /** The path of a bundle's override jar, whether or not it exists; null in a container. */
     public @Nullable Path place(Bundle bundle) {
         if (directory == null) {
             return null;
@@ -41,7 +41,7 @@ public final class Overrides {
         return directory.resolve(location.substring(location.lastIndexOf('/') + 1));
     }
 
-    /** Copies a jar beside its place, durably; what counts is still the former one. */
+    /** Copies a jar into the directory under a temporary name, and syncs it. It has no effect until {@link #keep}. */
     public Path stage(Bundle bundle, Path jar) throws OperationException {
         Path place = place(bundle);
         if (place == null || directory == null) {
@@ -61,7 +61,7 @@ public final class Overrides {
         }
     }
 
-    /** Has a staged jar count from the next start on. */
+    /** Renames a staged jar into place, so that later starts use it. */
     public void keep(Bundle bundle, Path staged) throws OperationException {
         Path place = place(bundle);
         if (place == null || staged.equals(place)) {
@@ -78,7 +78,7 @@ public final class Overrides {
         }
     }
 
-    /** Forgets a staged jar that is not to count. */
+    /** Deletes a staged jar after a failed update. */
     public void discard(Bundle bundle, Path staged) {
         Path place = place(bundle);
         if (place == null || !Objects.equals(staged.getParent(), directory)) {
@@ -87,12 +87,12 @@ public final class Overrides {
         try {
             Files.deleteIfExists(staged);
         } catch (IOException e) {
-            // A file that ends with .new is not read by anybody; the next update overwrites it.
+            // Harmless: the launcher ignores .new files, and the next update overwrites this one.
             return;
         }
     }
 
-    /** Has the distribution's jar count from the next start on. */
+    /** Deletes a bundle's override jar, so that later starts use the distribution's. */
     public void remove(Bundle bundle) throws OperationException {
         Path place = place(bundle);
         if (place == null) {

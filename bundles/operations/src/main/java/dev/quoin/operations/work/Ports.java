@@ -24,7 +24,7 @@ public record Ports(BundleContext context) {
         return references().stream().anyMatch(reference -> bundle.equals(reference.getBundle()));
     }
 
-    /** By role, which the endpoint of an earlier release has too. */
+    /** Looks the service up by role, since older versions of the endpoint do not register it as {@code PortsOpen}. */
     private Collection<ServiceReference<BooleanSupplier>> references() {
         try {
             return context.getServiceReferences(BooleanSupplier.class, "(quoin.role=" + ServiceRoles.PORTS_OPEN + ")");

@@ -7,12 +7,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Whether the member serves, and why it gave up. */
+/** Tracks whether the member serves and why it failed, and waits for it after a restart. */
 public final class Readiness {
     private static final int SECONDS_MAX = 30;
     private static final long BETWEEN_LOOKS_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** How far the member has to get after an operation restarts it. */
+    /** The state that the member must reach after an operation restarts it. */
     enum Goal {
         /** It was not running, or is not restarted. */
         NONE,
@@ -27,43 +27,42 @@ public final class Readiness {
     private @Nullable String failure;
 
     /**
-     * @param waitingFor tells what a starting member waits for, else the empty string
-     * @param quorum tells whether the member reaches a quorum, and may block
+     * @param waitingFor supplies what a starting member waits for, else the empty string
+     * @param quorum tests whether the member reaches a quorum, and may block
      */
     public Readiness(Supplier<String> waitingFor, BooleanSupplier quorum) {
         this.waitingFor = waitingFor;
         this.quorum = quorum;
     }
 
-    /** The member serves. */
+    /** Called when the member's {@code Ready} service is registered. */
     public synchronized void bind(Object service) {
         ready = service;
         failure = null;
     }
 
-    /** The member serves no more. */
+    /** Called when that service is unregistered. */
     public synchronized void unbind(Object service) {
         if (ready == service) {
             ready = null;
         }
     }
 
-    /** The member gave up. */
+    /** Records the member's fatal error. */
     public synchronized void failed(String reason) {
         failure = reason;
     }
 
-    /** Whether the member serves. */
     public synchronized boolean isReady() {
         return ready != null;
     }
 
-    /** Why the member failed and has not served since; the empty string where it did not. */
+    /** The member's fatal error; empty if there was none, or the member has served since. */
     public synchronized String failure() {
         return failure == null ? "" : failure;
     }
 
-    /** Forgets what went wrong before. */
+    /** Clears the recorded error, before the member is started again. */
     synchronized void expect() {
         failure = null;
     }
@@ -72,7 +71,7 @@ public final class Readiness {
         return !waitingFor.get().isEmpty();
     }
 
-    /** What can be expected of the member if it is restarted now. One that lost its quorum still counts as ready. */
+    /** The goal for a restart now. A member stays ready after losing its quorum, so the quorum is tested separately. */
     Goal goal() {
         if (isReady()) {
             return quorum.getAsBoolean() ? Goal.SERVING : Goal.STARTED;
@@ -81,9 +80,9 @@ public final class Readiness {
     }
 
     /**
-     * Waits until the member reaches a goal: null, or why it does not.
+     * Waits until the member reaches a goal. Returns null if it does, else the reason.
      *
-     * @param failed tells why the member failed, or the empty string
+     * @param failed supplies the member's fatal error, or the empty string
      */
     @Nullable
     String await(Goal goal, Supplier<String> failed) {

@@ -31,7 +31,7 @@ final class Regressions {
         this.now = now;
     }
 
-    /** What waiting does not mend: a component that failed, or is gone. */
+    /** A problem that waiting cannot fix: a component that failed, or is gone. */
     Optional<OperationException> permanent() {
         return now.stream()
                 .filter(state -> state.phase() == Phase.FAILED && !wasBroken(state))
@@ -42,7 +42,7 @@ final class Regressions {
     }
 
     /**
-     * What may yet mend itself: a component that does not work so far.
+     * A problem that may be temporary: a component that is not active yet.
      *
      * @param excused the interfaces that a component may wait for
      */
@@ -78,7 +78,7 @@ final class Regressions {
                 });
     }
 
-    /** An old failure counts only against the bundle that was replaced. */
+    /** A component that had already failed is excused, unless its bundle is the one that was replaced. */
     private boolean wasBroken(ComponentState state) {
         return !isChanged() && before.broken().contains(state.key());
     }
@@ -125,7 +125,7 @@ final class Regressions {
                         < count(then, provides);
     }
 
-    /** An interface of the bundle's own that it does not export: no other bundle can miss it. */
+    /** Whether an interface belongs to the bundle and is not exported, so that no other bundle can depend on it. */
     private boolean isPrivate(String type) {
         BundleWiring wiring = bundle.adapt(BundleWiring.class);
         String name = type.substring(0, Math.max(0, type.lastIndexOf('.')));
@@ -149,7 +149,7 @@ final class Regressions {
         return components.stream().filter(which).count();
     }
 
-    /** In the reason, because the launcher passes on no advice. */
+    /** Advice that is appended to the reason, because the launcher passes on only the reason. */
     private String wayOut() {
         String name = InstalledBundles.shortName(bundle);
         return name.equals("operations")

@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An operation and who follows it. */
+/** An operation's current step, and the listeners that follow it. */
 public final class RunningOperation implements Operation {
     private static final Logger LOG = LoggerFactory.getLogger(RunningOperation.class);
 
@@ -24,7 +24,7 @@ public final class RunningOperation implements Operation {
     private BooleanSupplier canceller = () -> false;
     private boolean cancelledEarly;
 
-    /** {@code nanos} tells the time, as {@link System#nanoTime} does. */
+    /** @param nanos a monotonic clock */
     public RunningOperation(String name, LongSupplier nanos) {
         this.name = name;
         this.nanos = nanos;
@@ -59,7 +59,7 @@ public final class RunningOperation implements Operation {
         return !step.isLast() && canceller.getAsBoolean();
     }
 
-    /** Whoever follows may cancel before {@link #cancelBy} is called: that is kept until then. */
+    /** Makes {@link #cancel} remember a request that arrives before {@link #cancelBy} is called. */
     synchronized void keepCancel() {
         canceller = () -> {
             cancelledEarly = true;
@@ -67,7 +67,7 @@ public final class RunningOperation implements Operation {
         };
     }
 
-    /** From now on {@link #cancel} asks this one, which must not block; it is asked at once where a cancel was kept for it. */
+    /** Sets the action for {@link #cancel}, which must not block. Runs it now if a cancellation was remembered. */
     public synchronized void cancelBy(BooleanSupplier asked) {
         canceller = asked;
         if (cancelledEarly) {
@@ -75,18 +75,18 @@ public final class RunningOperation implements Operation {
         }
     }
 
-    /** What happens now. */
+    /** Logs and publishes a new step. */
     public void now(String text) {
         LOG.info("{}: {}", name, text);
         set(text, Outcome.UNDER_WAY, "", Amount.NONE);
     }
 
-    /** How much of it is copied. */
+    /** Publishes a step with the progress of a copy. */
     public void now(String text, Amount amount) {
         set(text, Outcome.UNDER_WAY, "", amount);
     }
 
-    /** The end. Whatever comes later is not told. */
+    /** Publishes the last step. Later steps are ignored. */
     public void end(Outcome outcome, String text, String advice) {
         if (outcome == Outcome.FAILED) {
             LOG.atError().addKeyValue("advice", advice).log(name + " failed: " + text);

@@ -47,7 +47,7 @@ public final class StartStop {
         this.hold = hold;
     }
 
-    /** Starts a bundle, and waits for the member where it lacked nothing else; returns how the two stand then. */
+    /** Starts a bundle and, if the member lacked only this one, waits for the member. Returns the result message. */
     public String start(RunningOperation operation, Bundle bundle) throws OperationException {
         if (InstalledBundles.isFragment(bundle)) {
             throw new OperationException(
@@ -70,7 +70,9 @@ public final class StartStop {
         return (ran ? "already running" : "started") + (lacked ? member(operation) : "");
     }
 
-    /** A member that the bundle brings back waits for the rest: {@link #AWAITED} may depend on the bundle too. */
+    /**
+     * Keeps the member from starting until the bundle has fully started, since {@link #AWAITED} may depend on it too.
+     */
     private void startBeforeMember(Bundle bundle) throws OperationException {
         ServiceRegistration<BooleanSupplier> condition = context.registerService(
                 BooleanSupplier.class,
@@ -105,7 +107,7 @@ public final class StartStop {
         }
     }
 
-    /** A bundle runs again, whoever started it. What is missing is to be looked for after this. */
+    /** Called when any bundle has started, by command or otherwise. Call {@link MissingBundles#look} afterwards. */
     public void started(Bundle bundle) {
         if (missing.giveBack(InstalledBundles.name(bundle))) {
             hold.begin();
@@ -114,7 +116,7 @@ public final class StartStop {
         }
     }
 
-    /** Goes on from an earlier revision of this bundle, which may have stopped the member and missed a bundle's start. */
+    /** Catches up after an update of this bundle, whose previous revision may have missed a withheld bundle's start. */
     public void resume() {
         if (missing.withholds()) {
             Stream.of(context.getBundles())
@@ -123,7 +125,7 @@ public final class StartStop {
         }
     }
 
-    /** Stops a bundle; returns what that means. */
+    /** Stops a bundle, and returns the result message. */
     public String stop(Bundle bundle) throws OperationException {
         String name = InstalledBundles.name(bundle);
         if (bundle.getState() != Bundle.ACTIVE) {

@@ -36,7 +36,7 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
     private final Readiness readiness;
     private final Ports ports;
 
-    /** {@code watched} selects the bundles whose components count, besides those that an update restarts. */
+    /** @param watched selects the bundles whose components are checked, besides those that an update restarts */
     public UpdateCheck(
             InstalledBundles bundles,
             Predicate<Bundle> watched,
@@ -81,7 +81,7 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
     /**
      * Returns once the member and the components work as they did before.
      *
-     * @param failure tells why the member failed since the update, or the empty string
+     * @param failure supplies the reason why the member failed since the update, or the empty string
      */
     void verify(Baseline before, Supplier<String> failure) throws OperationException {
         try {
@@ -91,7 +91,7 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
         }
     }
 
-    /** Whatever was found during a shutdown says nothing about the bundle. */
+    /** Throws during a shutdown, when the result of a check says nothing about the bundle. */
     private void refuseShutdown() throws OperationException {
         if (bundles.shuttingDown()) {
             throw new OperationException(SHUTDOWN, "Repeat the command after the restart.");
@@ -122,7 +122,7 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
         }
     }
 
-    /** Whether the ports close and open again with a bundle. */
+    /** Whether the bundle owns the listeners, so that restarting it closes and reopens the ports. */
     boolean holdsPorts(Bundle bundle) {
         return ports.belongTo(bundle);
     }
@@ -148,7 +148,7 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
         refuseShutdown();
     }
 
-    /** Why the member is not back after a rollback, or the empty string. One that waits for its cluster is back. */
+    /** Why the member has not recovered after a rollback; empty if it has, or only waits for its cluster. */
     String verifyRollback(Baseline before, Supplier<String> failed) {
         Supplier<String> failure = orShutdown(failed);
         String reason = readiness.await(before.member(), failure);
@@ -158,7 +158,10 @@ public final class UpdateCheck implements BiFunction<Map<String, Object>, Suppli
         return shuttingDown() ? "" : reason;
     }
 
-    /** For the launcher: takes a {@link Baseline}, with the key {@code rollback} after one; returns what is wrong, or "". */
+    /**
+     * The launcher's entry point. Takes {@link Baseline#toMap}, plus the key {@code rollback} after a rollback, and
+     * returns the problem or the empty string.
+     */
     @Override
     public String apply(Map<String, Object> baseline, Supplier<String> failure) {
         if (baseline.containsKey("rollback")) {

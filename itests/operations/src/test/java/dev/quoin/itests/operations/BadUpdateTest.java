@@ -117,7 +117,7 @@ final class BadUpdateTest {
         "v3, .*/WatchHandler.class, WatchHandler",
         "backend.xodus, .*XodusFactory.class, ClassNotFoundException",
         "client, .*ClientComponent.class, ClassNotFoundException",
-        "operations, .*/Assembly.class, dev.quoin.operations.Assembly"
+        "operations, .*/OperationsWiring.class, dev.quoin.operations.OperationsWiring"
     })
     void aJarThatLostFilesIsTakenBack(String name, String lost, String cause) throws IOException {
         assertTakenBack(name, Repacked.without(lost, name, VERSION, directory), "failed", cause);

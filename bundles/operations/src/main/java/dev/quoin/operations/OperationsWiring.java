@@ -45,16 +45,18 @@ import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All of this bundle, put together: what is asked, what is done, the socket, and what looks at the framework. */
-final class Assembly implements AutoCloseable {
-    /** Where the launcher keeps jars that this member prefers; a container sets none. */
+/**
+ * Creates and connects this bundle's objects, and rechecks the member's bundles whenever a bundle or component changes.
+ */
+final class OperationsWiring implements AutoCloseable {
+    /** The framework property for the directory of updated jars. Not set in a Karaf container. */
     private static final String OVERRIDES = "quoin.updates";
-    /** Where the launcher looks for bundles that were installed by command; a container sets none. */
+    /** The framework property for the directory of jars installed by command. Not set in a Karaf container. */
     private static final String ADDED = "quoin.bundles";
-    /** Who is told that the member failed, or that its cluster goes on without it. */
+    /** The roles of the callback that learns that the member has failed, or was removed from its cluster. */
     private static final String[] ENDS = {Member.FATAL, Member.RETIRED};
 
-    private static final Logger LOG = LoggerFactory.getLogger(Assembly.class);
+    private static final Logger LOG = LoggerFactory.getLogger(OperationsWiring.class);
 
     private final BundleContext context;
     private final UpdateCheck check;
@@ -68,13 +70,13 @@ final class Assembly implements AutoCloseable {
     private AdminSocket socket;
     private Path socketDirectory;
     private final BundleListener bundleListener = this::changed;
-    /** SCR changes a property of its service a moment after a component changed its state. */
+    /** SCR signals a component's change of state by modifying a property of its own service. */
     private final ServiceListener componentListener = event -> questions.later(this::look);
 
     private final ServiceRegistration<ResolverHookFactory> hook;
     private final ServiceRegistration<?> failures;
 
-    Assembly(
+    OperationsWiring(
             BundleContext context,
             ServiceComponentRuntime runtime,
             MemberTracker tracker,
@@ -139,7 +141,7 @@ final class Assembly implements AutoCloseable {
         return value == null ? null : Path.of(value);
     }
 
-    /** The member's directory. */
+    /** The data directory. */
     static String directory(OperationsConfig config) {
         return config.data$_$dir().isEmpty() ? config.name() + ".etcd" : config.data$_$dir();
     }
@@ -156,7 +158,7 @@ final class Assembly implements AutoCloseable {
         return missing;
     }
 
-    /** Begins to look and to listen, on a thread of its own. */
+    /** Registers the listeners, and opens the admin socket in the background. */
     void start() {
         warnOfDataDirectory();
         context.addBundleListener(bundleListener);
@@ -169,7 +171,7 @@ final class Assembly implements AutoCloseable {
         launcher.latest().ifPresent(exchange -> {
             RunningOperation operation = new RunningOperation(exchange.operation(), System::nanoTime);
             operation.now("dependent bundles were refreshed; restarting them");
-            // What is not there yet will be in a moment, and is not said to be missing.
+            // Bundles that have not restarted yet must not be reported as missing.
             missing.replacing(!exchange.end().isDone());
             thread.follow(operation, exchange.end().whenComplete((text, failure) -> {
                 missing.replacing(false);
@@ -181,7 +183,7 @@ final class Assembly implements AutoCloseable {
         questions.later(this::look);
     }
 
-    /** The socket follows the data directory. SCR calls this and {@link #close} one at a time. */
+    /** Moves the admin socket if the data directory has changed. SCR never calls this during {@link #close}. */
     void configure(OperationsConfig config) {
         Path directory = Path.of(directory(config));
         if (!directory.equals(socketDirectory)) {
