@@ -19,13 +19,13 @@ public final class DistributionCommand {
     private static final String USAGE = """
             Usage: quoin-distribution [--features NAME,...] [--tools NAME,...] [--bundle JAR|DIRECTORY]... --output NAME.tar.gz
 
-            Writes an archive of this distribution with only the bundles of the features chosen.
+            Writes a tarball of this distribution with only the bundles of the features chosen.
 
               --features   names from features/*.xml; without it QUOIN_FEATURES, else etc/features.cfg
               --tools      all (the default), none, or some of etcdctl, etcdutl, etcdhelper, quoin,
                            quoin-distribution, etcd-local-cluster and etcd-operator
               --bundle     a bundle to add, or a directory of bundles; they become the feature "own"
-              --output     the archive; what is in it stands below a directory of its name
+              --output     the tarball; its top directory has the same name
               --from       the distribution to take from, unpacked; without it this one
             """;
 
@@ -47,7 +47,7 @@ public final class DistributionCommand {
         }
     }
 
-    /** Returns the exit status: 0, 1 where it cannot be done, 2 where the command line cannot be read. */
+    /** Returns the exit status: 0 for success, 1 for a failure, 2 for an invalid command line. */
     public static int run(String[] arguments, Map<String, String> environment, PrintStream out, PrintStream errors) {
         try {
             DistributionCommand command = new DistributionCommand(environment);
@@ -66,7 +66,7 @@ public final class DistributionCommand {
         }
     }
 
-    /** False where help was asked for. */
+    /** Returns false if help was requested. */
     private boolean read(String[] arguments) throws Refusal {
         for (int i = 0; i < arguments.length; i++) {
             String name = arguments[i];

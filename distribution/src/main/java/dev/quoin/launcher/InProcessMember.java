@@ -30,13 +30,12 @@ import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
 
 /**
- * A member in a process that is somebody else's: from flags to a framework as {@code bin/etcd} does it, but nothing of the
- * process is changed, no variable of the environment is read, and ending the member leaves nothing behind. Several may run
- * side by side, each with a framework of its own. Libraries that the class loader of this class has beside the launcher are
- * loaded once for all of them.
+ * A member embedded in another program's JVM. It is configured by flags, as {@code bin/etcd} is, but it changes no
+ * process-wide state, reads no environment variables, and leaves nothing behind when closed. Several may run side by
+ * side, each in its own framework; library bundles on this class's class path are loaded once for all of them.
  *
- * <p>The types here are the JDK's, so that this can be called by reflection from classes that have another OSGi framework,
- * or none, on their class path. Any thread.
+ * <p>The methods use only JDK types, so that they can be called by reflection from code that has another OSGi
+ * framework, or none, on its class path. Thread-safe.
  */
 public final class InProcessMember implements AutoCloseable {
     private static final String CANNOT_START = "the member failed: ";
@@ -132,21 +131,23 @@ public final class InProcessMember implements AutoCloseable {
         serving.completeExceptionally(new IllegalStateException(CANNOT_START + reason));
     }
 
-    /** Done when the member first serves on its ports; failed with an {@link IllegalStateException} if it gives up before. */
+    /**
+     * Completes when the member first serves on its ports, or with an {@link IllegalStateException} if it fails first.
+     */
     public CompletableFuture<Void> serving() {
         return serving.copy();
     }
 
-    /** Components, each with the services that it waits for: why nothing serves where a feature is missing. */
+    /** The unsatisfied components, each with the services that it waits for. Explains a missing feature. */
     public Map<String, Collection<String>> waiting() {
         return framework.waiting();
     }
 
     /**
-     * Puts a service into the framework.
+     * Registers a service in the framework.
      *
-     * @param type name of the interface, one of the JDK's
-     * @return takes the service away again
+     * @param type the name of a JDK interface
+     * @return an action that unregisters the service
      */
     public Runnable offer(String type, Object service, Map<String, Object> properties) {
         ServiceRegistration<?> registration =
@@ -155,11 +156,11 @@ public final class InProcessMember implements AutoCloseable {
     }
 
     /**
-     * A service of the framework.
+     * Looks up a service in the framework.
      *
-     * @param type name of an interface; the service is of the caller's class of that name where it is one of the JDK's
-     * @param filter in OSGi's syntax; empty for any service of the type
-     * @return null where there is none
+     * @param type the name of an interface; the caller can cast the result to it only if it is a JDK type
+     * @param filter an OSGi filter; empty for any service of the type
+     * @return null if there is no such service
      */
     public @Nullable Object service(String type, String filter) {
         return NamedService.find(context(), type, filter)
@@ -167,7 +168,7 @@ public final class InProcessMember implements AutoCloseable {
                 .orElse(null);
     }
 
-    /** Stops one bundle, by its symbolic name; false where there is none. */
+    /** Stops the bundle with this symbolic name. Returns false if there is none. */
     public boolean stopBundle(String symbolicName) {
         for (Bundle bundle : context().getBundles()) {
             if (symbolicName.equals(bundle.getSymbolicName())) {
@@ -191,9 +192,9 @@ public final class InProcessMember implements AutoCloseable {
     }
 
     /**
-     * Stops the framework, every part in its turn, and waits until that is done.
+     * Stops the framework in order, and waits until it has stopped.
      *
-     * @throws IllegalStateException where some bundle does not stop
+     * @throws IllegalStateException if a bundle does not stop
      */
     @Override
     public void close() throws IOException {

@@ -26,7 +26,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** The process: a server until it is told to stop. */
+/** The entry point of {@code bin/etcd}: runs a member or a proxy until it is stopped. */
 public final class Main {
     private static final String CLUSTER_FULL = "discovery: cluster is full";
 

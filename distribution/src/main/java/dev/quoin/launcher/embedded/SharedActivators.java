@@ -7,8 +7,8 @@ import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 
 /**
- * One member's hold on the activators of {@link SharedLibraries}. What they begin and end is there for all members of the
- * process, so they are started for the first one that joins, and stopped when the last one leaves. Any thread.
+ * One member's reference to the activators of {@link SharedLibraries}. Their state is process-wide, so they are started
+ * when the first member joins, and stopped when the last one leaves. Thread-safe.
  */
 public final class SharedActivators {
     private static final List<BundleActivator> RUNNING = new ArrayList<>();
@@ -39,7 +39,7 @@ public final class SharedActivators {
         }
     }
 
-    /** Does nothing where this one has not joined. */
+    /** Does nothing if this member has not joined. */
     public void leave() {
         synchronized (SharedActivators.class) {
             BundleContext context = joined;

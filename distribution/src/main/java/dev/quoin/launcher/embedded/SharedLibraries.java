@@ -19,14 +19,14 @@ import java.util.jar.JarFile;
 import org.osgi.framework.Constants;
 
 /**
- * Bundles of a distribution that are on the launcher's own class path: each framework exports their packages as its own
- * instead of installing them. So several members in one process load and compile them once, and not one by one.
+ * The library bundles that are on the launcher's own class path. Each framework exports their packages from the system
+ * bundle instead of installing them, so that the members in one JVM load and compile them only once.
  *
- * @param manifests for each jar the main part of its manifest
+ * @param manifests the main manifest attributes of each jar
  */
 public record SharedLibraries(Map<Path, Attributes> manifests) {
 
-    /** Those that a class loader has, where it is one with a list of jars. */
+    /** The bundles on a class loader's path; none unless it is a {@link URLClassLoader}. */
     public static SharedLibraries of(ClassLoader loader, Path home) throws IOException {
         Map<Path, Attributes> manifests = new LinkedHashMap<>();
         if (loader instanceof URLClassLoader listed) {
@@ -52,7 +52,7 @@ public record SharedLibraries(Map<Path, Attributes> manifests) {
         return left;
     }
 
-    /** The framework's properties that make it export them. */
+    /** The framework properties that export the libraries' packages. */
     public Map<String, String> properties() {
         List<String> exported = new ArrayList<>(values(Constants.EXPORT_PACKAGE));
         exported.add(ServerFramework.SYSTEM_PACKAGES);

@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 
-/** What this was built from. */
+/** The source revision of this build. */
 public final class Build {
     private static final String RESOURCE = "revision.txt";
 
     private Build() {}
 
-    /** The revision of the sources, or what says that it is not known. */
+    /** Returns the revision, or "not recorded". */
     public static String revision() throws IOException {
         try (InputStream in = Build.class.getResourceAsStream(RESOURCE)) {
             String revision = in == null ? "" : new String(in.readAllBytes(), StandardCharsets.UTF_8).strip();

@@ -34,11 +34,11 @@ final class CaFiles {
         }
     }
 
-    /** Rewrites the flags in the terms of 3.4. The data directory must be known. */
+    /** Rewrites the flags as those of 3.4. The data directory must be known. */
     void translate() throws Refusal {
         translate("", "client");
         translate("peer-", "peer");
-        // In 3.3 --trusted-ca-file alone asks nothing of clients.
+        // In 3.3, --trusted-ca-file alone does not require a client certificate.
         if (settings.level() == Level.V3_3
                 && settings.text("ca-file").isEmpty()
                 && !settings.isOn("client-cert-auth")) {
@@ -55,7 +55,7 @@ final class CaFiles {
         }
     }
 
-    /** 3.3 trusts both files. */
+    /** Concatenates two CA files in the data directory, since 3.3 trusts both. */
     private String merged(String side, String first, String second) throws Refusal {
         Path directory = Path.of(settings.text("data-dir"), "fixtures");
         Path file = directory.resolve(side + "-ca.pem");

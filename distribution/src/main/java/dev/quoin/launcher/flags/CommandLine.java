@@ -17,7 +17,6 @@ final class CommandLine {
     private final List<String> positional = new ArrayList<>();
     private boolean helpAsked;
 
-    /** The settings receive the values. */
     CommandLine(Settings settings) {
         this.settings = settings;
     }

@@ -8,7 +8,7 @@ import dev.quoin.settings.flags.Settings;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What follows from the values given: flags of other levels are dropped, values that depend on others are filled in. */
+/** Derives settings from the given ones: drops flags of other compatibility levels, and fills in dependent defaults. */
 final class Completion {
     private static final String DEFAULT_NAME = "default";
 
@@ -20,7 +20,7 @@ final class Completion {
         this.log = log;
     }
 
-    /** Drops what the chosen level does not know and what is not acted on. */
+    /** Drops, with a warning, the flags that the chosen level lacks and those that Quoin ignores. */
     void drop() {
         for (String name : new ArrayList<>(settings.explicit())) {
             Flag flag = settings.table().get(name);
@@ -40,7 +40,7 @@ final class Completion {
         }
     }
 
-    /** The rules of the command line alone, before the checks. A configuration file is taken at its word. */
+    /** Applies a rule that etcd has for flags, but not for a configuration file. Runs before validation. */
     void completeCommandLine() {
         if (settings.isExplicit("listen-client-urls") && !settings.isExplicit("advertise-client-urls")) {
             settings.clear("advertise-client-urls");
@@ -69,7 +69,9 @@ final class Completion {
         }
     }
 
-    /** After the checks: the member's directory and, under a name of its own, its cluster of one. */
+    /**
+     * Derives the defaults of {@code --initial-cluster} and {@code --data-dir} from the name. Runs after validation.
+     */
     void nameMember() {
         String name = settings.text("name");
         List<String> peerUrls = settings.list("initial-advertise-peer-urls");

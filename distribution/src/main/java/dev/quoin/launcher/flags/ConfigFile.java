@@ -29,8 +29,8 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /**
- * A configuration file, YAML or JSON, with etcd's keys in any letter case: a flag's name, or two names with a dot between for
- * those that are nested. Durations are nanoseconds. Where text is expected, any scalar counts as it is written.
+ * A configuration file, YAML or JSON, with etcd's keys in any letter case: a flag's name, or two names with a dot
+ * between for those that are nested. Durations are nanoseconds. Where text is expected, any scalar is taken literally.
  */
 final class ConfigFile {
     private static final int BYTES_MAX = 1 << 20;
@@ -51,7 +51,7 @@ final class ConfigFile {
         }
     }
 
-    /** Takes what the file says into the settings, and returns the keys that are no settings. */
+    /** Reads the file into the settings, and returns its unknown keys. */
     List<String> read() throws Refusal {
         try {
             Node root = YamlDocument.parse(bytes());
@@ -93,7 +93,7 @@ final class ConfigFile {
         }
     }
 
-    /** In the order of the keys, as etcd: of two spellings of one key, the one in lower case counts. */
+    /** Reads in sorted key order, as etcd does, so that of two spellings of a key the lower-case one wins. */
     private void read(MappingNode mapping, String prefix) throws Refusal {
         for (Map.Entry<String, Node> entry : new TreeMap<>(YamlDocument.entries(mapping)).entrySet()) {
             String key = prefix + entry.getKey().toLowerCase(Locale.ROOT);
@@ -133,7 +133,7 @@ final class ConfigFile {
         }
     }
 
-    /** Null where the value leaves the default in force. */
+    /** Returns null if the value leaves the default in force. */
     private @Nullable Object converted(Flag flag, Node node) throws FlagValueException, Refusal {
         Object value = node instanceof ScalarNode scalar ? YamlScalar.value(scalar) : node;
         return switch (flag.kind()) {

@@ -41,7 +41,7 @@ final class Configurations {
         return configurations;
     }
 
-    /** The older name of a setting counts only where the newer one is not given. */
+    /** A deprecated name of a setting applies only if the current name is not given. */
     private void put(Map<String, Object> configuration, Flag flag, String property) {
         boolean olderName = !property.equals(flag.name());
         if (olderName && (!settings.isExplicit(flag.name()) || settings.isExplicit(property))) {

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The variables {@code ETCD_*}: each stands for a flag that the command line does not have. */
+/** Reads the {@code ETCD_*} environment variables, each of which stands for a flag. */
 final class Environment {
     private static final String PREFIX = "ETCD_";
     private static final String VERSION = "ETCD_VERSION";
@@ -46,7 +46,7 @@ final class Environment {
         }
     }
 
-    /** Takes the compatibility level alone, and silently: {@code --version} reads no other variable. */
+    /** Reads only the compatibility level, without logging, for {@code --version}. */
     void applyLevel() throws Refusal {
         for (Flag flag : settings.table().all()) {
             String value = variables.getOrDefault(flag.variable(), "");
@@ -59,7 +59,7 @@ final class Environment {
         }
     }
 
-    /** Returns why the value is refused: told only after all variables have been looked at. */
+    /** Returns the error for an invalid value, which is thrown only after all variables have been read. */
     private @Nullable Refusal apply(@Nullable Flag flag, String key, String value) throws Refusal {
         if (flag != null && settings.isExplicit(flag.name())) {
             if (settings.readsAs33()) {

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * {@code --initial-cluster} against this member's name and peer URLs. etcd looks at it only for a member that has no log
- * yet; afterwards it may be anything.
+ * Checks {@code --initial-cluster} against this member's name and peer URLs. As in etcd, only for a member that has no
+ * log yet.
  */
 final class InitialCluster {
     private final Settings settings;
@@ -25,7 +25,7 @@ final class InitialCluster {
         this.settings = settings;
     }
 
-    /** What {@code --initial-cluster} is when it is not given: the default, or this member alone under its name. */
+    /** Formats one member's entries of {@code --initial-cluster}. */
     static String of(String name, List<String> peerUrls) {
         return String.join(",", peerUrls.stream().map(url -> name + "=" + url).toList());
     }

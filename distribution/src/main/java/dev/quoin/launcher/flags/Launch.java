@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 
-/** From arguments and variables to a checked configuration, or to an answer and an exit status. */
+/** Turns arguments and environment variables into a validated {@link Plan}, or into a message and an exit status. */
 public final class Launch {
-    /** Everything that a framework is started with; {@code logging} is what its own log goes by. */
+    /** Everything needed to start a framework. {@code logging} configures the log inside the framework. */
     public record Plan(
             Settings settings,
             Map<String, Map<String, Object>> configurations,
@@ -49,7 +49,7 @@ public final class Launch {
         this.log = LaunchLog.early(opener, settings, variables);
     }
 
-    /** The exit status, where there is no plan. */
+    /** The exit status if there is no plan. */
     public int status() {
         return status;
     }
@@ -59,7 +59,7 @@ public final class Launch {
         return reason;
     }
 
-    /** Empty if the process is to end at once. */
+    /** Returns empty if the process is to exit at once: after help, the version, or an error. */
     public Optional<Plan> plan(List<String> arguments) throws IOException {
         try {
             return read(arguments) ? Optional.of(checked()) : Optional.empty();

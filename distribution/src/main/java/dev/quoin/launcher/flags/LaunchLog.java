@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The lines that are logged before there is a framework, in the form and the words of the level: at 3.4 with {@code
- * --logger=capnslog} one sentence, else a message with fields.
+ * Logs the launcher's messages in the format and wording of the compatibility level: plain sentences with
+ * {@code --logger=capnslog}, else a message with fields.
  */
 public final class LaunchLog {
     private static final String CALLER = "launcher/Main";
@@ -33,7 +33,7 @@ public final class LaunchLog {
         this.classic = classic;
     }
 
-    /** The log until the settings are checked: to standard error, in the form that flags and variables ask for. */
+    /** The log used until the settings are validated: standard error, in the format that flags and variables select. */
     static LaunchLog early(Opener opener, Settings settings, Map<String, String> variables) throws IOException {
         String level = settings.isExplicit("compatibility-level")
                 ? settings.text("compatibility-level")
@@ -138,7 +138,7 @@ public final class LaunchLog {
         }
     }
 
-    /** A member that was started cannot go on. */
+    /** Logs the fatal error of a member that had started. */
     public void gaveUp(String reason) {
         log.write(LogLevel.FATAL, classic ? AREA : CALLER, "the member failed", "error", reason);
     }
@@ -170,7 +170,7 @@ public final class LaunchLog {
         }
     }
 
-    /** A line in our own words. */
+    /** Logs a message that etcd has no counterpart for. */
     public void write(LogLevel level, String message, Object... keysAndValues) {
         log.write(level, classic ? AREA : CALLER, message, keysAndValues);
     }

@@ -6,7 +6,7 @@ import dev.quoin.lib.log.LogSettings;
 import dev.quoin.settings.flags.Settings;
 import java.util.List;
 
-/** The log that the flags ask for. */
+/** Derives the {@link LogSettings} from the flags. */
 final class LogChoice {
     private LogChoice() {}
 

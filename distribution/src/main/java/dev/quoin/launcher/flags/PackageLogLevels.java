@@ -14,7 +14,7 @@ record PackageLogLevels(Map<String, LogLevel> levels) {
     private static final String ALL = "*";
     private static final String LAUNCHER = "etcdmain";
 
-    /** Logger names below {@code dev.quoin}. The longest name that matches a logger counts. */
+    /** Logger names below {@code dev.quoin}. The longest name that matches a logger wins. */
     private static final Map<String, List<String>> LOGGERS = Map.ofEntries(
             Map.entry("alarm", List.of("server.apply.Alarms", "server.request.NoSpaceAlarm")),
             Map.entry("auth", List.of("auth", "server.enforcement")),

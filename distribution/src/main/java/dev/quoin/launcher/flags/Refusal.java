@@ -1,13 +1,13 @@
 package dev.quoin.launcher.flags;
 
-/** Why this process does not start; its {@link Form} decides how the reason is told and the exit status. */
+/** The reason why the process does not start. Its {@link Form} determines how it is reported, and the exit status. */
 public final class Refusal extends Exception {
     private static final long serialVersionUID = 1;
 
     public enum Form {
         /** The command line cannot be read: the reason and the usage on standard error, exit status 2. */
         USAGE,
-        /** The settings contradict one another or ask too much: logged as a failed check of flags, exit status 1. */
+        /** The settings are invalid or contradictory: logged as etcd's "failed to verify flags", exit status 1. */
         VERIFY,
         /** The start failed: logged as fatal, exit status 1. */
         FATAL,

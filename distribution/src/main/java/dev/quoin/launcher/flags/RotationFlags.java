@@ -23,7 +23,7 @@ final class RotationFlags {
 
     private RotationFlags() {}
 
-    /** Null if rotation is off; its configuration is not looked at then. */
+    /** Returns null if rotation is off, without parsing its configuration. */
     static @Nullable LogRotation of(Settings settings, List<String> outputs) throws Refusal {
         if (!settings.isOn("enable-log-rotation")) {
             return null;

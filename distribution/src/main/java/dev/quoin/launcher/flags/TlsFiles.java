@@ -8,7 +8,7 @@ import dev.quoin.settings.flags.Settings;
 import java.util.List;
 import java.util.Set;
 
-/** URLs of clients, or of peers, against the certificate that serves them, as etcd checks it when it opens listeners. */
+/** Checks the client or peer URLs against their certificate flags, as etcd does when it opens the listeners. */
 final class TlsFiles {
     private static final List<String> CLIENT_URLS = List.of("listen-client-urls", "listen-client-http-urls");
     private static final List<String> PEER_URLS = List.of("listen-peer-urls");
@@ -17,7 +17,7 @@ final class TlsFiles {
     private final LaunchLog log;
     private final boolean peers;
     private final String side;
-    /** What the flags of this side begin with. */
+    /** The prefix of this side's flags. */
     private final String prefix;
 
     private TlsFiles(Settings settings, LaunchLog log, boolean peers) {

@@ -7,7 +7,7 @@ import dev.quoin.settings.flags.Level;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/** What {@code --help}, {@code --version} and a command line that cannot be read print. */
+/** The output of {@code --help} and {@code --version}, and the usage after an invalid command line. */
 final class Usage {
     static final String SHORT = """
             Usage:
@@ -95,7 +95,7 @@ final class Usage {
                 .collect(Collectors.joining(", "));
     }
 
-    /** Four lines, as etcd prints them; what runs here is Java, and the third line says so. */
+    /** Four lines, as etcd prints them. The line for Go's version names Java instead. */
     static String version(Level level, String revision) {
         String architecture =
                 switch (System.getProperty("os.arch", "")) {

@@ -52,7 +52,7 @@ final class YamlDocument {
         }
     }
 
-    /** The entries of a mapping, merge keys applied; of a repeated key the last value counts. */
+    /** The entries of a mapping, merge keys applied; of a repeated key the last value wins. */
     static Map<String, Node> entries(MappingNode mapping) {
         Map<String, Node> entries = new LinkedHashMap<>();
         addEntries(mapping, entries, 0);

@@ -6,14 +6,14 @@ import org.osgi.framework.wiring.BundleWire;
 import org.osgi.framework.wiring.BundleWiring;
 
 /**
- * What may be loaded by name on behalf of a bundle from the class path: its own classes and those that it imports. The class path
- * has all of them, and whoever saw another bundle's private class there would take its successor, after an update, for a
- * service that does not fit.
+ * The class loader of a bundle on the class path. It finds only the bundle's own classes and those that it imports. If
+ * it exposed the whole class path, the framework would judge another bundle's services incompatible after that bundle's
+ * update, because this one would still see the old classes.
  */
 final class BundleView extends ClassLoader {
     private final String location;
 
-    /** {@code location} is the bundle's. */
+    /** @param location the bundle's location */
     BundleView(String location) {
         super("quoin-bundle", BundleView.class.getClassLoader());
         this.location = location;

@@ -26,9 +26,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The framework's cache: a directory of this process alone, since two frameworks on one cache destroy each other's. It is
- * removed at exit; one that a killed process left behind is removed by the next start, which knows it by its lock being
- * free. The parent may be shared: what belongs to another user is never opened or removed.
+ * The framework's cache directory, private to this process, since two frameworks on one cache corrupt it. It is deleted
+ * at exit. One left by a killed process is recognized by its free lock, and deleted by the next start. The parent may
+ * be shared: another user's directories are never opened or deleted.
  */
 public final class CacheDirectory implements AutoCloseable {
     private static final String PREFIX = "quoin-cache-";
@@ -47,9 +47,10 @@ public final class CacheDirectory implements AutoCloseable {
     }
 
     /**
-     * Makes one in the first of the parents that can be written.
+     * Creates a cache in the first writable parent.
      *
-     * @param executable whether to prefer a parent from which native libraries can be loaded, that is, without {@code noexec}
+     * @param executable whether to prefer a parent from which native libraries can be loaded, that is, without
+     *     {@code noexec}
      */
     public static CacheDirectory createInFirst(List<Path> parents, boolean executable) throws Refusal {
         List<String> failures = new ArrayList<>();
@@ -83,11 +84,11 @@ public final class CacheDirectory implements AutoCloseable {
                 Files.createFile(libraries().resolve("probe"), PosixFilePermissions.asFileAttribute(OWNER_ONLY)));
     }
 
-    /** Makes one below {@code parent}, and removes those that this user's killed processes left there. */
+    /** Creates a cache in {@code parent}, and deletes those that this user's killed processes left there. */
     public static CacheDirectory create(Path parent) throws IOException {
         Path directory = Files.createTempDirectory(parent, PREFIX);
         OPEN.add(directory.getFileName());
-        // The file gets its name once it is locked, or another start could take the directory for left behind.
+        // The file is renamed only once it is locked, or another start could mistake the directory for abandoned.
         Path unlocked = directory.resolve(LOCK + ".new");
         FileChannel lockFile = FileChannel.open(unlocked, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         lockFile.lock();
@@ -96,17 +97,17 @@ public final class CacheDirectory implements AutoCloseable {
         return new CacheDirectory(directory, lockFile);
     }
 
-    /** Below here the framework may do what it likes. */
+    /** The framework's storage directory. */
     public File framework() {
         return directory.resolve("framework").toFile();
     }
 
-    /** Below here Config Admin keeps its files. */
+    /** Config Admin's storage directory. */
     public File configurations() {
         return directory.resolve("config").toFile();
     }
 
-    /** Below here native libraries may be put. */
+    /** The directory for extracted native libraries. */
     public Path libraries() throws IOException {
         return Files.createDirectories(directory.resolve("native"));
     }
@@ -124,7 +125,7 @@ public final class CacheDirectory implements AutoCloseable {
         }
     }
 
-    /** A directory that has no lock file yet is being made. */
+    /** Skips a directory without a lock file, which another process is still creating. */
     private static boolean isCacheOf(UserPrincipal user, Path sibling) {
         try {
             return Files.isDirectory(sibling, LinkOption.NOFOLLOW_LINKS)

@@ -14,17 +14,17 @@ import org.osgi.framework.connect.ModuleConnector;
 import org.osgi.framework.wiring.BundleWiring;
 
 /**
- * Bundles whose jars are on the process's own class path (OSGi Core 8, Connect). Their classes come from there, where the JVM takes
- * them from its archive instead of reading and checking each.
+ * Installs the bundles whose jars are on the JVM's class path through OSGi Connect (Core 8), so that the JVM loads
+ * their classes from its class cache instead of parsing and verifying each.
  *
- * <p>That holds for the wires with which the process begins. A bundle that is updated or refreshed later has a class loader of its
- * own, and so has everyone who uses its classes, since they are refreshed with it. What is on the class path stays loaded: once.
+ * <p>This applies only to the wiring at start. A bundle that is updated or refreshed later gets its own class loader,
+ * as do its importers, which are refreshed with it. The one copy on the class path stays loaded.
  */
 public final class ClassPathBundles implements ModuleConnector {
     private final Map<String, Path> jars = new HashMap<>();
     private volatile boolean begun;
 
-    /** Those of a distribution, none where this process was started without them. */
+    /** Finds a distribution's bundles on the class path, which may have none. */
     public ClassPathBundles(Path home) {
         Path bundles = home.resolve("system");
         for (String entry : System.getProperty("java.class.path", "").split(File.pathSeparator, -1)) {
@@ -35,7 +35,9 @@ public final class ClassPathBundles implements ModuleConnector {
         }
     }
 
-    /** Where a bundle is installed from: here, or by the framework itself. */
+    /**
+     * The location to install a jar from: a Connect location if it is on the class path, else a {@code reference:} URL.
+     */
     public String locationOf(Path jar) {
         String location = location(jar);
         return jars.containsKey(location) ? location : "reference:" + jar.toUri();
@@ -50,10 +52,10 @@ public final class ClassPathBundles implements ModuleConnector {
     }
 
     /**
-     * Fixes where each bundle that is resolved now has its classes from; the framework would ask when somebody imports one. Wires
-     * that are made later lead to class loaders of the framework's.
+     * Binds each resolved bundle to the class path now, which the framework would otherwise do lazily. Bundles wired
+     * later get the framework's own class loaders.
      *
-     * @param apart bundles with such a class loader already: updated ones, and those that use their classes
+     * @param apart the bundles to leave to the framework's class loaders: updated ones and their importers
      */
     public void begin(Collection<Bundle> bundles, Collection<Bundle> apart) {
         for (Bundle bundle : bundles) {

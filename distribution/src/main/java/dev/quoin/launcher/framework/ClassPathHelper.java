@@ -8,9 +8,9 @@ import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.connect.FrameworkUtilHelper;
 
-/** Lets {@code FrameworkUtil.getBundle} find the bundles of {@link ClassPathBundles}, whose class loader knows of none. */
+/** Lets {@code FrameworkUtil.getBundle} find the bundle of a class that was loaded from the class path. */
 public final class ClassPathHelper implements FrameworkUtilHelper {
-    /** Of the process's framework while it runs. */
+    /** The system bundle's context while the framework runs. */
     private static volatile @Nullable BundleContext context;
 
     @Override
@@ -31,7 +31,7 @@ public final class ClassPathHelper implements FrameworkUtilHelper {
         return bundles == null ? Optional.empty() : Optional.ofNullable(bundles.getBundle(location));
     }
 
-    /** Begins and ends with the framework. */
+    /** Sets {@link #context} for the lifetime of the framework. */
     static final class Activator implements BundleActivator {
         @Override
         public void start(BundleContext started) {

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 
-/** Hands configurations to Config Admin, by its method names: its interface lives inside the framework. */
+/** Writes configurations to Config Admin, by reflection, because its interface is loaded inside the framework. */
 public final class ConfigurationWriter {
     private static final String SERVICE = "org.osgi.service.cm.ConfigurationAdmin";
     private static final String CONFIGURATION = "org.osgi.service.cm.Configuration";

@@ -15,14 +15,14 @@ import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 
 /**
- * Features in Karaf's schema. Read are {@code feature}, {@code bundle} and {@code start-level}; what else stands there is
- * for Karaf, and so are features and bundles marked as a dependency.
+ * Parses a Karaf features file. It reads only {@code feature}, {@code bundle} and {@code start-level}, and skips the
+ * features and bundles that are marked as a dependency, which only Karaf needs.
  */
 public final class FeatureFile {
     /** Karaf's default for a bundle that names none. */
     private static final int START_LEVEL_DEFAULT = 80;
 
-    /** One choice: what it needs, and what it installs. */
+    /** The features that a feature requires, and the bundles that it installs. */
     public record Feature(List<String> features, List<BundleEntry> bundles) {}
 
     /** A bundle by its {@code mvn:} URL. */
@@ -63,7 +63,7 @@ public final class FeatureFile {
         return feature;
     }
 
-    /** Whether the element is one that counts, and was read to its end. */
+    /** Reads a {@code feature} or {@code bundle} element to its end. Returns false for any other element. */
     private static boolean add(XMLStreamReader xml, Feature feature) throws XMLStreamException {
         if (xml.getLocalName().equals("feature")) {
             return feature.features().add(xml.getElementText().strip());

@@ -22,7 +22,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is installed: the features that {@code QUOIN_FEATURES} or {@code etc/features.cfg} name, with all that they need.
+ * A distribution's features, and the bundles of those that {@code QUOIN_FEATURES} or {@code etc/features.cfg} selects.
  */
 public final class FeatureList {
     private static final String CHOICE_FILE = "etc/features.cfg";
@@ -124,7 +124,6 @@ public final class FeatureList {
         return shortNames(seen);
     }
 
-    /** The feature of a name, or null. */
     @Nullable
     public Feature feature(String name) {
         return known.get(name);

@@ -6,12 +6,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** What bundles may ask of the launcher, as framework properties. */
+/** The framework properties by which the launcher passes information to bundles. */
 public final class FrameworkFacts {
-    /** Where jars are that this member prefers to the distribution's. */
+    /** The property for the directory of updated jars, which override the distribution's. */
     public static final String UPDATES = "quoin.updates";
 
-    /** Where bundles are that were installed by command; also the directory's name. */
+    /** The property for the directory of bundles installed by command, and also that directory's name. */
     public static final String BUNDLES = "quoin.bundles";
 
     private static final String DIRECTORY = "quoin.updates";

@@ -11,7 +11,7 @@ import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.connect.ConnectContent;
 
-/** A jar as a bundle's content; its classes come from elsewhere, where there is a class loader. */
+/** A jar as the content of a Connect bundle. If the supplier gives a class loader, that loads the classes. */
 final class JarContent implements ConnectContent {
     private final Path path;
     private final Supplier<Optional<ClassLoader>> classLoader;
@@ -22,7 +22,7 @@ final class JarContent implements ConnectContent {
         this.classLoader = classLoader;
     }
 
-    /** None: the framework reads the manifest. */
+    /** Empty, so that the framework reads the manifest. */
     @Override
     public Optional<Map<String, String>> getHeaders() {
         return Optional.empty();

@@ -59,7 +59,9 @@ public final class MemberBundles {
         return bundles.stream().anyMatch(bundle -> (PREFIX + shortName).equals(bundle.getSymbolicName()));
     }
 
-    /** A third party's engine need not declare its service: it counts if it can see the interface. */
+    /**
+     * A third-party engine need not declare its service, so any foreign bundle that can see the interface qualifies.
+     */
     public static boolean mayBeEngine(Bundle bundle) {
         if (header(bundle, Constants.PROVIDE_CAPABILITY).contains(ENGINE_PACKAGE + ".BackendFactory")) {
             return true;

@@ -5,7 +5,7 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 
-/** Finds a service by its name alone: the launcher may see another class of that name, or none. */
+/** Finds a service by interface name, regardless of class loader: the launcher may see another such class, or none. */
 public final class NamedService {
     private NamedService() {}
 

@@ -5,7 +5,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleException;
 
-/** Whether the member serves, and what becomes of it when it gives up: the end of the process, or an exchange's to mend. */
+/**
+ * Tracks whether the member serves, and routes its fatal errors: normally they end the process, but during a bundle
+ * refresh they fail the refresh, which then rolls back.
+ */
 public final class Serving {
     private static final int AWAIT_SECONDS_MAX = 30;
 
@@ -24,7 +27,9 @@ public final class Serving {
         notifyAll();
     }
 
-    /** From now on a failure is told to {@link #await}. Returns whether the member serves. */
+    /**
+     * Begins a refresh: until {@link #end}, a fatal error goes to {@link #await}. Returns whether the member serves.
+     */
     public synchronized boolean begin() {
         exchanging = true;
         failure = null;
@@ -35,7 +40,9 @@ public final class Serving {
         exchanging = false;
     }
 
-    /** The member gave up; whether somebody will mend that. */
+    /**
+     * Offers a fatal error to the refresh in progress. Returns false if there is none, so that the process must end.
+     */
     public synchronized boolean takes(String reason) {
         if (exchanging) {
             failure = reason;
@@ -44,7 +51,7 @@ public final class Serving {
         return exchanging;
     }
 
-    /** Why the member gave up during this exchange, or the empty string. */
+    /** The member's fatal error during this refresh, or the empty string. */
     public synchronized String failure() {
         return failure == null ? "" : failure;
     }
@@ -53,7 +60,7 @@ public final class Serving {
         failure = null;
     }
 
-    /** Nobody can mend it. */
+    /** Ends the process, because the rollback has failed too. */
     public void giveUp(String reason) {
         end();
         fatal.accept(reason);

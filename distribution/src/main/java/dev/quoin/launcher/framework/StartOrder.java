@@ -8,10 +8,10 @@ import org.osgi.framework.Bundle;
 
 /** The bundles in the order in which they are started, with their start levels. */
 public final class StartOrder {
-    /** What the member is made of: see features.xml. */
+    /** The start level of the member's core bundles in the features file. */
     private static final int APPLY_PATH = 20;
 
-    /** Parts that the member would start without, if they came later. */
+    /** The start level of bundles that are optional for the member, and so must start before it. */
     private static final int OPTIONAL_PARTS = 19;
 
     private final Map<Bundle, Integer> levels = new LinkedHashMap<>();
@@ -29,12 +29,12 @@ public final class StartOrder {
         return levels.getOrDefault(bundle, 0);
     }
 
-    /** Those of the member, in the same order. */
+    /** Selects the member's core and optional bundles, keeping their order. */
     public List<Bundle> applyPath(List<Bundle> some) {
         return some.stream().filter(this::isApplyPath).toList();
     }
 
-    /** Those that are not the member's. */
+    /** Selects the bundles that {@link #applyPath} leaves out. */
     public List<Bundle> others(List<Bundle> some) {
         return some.stream().filter(bundle -> !isApplyPath(bundle)).toList();
     }

@@ -24,8 +24,8 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
 /**
- * A distribution made of another one: only the bundles of some of its features, and bundles of somebody's own, which become
- * the feature {@value #OWN}. Everything but {@code system/} and the tools that were not chosen is taken over as it is.
+ * Builds a distribution from another one, with only the bundles of the chosen features, plus the user's bundles as the
+ * feature {@value #OWN}. Everything outside {@code system/} is copied unchanged, except the tools that were not chosen.
  */
 public final class CustomDistribution {
     /** The feature of the bundles that were added. */
@@ -33,7 +33,7 @@ public final class CustomDistribution {
 
     private static final String OWN_FILE = "features/own.xml";
     private static final String CHOICE_FILE = "etc/features.cfg";
-    /** With the files that the features give to Karaf. */
+    /** The paths that are copied, including the files that the features install in Karaf. */
     private static final List<String> PARTS = List.of(
             "bin",
             "docs",
@@ -65,14 +65,14 @@ public final class CustomDistribution {
     }
 
     /**
-     * Writes the archive; what is in it stands below the archive's name.
+     * Writes the tarball, whose top directory has the tarball's name.
      *
      * @return the number of bundles in it
      */
-    public int write(Path archive) throws Refusal {
-        String root = archive.getFileName().toString();
+    public int write(Path tarball) throws Refusal {
+        String root = tarball.getFileName().toString();
         if (!root.endsWith(SUFFIX)) {
-            throw new Refusal(Form.USAGE, "the archive's name does not end with " + SUFFIX + ": " + archive);
+            throw new Refusal(Form.USAGE, "the tarball's name does not end with " + SUFFIX + ": " + tarball);
         }
         root = root.substring(0, root.length() - SUFFIX.length());
         Map<String, Path> files = new TreeMap<>();
@@ -108,18 +108,21 @@ public final class CustomDistribution {
         try {
             takeOver(files);
             files.keySet().removeIf(tools::leavesOut);
-            write(archive, root, files, texts);
+            write(tarball, root, files, texts);
         } catch (FileAlreadyExistsException e) {
-            throw new Refusal(Form.RAW, "cannot write " + archive + ": " + e.getFile() + " is not a directory");
+            throw new Refusal(Form.RAW, "cannot write " + tarball + ": " + e.getFile() + " is not a directory");
         } catch (AccessDeniedException e) {
-            throw new Refusal(Form.RAW, "cannot write " + archive + ": " + e.getFile() + ": permission denied");
+            throw new Refusal(Form.RAW, "cannot write " + tarball + ": " + e.getFile() + ": permission denied");
         } catch (IOException e) {
-            throw new Refusal(Form.RAW, "cannot write " + archive + ": " + e.getMessage());
+            throw new Refusal(Form.RAW, "cannot write " + tarball + ": " + e.getMessage());
         }
         return bundles;
     }
 
-    /** What is neither a bundle nor data, nor made for this one place, as the archive of classes in {@code shared} is. */
+    /**
+     * Adds the files of {@link #PARTS}. That leaves out data, and the class cache, which is valid only where it was
+     * made.
+     */
     private void takeOver(Map<String, Path> files) throws IOException {
         for (String part : PARTS) {
             Path place = home.resolve(part);
@@ -134,15 +137,15 @@ public final class CustomDistribution {
         }
     }
 
-    /** In place, which keeps the mode, owner and links of an earlier archive. */
-    private static void write(Path archive, String root, Map<String, Path> files, Map<String, String> texts)
+    /** Overwrites in place, which keeps the mode, owner and links of an existing file. */
+    private static void write(Path tarball, String root, Map<String, Path> files, Map<String, String> texts)
             throws IOException {
         long newest = 0;
-        Path parent = archive.toAbsolutePath().getParent();
+        Path parent = tarball.toAbsolutePath().getParent();
         if (parent != null && !Files.isDirectory(parent)) {
             Files.createDirectories(parent);
         }
-        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(archive))) {
+        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(tarball))) {
             TarArchiveOutputStream tar = new TarArchiveOutputStream(new GZIPOutputStream(out), "UTF-8");
             tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
             tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_POSIX);
@@ -158,7 +161,7 @@ public final class CustomDistribution {
                 byte[] content = text.getValue().getBytes(StandardCharsets.UTF_8);
                 add(tar, root + "/" + text.getKey(), content, false, newest);
             }
-            // Not after a failure: without their trailers, tar and gzip refuse an incomplete archive.
+            // Skipped after a failure, so that the trailers are missing and tar and gzip reject the incomplete file.
             tar.close();
         }
     }

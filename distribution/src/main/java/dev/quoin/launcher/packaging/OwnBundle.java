@@ -14,20 +14,20 @@ import java.util.stream.Stream;
 import org.osgi.framework.Constants;
 
 /**
- * A bundle that somebody adds to a distribution. It stands below {@code system/} by its symbolic name and version, whatever
- * its file was called.
+ * A user's bundle that is added to a distribution. It is stored below {@code system/} by its symbolic name and version,
+ * whatever its file was called.
  */
 public record OwnBundle(Path jar, BundleEntry entry) {
     private static final String GROUP = "own";
     private static final String SUFFIX = ".jar";
-    /** With the edges: storage and services that come late are taken up as well as those that come early. */
+    /** The start level of the client APIs. The member binds engines and services that start after it. */
     private static final int START_LEVEL = 30;
 
-    /** Those of a jar, or of all jars directly in a directory, by their names. */
+    /** Reads one jar, or all jars directly in a directory in the order of their names. */
     public static List<OwnBundle> of(Path place) throws Refusal {
         List<Path> jars = List.of(place);
         if (!Files.exists(place) && !place.toString().endsWith(SUFFIX)) {
-            // A directory that nobody had anything to put into.
+            // A build with no bundles to add does not create the directory.
             jars = List.of();
         } else if (Files.isDirectory(place)) {
             try (Stream<Path> files = Files.list(place)) {

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 
 /** The programs beside {@code bin/etcd} that a custom distribution has. */
 public final class Tools {
-    /** What each has in {@code lib} for itself alone. The class archive's training needs the other jars. */
+    /** The paths in {@code lib} that only one tool uses. Building the class cache needs the other jars. */
     private static final Map<String, List<String>> LIBRARIES = Map.of(
             "etcdctl", List.of("lib/etcdctl.jar"),
             "etcd-operator", List.of("lib/operator.jar", "lib/operator"),
@@ -24,7 +24,7 @@ public final class Tools {
 
     private final List<String> leftOut = new ArrayList<>();
 
-    /** Reads {@code all}, {@code none}, or names with commas between them, of the tools of a distribution. */
+    /** @param choice {@code all}, {@code none}, or comma-separated names of tools in the distribution {@code from} */
     public Tools(Path from, String choice) throws Refusal {
         Set<String> others = new TreeSet<>(choice.equals("all") ? Set.of() : LIBRARIES.keySet());
         if (!choice.equals("all") && !choice.equals("none")) {

@@ -34,7 +34,7 @@ public final class ProxyCommand {
         return !arguments.isEmpty() && List.of(GATEWAY, "grpc-proxy").contains(arguments.get(0));
     }
 
-    /** The exit status, where there is nothing to start. */
+    /** The exit status if there is nothing to start. */
     public int status() {
         return status;
     }

@@ -22,14 +22,14 @@ import org.osgi.framework.BundleException;
  * <p>An added bundle that no longer fits, as after an upgrade, is reported and does not keep the member from starting.
  */
 public final class AddedBundles {
-    /** That of the client APIs. */
+    /** The start level of the client APIs. */
     public static final int START_LEVEL = 30;
 
     private final @Nullable Path directory;
     private final Consumer<String> warnings;
     private final List<Bundle> installed = new ArrayList<>();
 
-    /** {@code directory} is null, or does not exist, where nothing was installed. */
+    /** @param directory null or nonexistent if no bundle was installed by command */
     public AddedBundles(@Nullable String directory, Consumer<String> warnings) {
         this.directory = directory == null ? null : Path.of(directory);
         this.warnings = warnings;

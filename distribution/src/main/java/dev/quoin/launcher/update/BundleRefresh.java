@@ -24,15 +24,15 @@ import org.osgi.framework.BundleException;
 import org.osgi.framework.wiring.FrameworkWiring;
 
 /**
- * Replaces a bundle together with all who use its classes: what runs is stopped, the wires are recreated once, and what ran
- * is started. Done here, because the bundle that is asked to do it is among those that are stopped.
+ * Replaces a bundle and refreshes its importers: stops them, rewires them once, and starts those that were running. The
+ * launcher does this because the bundle {@code operations} may be among them.
  *
- * <p>The member ends first, while the ports still answer; then the endpoint ends, whose sockets go on listening, and begins
- * again before the member does. Where the other version does not run, the former one is put back in the same way.
+ * <p>The member stops first, while the ports still answer. The endpoint stops next, its sockets still listening, and
+ * restarts before the member. If the new version fails, the previous one is restored in the same way.
  *
- * <p>A request is a map, in types of the JDK: {@code operation}, its name; {@code bundle}, a {@code Long}; {@code baseline}, see {@link Verification}; and paths where
- * they are known: {@code jar} to run (else the distribution's own), {@code former} that ran, {@code staged} to be moved to
- * {@code place} once it runs.
+ * <p>A request is a map of JDK types: {@code operation} (its name), {@code bundle} (a {@code Long}), {@code baseline}
+ * (see {@link Verification}), and these optional paths: {@code jar} to run instead of the distribution's,
+ * {@code former} to roll back to, and {@code staged}, which is moved to {@code place} on success.
  */
 public final class BundleRefresh
         implements Function<Map<String, Object>, CompletableFuture<String>>, Supplier<Map<String, Object>> {
@@ -66,7 +66,7 @@ public final class BundleRefresh
         return latest;
     }
 
-    /** Begins, on a thread of its own. The future's text is for a person. */
+    /** Starts a refresh on a new thread. The future completes with the result message for the user. */
     @Override
     public CompletableFuture<String> apply(Map<String, Object> request) {
         CompletableFuture<String> end = new CompletableFuture<>();
@@ -126,7 +126,7 @@ public final class BundleRefresh
         }
     }
 
-    /** Who is in this state and loses its wires, in the order of starting. */
+    /** The bundles in this state that a refresh of {@code target} rewires, in start order. */
     private List<Bundle> users(Bundle target, int state) {
         Collection<Bundle> closure = wiring.getDependencyClosure(List.of(target));
         List<Bundle> users = new ArrayList<>(order.bundles());
@@ -150,7 +150,7 @@ public final class BundleRefresh
         void run() throws BundleException;
     }
 
-    /** Returns for how many milliseconds nobody served what came in. */
+    /** Stops, replaces, refreshes and restarts. Returns the milliseconds for which new connections were not served. */
     private long turn(Bundle target, List<Bundle> running, @Nullable Path jar, Check check)
             throws BundleException, IOException {
         bundlesDown = true;
@@ -224,7 +224,7 @@ public final class BundleRefresh
         }
     }
 
-    /** The directory's own durability is not waited for: an update that a loss of power undoes is repeated. */
+    /** Persists the update. The directory is not synced: an update that a power loss undoes has to be repeated. */
     private static void keep(Map<String, Object> request) throws IOException {
         Path staged = (Path) request.get("staged");
         Path place = (Path) request.get("place");

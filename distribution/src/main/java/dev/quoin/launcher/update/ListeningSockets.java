@@ -13,9 +13,9 @@ import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
 
 /**
- * Keeps the endpoint's listening sockets while the endpoint itself is replaced: the system takes connections meanwhile, and they
- * are served when it is back. While this is open, the endpoint finds a {@link ConcurrentMap} with the {@code quoin.role}
- * {@code listening-sockets}; it puts its sockets there and takes them from there.
+ * Holds the endpoint's listening sockets while the endpoint is replaced, so that the kernel queues new connections
+ * until it is back. The endpoint puts its sockets into, and takes them from, a {@link ConcurrentMap} service with the
+ * {@code quoin.role} {@code listening-sockets}.
  */
 final class ListeningSockets implements AutoCloseable {
     private final ConcurrentMap<SocketAddress, ServerSocketChannel> kept = new ConcurrentHashMap<>();
@@ -28,18 +28,18 @@ final class ListeningSockets implements AutoCloseable {
                 FrameworkUtil.asDictionary(Map.of(ServiceRoles.PROPERTY, ServiceRoles.LISTENING_SOCKETS)));
     }
 
-    /** Closes what was not taken back: nobody would answer there. An endpoint that comes later opens its own. */
+    /** Closes the sockets that no endpoint took back. An endpoint that starts later opens its own. */
     @Override
     public void close() {
         try {
-            // Closed before it is gone from the map, so that whoever does not find it there can listen at once.
+            // Closes each socket before removing it, so that an endpoint that misses it can bind the address at once.
             kept.keySet()
                     .forEach(address -> kept.computeIfPresent(address, (same, socket) -> {
                         closed(socket);
                         return null;
                     }));
         } finally {
-            // An endpoint that still found the map would leave its ports open in it at its next close.
+            // Otherwise an endpoint would hand its sockets to this map at its next close, and they would stay open.
             offer.unregister();
         }
     }

@@ -14,20 +14,20 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 
 /**
- * Installs bundles, preferring jars of the member's directory for updates. Such a jar has the name of the distribution's,
- * version and all: a newer distribution's bundle is another one. The bundle's location stays the distribution's jar, so
- * that it can go back there.
+ * Installs bundles, preferring the jars in the member's directory of updates. Such a jar has the file name of the
+ * distribution's jar, including the version, so it does not apply to another release. The bundle's location remains the
+ * distribution's jar, so that the update can be reverted.
  */
 public final class Updates {
     private final @Nullable Path directory;
     private final List<Bundle> installed = new ArrayList<>();
 
-    /** Null or a directory that is not there: none is preferred. */
+    /** @param directory null or nonexistent if there are no updates */
     public Updates(@Nullable String directory) {
         this.directory = directory == null ? null : Path.of(directory);
     }
 
-    /** The bundles that are other ones than the distribution's. */
+    /** The bundles that were installed from an updated jar. */
     public List<Bundle> installed() {
         return installed;
     }

@@ -14,8 +14,8 @@ import org.osgi.framework.BundleException;
 import org.osgi.framework.ServiceReference;
 
 /**
- * Finds out whether a refresh worked. The bundle {@code operations} decides that, by the baseline that it recorded before; the
- * launcher only makes sure that this bundle itself is back.
+ * Checks whether a refresh worked. The launcher only verifies that the bundle {@code operations} is back; that bundle
+ * then compares the framework with the baseline that it recorded before.
  */
 final class Verification {
     private static final String OPERATIONS = "dev.quoin.api.operations.Operations";
@@ -26,7 +26,7 @@ final class Verification {
     private final Map<Object, Object> baseline = new HashMap<>();
     private final boolean served;
 
-    /** {@code served} is whether the member served before. */
+    /** @param served whether the member served before the refresh */
     Verification(BundleContext context, Serving serving, @Nullable Object baseline, boolean served) {
         this.context = context;
         this.serving = serving;
