@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The users, roles and tokens of one member. It says who a caller is and what its roles cover; what a request needs is
- * decided by the member. {@link #apply} and {@link #reload} belong to the apply thread, all else to any thread.
+ * The users, roles and tokens of one member. It identifies a caller and the ranges that its roles cover; the member
+ * decides which permissions a request needs. {@link #apply} and {@link #reload} belong to the apply thread, all else to
+ * any thread.
  */
 @ProviderType
 public interface AuthStore extends AutoCloseable {

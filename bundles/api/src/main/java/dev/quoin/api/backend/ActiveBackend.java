@@ -21,8 +21,8 @@ public interface ActiveBackend {
     StateStore open(Path snapDirectory) throws BackendException;
 
     /**
-     * Ends the use of a store as its {@code close} does, but leaves it open for the next {@link #open(Path)} of that directory
-     * in this framework. Where that cannot be, it is closed. Nobody may use it any more.
+     * Ends the use of a store as its {@code close} does, but leaves it open for the next {@link #open(Path)} of that
+     * directory in this framework. If that is not possible, it is closed. The caller must not use it afterwards.
      *
      * @param snapDirectory where it was opened
      */
@@ -47,9 +47,9 @@ public interface ActiveBackend {
     StateStore openNext(Path snapDirectory, CopiedFiles files) throws BackendException;
 
     /**
-     * Makes a store of {@link #openNext} the one that counts, with all that was written to it so far, durably: a crash leaves
-     * the one or the other. The store before it goes on answering reads until its owner closes it, and is removed then;
-     * one that is not open is removed at once.
+     * Durably makes a store from {@link #openNext} the active one, with all that was written to it so far: a crash
+     * leaves either it or the previous store active. The previous store keeps answering reads until its owner closes
+     * it, and is deleted then; if it is not open, it is deleted at once.
      */
     void activate(StateStore next) throws BackendException;
 

@@ -30,8 +30,9 @@ public interface Backend extends AutoCloseable {
     }
 
     /**
-     * Bytes of a batch below which its pairs take much more room than they need, because the engine writes whole pages again with
-     * each one. A copy hands over this much at once: less would waste room, and more would keep a processor from those who wait.
+     * Bytes of a batch below which its pairs take much more room than they need, because the engine writes whole pages
+     * again with each one. A copy hands over this much at once: less would waste room, and more would keep a processor
+     * from waiting requests.
      */
     default int batchBytesMin() {
         return 32 << 10;

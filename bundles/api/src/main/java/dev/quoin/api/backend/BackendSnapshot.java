@@ -7,7 +7,7 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface BackendSnapshot extends AutoCloseable {
 
-    /** The value of a key, or null; the array is the caller's to keep, and nobody's to change. */
+    /** The value of a key, or null. The caller may keep the array, but must not change it. */
     byte @Nullable [] get(Bucket bucket, byte[] key) throws BackendException;
 
     /** The length of a key's value, or -1 where there is none; providers that know it without reading the value leave that out. */
@@ -78,10 +78,10 @@ public interface BackendSnapshot extends AutoCloseable {
         /** Steps to the next pair; false at the end. */
         boolean next() throws BackendException;
 
-        /** The current key; the array is the caller's to keep, and nobody's to change. */
+        /** The current key. The caller may keep the array, but must not change it. */
         byte[] key();
 
-        /** The current value; the array is the caller's to keep, and nobody's to change. */
+        /** The current value. The caller may keep the array, but must not change it. */
         byte[] value();
 
         @Override
@@ -94,7 +94,7 @@ public interface BackendSnapshot extends AutoCloseable {
         /** Steps to the next pair; false at the end. */
         boolean next() throws BackendException;
 
-        /** The current key; the array is the caller's to keep, and nobody's to change. */
+        /** The current key. The caller may keep the array, but must not change it. */
         byte[] key();
 
         /** Length of the current value. */

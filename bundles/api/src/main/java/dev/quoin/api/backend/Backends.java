@@ -17,12 +17,13 @@ public interface Backends {
     List<InstalledBackend> list();
 
     /**
-     * Begins to go over to another engine. Requests are served all the while; a crash leaves the old store or the new one,
-     * whole. What is chosen so stays chosen across restarts, until another value of {@code storage-backend} is configured.
+     * Starts a switch to another engine. Requests are served throughout, and a crash leaves either the old store or the
+     * new one intact. The choice persists across restarts, until another value of {@code storage-backend} is
+     * configured.
      *
      * @param name the engine's name
-     * @param progress told from a thread of the move's own, a few times a second, and once at the end; must not block
-     * @throws MoveRefusedException where it cannot begin; the message is for a person
+     * @param progress called on the move's own thread, a few times a second and once at the end; must not block
+     * @throws MoveRefusedException if the move cannot start; the message is for the user
      */
     StoreMove switchTo(String name, Consumer<MoveProgress> progress) throws MoveRefusedException;
 
@@ -34,7 +35,7 @@ public interface Backends {
      */
     StoreMove defragment(Consumer<MoveProgress> progress) throws MoveRefusedException;
 
-    /** The move that goes on, whoever began it (the Defragment request and a change of configuration too), or null. */
+    /** The move in progress, also one started by a Defragment request or a configuration change; else null. */
     @Nullable
     StoreMove current();
 

@@ -25,11 +25,11 @@ public record MoveProgress(
         CHECK,
         /** What was written meanwhile is applied to the copy. */
         CATCH_UP,
-        /** The new store counts. */
+        /** The new store is active. */
         DONE,
-        /** Somebody canceled it; the old store counts. */
+        /** The move was canceled; the old store stays active. */
         CANCELED,
-        /** It went wrong; the old store counts. */
+        /** The move failed; the old store stays active. */
         FAILED;
 
         /** Whether nothing comes after it. */

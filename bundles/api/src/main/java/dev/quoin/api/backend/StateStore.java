@@ -61,12 +61,12 @@ public interface StateStore extends AutoCloseable {
     void reclaim();
 
     /**
-     * Rewrites the store into a new directory while it serves, and goes over to it; returns when it has. {@link Backends}
-     * tells more of the way. Where another move is under way it waits for its turn, as etcd's {@code Defragment} does: it is
+     * Rewrites the store into a new directory while it serves, and returns once the new store is active. See
+     * {@link Backends}. Where another move is under way it waits for its turn, as etcd's {@code Defragment} does: it is
      * refused if that one outlasts {@code nanosLeft}, and fails with it if that one is canceled or fails.
      *
      * @param nanosLeft how long to wait for another move to end; {@link Long#MAX_VALUE} for no limit
-     * @param progress told the number of pairs copied so far
+     * @param progress receives the number of pairs copied so far
      */
     void defragment(long nanosLeft, LongConsumer progress) throws BackendException;
 
@@ -102,7 +102,7 @@ public interface StateStore extends AutoCloseable {
         /** Returns when the checkpoint is durable, or soon after it is no longer wanted. */
         void complete(Watcher watcher) throws BackendException;
 
-        /** Who waits for a checkpoint. */
+        /** A listener that waits for a checkpoint. */
         @FunctionalInterface
         interface Watcher {
             /**

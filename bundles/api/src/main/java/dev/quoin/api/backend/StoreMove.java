@@ -16,9 +16,10 @@ public interface StoreMove {
     MoveProgress progress();
 
     /**
-     * Gives up, soon: {@link #await} tells. The old store counts then and nothing of the new one stays.
+     * Requests cancellation, whose outcome {@link #await} reports. The old store then stays active, and the new one is
+     * deleted.
      *
-     * @return false where it is too late: the new store counts, or is about to
+     * @return false if it is too late: the new store is active, or about to be
      */
     boolean cancel();
 

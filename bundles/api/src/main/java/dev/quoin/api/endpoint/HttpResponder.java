@@ -13,7 +13,10 @@ import org.osgi.annotation.versioning.ProviderType;
  */
 @ProviderType
 public interface HttpResponder {
-    /** How often {@link #memory} counts a request: as it came, as its handler has parsed it, and as a log entry or a forwarded request. */
+    /**
+     * How many times a request is charged to {@link #memory}: as received, as parsed by its handler, and as a log entry
+     * or a forwarded request.
+     */
     int REQUEST_COPIES = 3;
 
     /** Answers and ends. */
@@ -62,8 +65,8 @@ public interface HttpResponder {
     }
 
     /**
-     * Accepts a request for which {@link WebSocket#requested} holds, instead of a response. A malformed handshake is answered
-     * with status 400, and the listener is told that the socket is closed.
+     * Accepts a request for which {@link WebSocket#requested} holds, instead of a response. A malformed handshake is
+     * answered with status 400, and the listener is notified that the socket is closed.
      *
      * @param headers added to the response 101, for example {@code Sec-WebSocket-Protocol}
      */

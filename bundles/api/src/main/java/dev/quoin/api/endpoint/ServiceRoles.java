@@ -7,10 +7,12 @@ package dev.quoin.api.endpoint;
 public final class ServiceRoles {
     public static final String PROPERTY = "quoin.role";
 
-    /** {@code Consumer<String>}, from the launcher and {@code operations}: is told why a member or a proxy gave up. */
+    /**
+     * {@code Consumer<String>}, from the launcher and {@code operations}: receives a member's or proxy's fatal error.
+     */
     public static final String FATAL = "fatal";
 
-    /** {@code Consumer<String>}, from the same: is told that a member ended because it was removed from its cluster. */
+    /** {@code Consumer<String>}, from the same: is called when a member has stopped after removal from its cluster. */
     public static final String RETIRED = "retired";
 
     /** {@code Predicate<String>}, from a running operation: returns true if it handles the failure of the member. */

@@ -46,8 +46,8 @@ public interface Disk {
     void delete(Path path) throws IOException;
 
     /**
-     * Deletes a large file, or a directory with some, that nobody reads any more. A name goes at once, the space piece by piece:
-     * a file system that tells the disk what is free keeps all syncs waiting meanwhile.
+     * Deletes a large file, or a directory of such files, that is no longer read. The name is removed at once, but the
+     * space is freed in pieces: a file system that trims freed blocks stalls all syncs while it does so.
      */
     default void discard(Path path) throws IOException {
         delete(path);

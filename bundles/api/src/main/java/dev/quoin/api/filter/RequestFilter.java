@@ -4,12 +4,13 @@ import dev.quoin.api.server.MemberException;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Sees the authorised v3 requests that clients send to this member, by any route, and may refuse them. Filters are asked in the
- * order of their {@code service.ranking}, the highest first, and the first refusal counts. They come and go while the member
- * serves. They never run when an entry is applied, so members with different filters hold the same data.
+ * Sees the authorised v3 requests that clients send to this member, by any route, and may refuse them. Filters are
+ * asked in the order of their {@code service.ranking}, the highest first, and the first refusal ends the request. They
+ * come and go while the member serves. They never run when an entry is applied, so members with different filters hold
+ * the same data.
  *
- * <p>No filter sees {@code Authenticate}, the requests of the member's own process ({@code Caller.LOCAL}), or root's requests that
- * concern only keys under {@link #SETTINGS_PREFIX} or that get, add or delete {@link #SETTINGS_ROLE}.
+ * <p>No filter sees {@code Authenticate}, the requests of the member's own process ({@code Caller.LOCAL}), or root's
+ * requests that concern only keys under {@link #SETTINGS_PREFIX} or that get, add or delete {@link #SETTINGS_ROLE}.
  */
 @ConsumerType
 public interface RequestFilter {

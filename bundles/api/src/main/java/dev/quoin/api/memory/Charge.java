@@ -14,7 +14,7 @@ public final class Charge implements AutoCloseable {
         LASTING,
         /** What a call holds while it waits for memory. It has a share of its own, and keeps no other call waiting. */
         WAITING,
-        /** The traffic of other members. It counts against clients, and is never refused because of them. */
+        /** The traffic of other members. It reduces the room for clients, but is never refused because of them. */
         PEER,
         /** A response. It is admitted before requests, and whatever they hold, so its call may wait for it. */
         RESPONSE
@@ -120,7 +120,7 @@ public final class Charge implements AutoCloseable {
         return true;
     }
 
-    /** Counts bytes that exist already, with or without room. A negative number gives bytes back. */
+    /** Charges bytes that are already allocated, whether or not they fit. A negative number releases bytes. */
     public void add(long more) {
         synchronized (this) {
             change(Math.max(more, -bytes));
@@ -164,7 +164,7 @@ public final class Charge implements AutoCloseable {
         return fits(MemoryBudget.SMALL_BYTES + 1);
     }
 
-    /** Whether so many more bytes would fit if nobody else held any. */
+    /** Whether {@code more} bytes would fit if the budget were otherwise empty. */
     public boolean couldHold(long more) {
         return bytes + more <= account.budget.bytesMax(this);
     }
@@ -174,7 +174,7 @@ public final class Charge implements AutoCloseable {
         return account.budget.isOverdrawn(this);
     }
 
-    /** Counts the refusal of a request for which so many more bytes did not fit, and returns what its client is told. */
+    /** Records that a request was refused because {@code more} bytes did not fit, and returns the error text. */
     public String refusal(long more) {
         account.budget.countRefusal();
         String text = "etcdserver: too many requests";
@@ -185,8 +185,8 @@ public final class Charge implements AutoCloseable {
     }
 
     /**
-     * Counts a response that is given up for lack of memory, and returns the text for its client. The request may have been applied,
-     * so this must not go with a status that means a refusal.
+     * Records that a response was dropped for lack of memory, and returns the text for its client. The request may have
+     * been applied, so this must not go with a status that means a refusal.
      */
     public String dropped() {
         account.budget.countRefusal();

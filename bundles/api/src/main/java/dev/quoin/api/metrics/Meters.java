@@ -10,19 +10,19 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface Meters {
 
-    /** For where no metrics are installed: counts nothing, asks nobody. */
+    /** The meters used when no metrics bundle is installed. They record nothing and never call a supplier. */
     Meters NONE = new UnreadMeters();
 
     /** A counter; {@code labels} alternates label names and values. */
     Counter counter(String name, String help, String... labels);
 
     /**
-     * A counter that somebody else keeps and that is read when somebody looks; the supplier must not block, and what it
-     * gives never goes down.
+     * A counter whose value is read from a supplier at each scrape. The supplier must not block, and its value must
+     * never decrease.
      */
     void counter(String name, String help, DoubleSupplier value, String... labels);
 
-    /** A gauge that is read when somebody looks; the supplier must not block. */
+    /** A gauge whose value is read from a supplier at each scrape. The supplier must not block. */
     void gauge(String name, String help, DoubleSupplier value, String... labels);
 
     /** A histogram with the given upper bounds, ascending, in the unit that the name ends with. */

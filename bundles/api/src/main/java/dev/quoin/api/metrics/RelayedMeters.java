@@ -8,11 +8,12 @@ import java.util.function.DoubleSupplier;
 import java.util.stream.Stream;
 
 /**
- * Meters that pass on to others, which come and go; to {@link Meters#NONE} in between. Whoever measures makes its meters
- * here once, and binds and unbinds the service in a dynamic optional reference. Any thread.
+ * Meters that forward to the currently bound {@link Meters} service, or to {@link Meters#NONE} if there is none. A
+ * component creates its meters here once, and binds and unbinds the service through a dynamic optional reference.
+ * Thread-safe.
  *
- * <p>A meter is kept for as long as this object, under its name and labels, so that meters which come later have it too. One
- * that throws is logged and no longer used: meters are called on threads that must not end.
+ * <p>Each meter is kept by name and labels for the life of this object, so that a service bound later gets it too. A
+ * meter that throws is logged and no longer used, because meters are called on threads that must not die.
  */
 public final class RelayedMeters implements Meters {
 

@@ -12,12 +12,12 @@ final class UnreadMeters implements Meters {
 
     @Override
     public void counter(String name, String help, DoubleSupplier value, String... labels) {
-        // Nobody asks.
+        // The supplier is never read.
     }
 
     @Override
     public void gauge(String name, String help, DoubleSupplier value, String... labels) {
-        // Nobody asks.
+        // The supplier is never read.
     }
 
     @Override

@@ -9,8 +9,8 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface IndexImage {
 
     /**
-     * Writes it, while the store goes on. Where a compaction comes in between it is of no use, which whoever reads it sees. Any
-     * thread that may block, once, while the pinned store is open.
+     * Writes the image while the store keeps serving. A compaction meanwhile makes it unusable, which its reader
+     * detects. Call it once, on any thread that may block, while the pinned store is open.
      */
     void writeTo(WritableByteChannel target) throws IOException;
 }

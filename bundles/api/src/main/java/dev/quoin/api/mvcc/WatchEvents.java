@@ -15,8 +15,8 @@ public interface WatchEvents {
     List<Event> events();
 
     /**
-     * The events as the field {@code events} (number 11) of a {@code WatchResponse} on the wire: made once, whoever asks
-     * first. Must not be changed.
+     * The events as the field {@code events} (number 11) of a {@code WatchResponse} on the wire: encoded once, on first
+     * use. Must not be changed.
      */
     byte[] encoded();
 }

@@ -9,8 +9,8 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface WatchStream extends AutoCloseable {
 
     /**
-     * Begins a watcher. Its events are offered to the listener in revision order, from the start revision on; where that
-     * is already compacted the listener is told so instead.
+     * Begins a watcher. Its events are offered to the listener in revision order, from the start revision on; where
+     * that is already compacted the listener is notified of that instead.
      *
      * @return the watcher's id: the one asked for, or the lowest one not yet given out on this stream
      * @throws DuplicateWatchIdException where the id asked for is in use

@@ -14,14 +14,14 @@ public interface Operation {
     Step step();
 
     /**
-     * Tells the present step at once, and each further one to the last. On the operation's thread: must not block. A listener
-     * that fails is told no more.
+     * Passes the current step to a listener at once, and then each further step. The listener runs on the operation's
+     * thread and must not block. If it throws, it is removed.
      */
     void listen(Consumer<Step> listener);
 
     /** Tells a listener no more. */
     void forget(Consumer<Step> listener);
 
-    /** Asks to give up. Returns false where it has ended, or has come too far. */
+    /** Requests cancellation. Returns false if the operation has ended, or can no longer be canceled. */
     boolean cancel();
 }

@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * What can be asked of the bundles of this system, and done to them. Questions may block for at most two seconds. Any thread
- * but an event loop.
+ * Queries and operations on the bundles of this framework. Queries may block for at most two seconds. Any thread but an
+ * event loop.
  *
- * <p>There is one operation at a time; it runs on a thread of its own and goes on when whoever began it is gone. A bundle
+ * <p>There is one operation at a time; it runs on a thread of its own and continues if its caller disconnects. A bundle
  * is named by its symbolic name, with or without the leading {@code dev.quoin.}.
  */
 @ProviderType

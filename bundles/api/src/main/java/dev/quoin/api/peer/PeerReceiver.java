@@ -33,7 +33,7 @@ public interface PeerReceiver {
     /**
      * A SNAP message whose state is durable where {@link SnapshotSink#finish} said. It is the receiver's from now on.
      *
-     * @param done told null once Raft has taken the message, else why it was not taken
+     * @param done receives null once Raft has taken the message, else the failure
      */
     void snapshotReceived(Message message, Path state, Consumer<@Nullable Throwable> done);
 
@@ -67,8 +67,8 @@ public interface PeerReceiver {
     void unreachable(long id);
 
     /**
-     * A member's streams have ended, and nobody listens at any of its URLs any more: its process is gone. Told again as long
-     * as that is so. A member that is cut off, or too slow, is not meant.
+     * Reports that a member's process has ended: its streams are down, and connections to all its URLs are refused.
+     * Called repeatedly while that holds. Never called for a member that is only partitioned or slow.
      */
     void departed(long id);
 

@@ -11,14 +11,14 @@ import org.osgi.annotation.versioning.ProviderType;
 /**
  * Carries messages to other members as rafthttp does. Any thread, unless a method says otherwise; no method blocks.
  *
- * <p>A message that cannot leave at once is dropped, and the receiver of this member is told that its peer is unreachable:
- * Raft sends again what matters.
+ * <p>A message that cannot leave at once is dropped, and its destination is reported to the {@link PeerReceiver} as
+ * unreachable; Raft resends what is needed.
  */
 @ProviderType
 public interface PeerTransport extends AutoCloseable {
 
     /**
-     * Sends messages, each to the member it names, in order for each member. Messages to nobody (0), to oneself and to
+     * Sends messages, each to the member it names, in order for each member. Messages to ID 0, to this member and to
      * unknown members are dropped. Never called with a SNAP: see {@link #sendSnapshot}. Raft's thread; never throws.
      */
     void send(List<Message> messages);

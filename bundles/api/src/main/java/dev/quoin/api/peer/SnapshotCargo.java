@@ -21,7 +21,7 @@ public interface SnapshotCargo extends AutoCloseable {
     /**
      * Writes it from the first byte to the last. Once, on a thread that may block.
      *
-     * @param progress told the number of bytes written so far
+     * @param progress receives the number of bytes written so far
      */
     void writeTo(WritableByteChannel target, LongConsumer progress) throws IOException;
 

@@ -20,6 +20,6 @@ public interface SnapshotSink {
      */
     Path finish() throws IOException;
 
-    /** Removes what has come, after a failure, of whatever method. */
+    /** Deletes what has been received, after any other method has failed. */
     void discard();
 }

@@ -1,7 +1,7 @@
 package dev.quoin.api.raft;
 
 /**
- * Where a log ends, as Raft compares logs (paper §5.4.1): the later term counts first, then the higher index.
+ * Where a log ends, as Raft compares logs (paper §5.4.1): by term first, then by index.
  *
  * @param term of the last entry
  * @param index of the last entry

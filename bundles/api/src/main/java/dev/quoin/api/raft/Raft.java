@@ -27,8 +27,8 @@ public interface Raft {
     void campaign();
 
     /**
-     * Asks the others whether they would vote for this member, and starts an election only if a majority would, whether or
-     * not pre-vote is configured (thesis §9.6). Nobody's term rises meanwhile, so it may be asked at any time.
+     * Asks the others whether they would vote for this member, and starts an election only if a majority would, whether
+     * or not pre-vote is configured (thesis §9.6). No member's term rises meanwhile, so it may be called at any time.
      */
     void preCampaign();
 
@@ -116,8 +116,9 @@ public interface Raft {
     Urgent urgent();
 
     /**
-     * Says that the outstanding {@link Ready} is persisted and its committed entries are handed to the state machine. A
-     * leader counts itself only now (a single voter so commits only after its sync), a candidate its own vote.
+     * Says that the outstanding {@link Ready} is persisted and its committed entries are handed to the state machine.
+     * Only now does a leader count its own log towards a quorum, so a single voter commits only after its sync;
+     * likewise a candidate its own vote.
      *
      * @throws IllegalStateException if no Ready is outstanding
      */

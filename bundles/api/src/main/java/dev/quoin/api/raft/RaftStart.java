@@ -22,6 +22,6 @@ public record RaftStart(
         this(hardState, snapshot, entries, applied, LogPosition.START);
     }
 
-    /** A member that knows nothing and waits to be told, as one that joins a running cluster. */
+    /** The empty state of a member that joins a running cluster, and gets everything from the leader. */
     public static final RaftStart EMPTY = new RaftStart(HardState.EMPTY, SnapshotMetadata.EMPTY, List.of(), 0);
 }

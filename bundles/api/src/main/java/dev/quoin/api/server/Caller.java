@@ -1,7 +1,7 @@
 package dev.quoin.api.server;
 
 /**
- * Who asks: what the one authorisation point decides by.
+ * The credentials of a request, by which the member authorises it.
  *
  * @param token the auth token sent along, or the empty string
  * @param commonName common name of the verified client certificate, or the empty string

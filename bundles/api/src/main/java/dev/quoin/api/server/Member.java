@@ -17,24 +17,24 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface Member {
 
-    /** {@code quoin.role} of a service {@code Consumer<String>} that is told why a member gave up. */
+    /** {@code quoin.role} of a service {@code Consumer<String>} that receives a member's fatal error. */
     String FATAL = "fatal";
 
     /**
-     * {@code quoin.role} of a service {@code Consumer<String>} that is told why a member ended that had to: it was removed from
-     * its cluster, which is no failure.
+     * {@code quoin.role} of a service {@code Consumer<String>} that receives the reason when a member has stopped
+     * because it was removed from its cluster, which is not a failure.
      */
     String RETIRED = "retired";
 
-    /** Finds whoever is told why a member gave up. */
+    /** The filter for services with the role {@link #FATAL}. */
     String FATAL_FILTER = "(quoin.role=fatal)";
 
-    /** Finds whoever is told why a member ended that had to. */
+    /** The filter for services with the role {@link #RETIRED}. */
     String RETIRED_FILTER = "(quoin.role=retired)";
 
     /**
-     * Finds the service that is there while an operation ends the member and lets it begin again at once: whatever the member
-     * gives up for meanwhile is that operation's to mend.
+     * The filter for the service that is registered while an operation restarts the member. That operation handles the
+     * member's fatal errors meanwhile, instead of the process ending.
      */
     String IN_OPERATION_FILTER = "(quoin.role=fatal-in-operation)";
 

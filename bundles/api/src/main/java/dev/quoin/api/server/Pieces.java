@@ -3,7 +3,7 @@ package dev.quoin.api.server;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A response that the member produces piece by piece, each when it is asked for. Whoever receives it must close it.
+ * A response that the member produces piece by piece, each when it is asked for. The receiver must close it.
  *
  * @param <T> a piece
  */

@@ -17,7 +17,7 @@ public interface Reply<T> {
     /** The request was refused, or its outcome is unknown (the time-outs, {@link EtcdError#STOPPED}). */
     void failed(MemberException failure);
 
-    /** Nanoseconds from now for which somebody waits for the outcome; {@link Long#MAX_VALUE} where no limit was set. Any thread. */
+    /** The nanoseconds until the caller's deadline; {@link Long#MAX_VALUE} if it has none. Any thread. */
     default long nanosLeft() {
         return Long.MAX_VALUE;
     }

@@ -34,8 +34,8 @@ public interface WatchRequests {
     }
 
     /**
-     * The same for a watcher that counts as its user's until it ends. If it is permitted, the caller's next step on the stream
-     * must be to create it, or to close the stream.
+     * The same for a watcher that is counted against its user's limit until it ends. If it is permitted, the caller's
+     * next step on the stream must be to create it, or to close the stream.
      *
      * @param stream from {@link #open}
      */

@@ -15,7 +15,7 @@ public interface DatabaseImage {
     /**
      * Writes the file from the first byte to the last: the second pass.
      *
-     * @param progress told the number of bytes written so far
+     * @param progress receives the number of bytes written so far
      */
     void writeTo(WritableByteChannel target, LongConsumer progress) throws IOException;
 }

@@ -44,8 +44,8 @@ public interface WriteAheadLog extends AutoCloseable {
     long bytesWritten();
 
     /**
-     * As {@link #close}, but the files stay open and locked for whoever opens the directory next in this framework, who then
-     * need not read them. Where that cannot be, they are closed.
+     * Like {@link #close}, but keeps the files open and locked for the next open of this directory in this framework,
+     * which then need not read them. If that is not possible, they are closed.
      *
      * @param newest the newest entries that were saved, in index order; they should reach back to the newest mark
      */
