@@ -24,7 +24,10 @@ final class CompactionQueue implements AutoCloseable {
     /** Records read for a hash between two rests: about a millisecond's work. */
     private static final int READ_MAX = 1000;
 
-    /** Only a physical compaction waits for a hash, so it leaves half of a processor to those who answer requests. */
+    /**
+     * Only a physical compaction waits for a hash, so it leaves half of a processor to the threads that answer
+     * requests.
+     */
     private static final long READ_REST_MILLIS = 1;
 
     private final Compactor compactor;

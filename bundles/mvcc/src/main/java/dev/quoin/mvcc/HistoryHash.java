@@ -15,9 +15,9 @@ import java.util.zip.CRC32C;
 /**
  * etcd's hashes over a snapshot of the store.
  *
- * <p>{@code HashKV} covers the records up to a revision. Of those that lie at or below the compacted revision it takes the
- * ones that are the newest of their key at the hashed revision; where no key is alive there, etcd takes what its compaction
- * left. Members that delete at different speeds must agree, so what is about to be deleted never counts here.
+ * <p>{@code HashKV} covers the records up to a revision. Of those that lie at or below the compacted revision it takes
+ * the ones that are the newest of their key at the hashed revision; where no key is alive there, etcd takes what its
+ * compaction left. Members that delete at different speeds must agree, so what is about to be deleted is never hashed.
  */
 final class HistoryHash {
 
@@ -57,7 +57,7 @@ final class HistoryHash {
     }
 
     /**
-     * Hash of a compaction that is about to delete its records, which etcd keeps for those who ask later. Here a tombstone
+     * Hash of a compaction that is about to delete its records, which etcd keeps for later requests. Here a tombstone
      * that the compaction keeps is as good as a living key.
      *
      * @param compacted the compaction before it
@@ -107,7 +107,7 @@ final class HistoryHash {
 
     private boolean covered(RevisionKey found, byte[] value, long keptAt) throws BackendException {
         if (found.tombstone()) {
-            // Whether one at the compacted revision is still stored depends on etcd's version: it never counts.
+            // Whether one at the compacted revision is still stored depends on etcd's version, so it is never hashed.
             return false;
         }
         byte[] key = RecordHead.parse(value).key();

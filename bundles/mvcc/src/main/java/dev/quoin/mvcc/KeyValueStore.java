@@ -90,7 +90,7 @@ final class KeyValueStore implements MvccStore {
     }
 
     /**
-     * Opens with somebody of one's own who runs what the store does by itself.
+     * Opens a store whose background work runs on the caller's workers.
      *
      * @param sources what there is beside the store
      */
@@ -150,7 +150,7 @@ final class KeyValueStore implements MvccStore {
             try {
                 return ranges.read(key, end, atRevision, revisions.current, limit, content, values::read);
             } catch (CompactedException e) {
-                // Who asked for the newest gets the newest, also when a compaction overtook the reading.
+                // A read of the newest revision is retried if a compaction overtook it.
                 if (atRevision > 0) {
                     throw e;
                 }

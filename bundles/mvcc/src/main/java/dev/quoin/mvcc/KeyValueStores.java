@@ -44,7 +44,7 @@ public final class KeyValueStores implements MvccStores {
         return new KeyValueStores(clock, new ValueMemory(8, 2));
     }
 
-    /** Counts from the next opening on. */
+    /** Takes effect when a store is next opened. */
     @Modified
     void modified(KeyValueConfig config) {
         memory = ValueMemory.of(config);

@@ -28,7 +28,7 @@ final class PinnedRange implements KeyRange {
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /**
-     * @param current revision that counts as the newest
+     * @param current the revision to treat as the newest
      * @param changesOfCurrent how many of its changes are seen; {@link KeyIndex#ALL_CHANGES} outside a transaction
      */
     PinnedRange(

@@ -34,7 +34,7 @@ final class RangeReader {
     /**
      * Reads a range.
      *
-     * @param current revision that counts as the newest
+     * @param current the revision to treat as the newest
      */
     RangeResult read(
             ByteString key,

@@ -11,7 +11,7 @@ public final class IndexLoader {
     private final List<Leaf> leaves = new ArrayList<>();
     private final LeasedKeys leased;
 
-    /** Told of keys with a lease. */
+    /** Receives each key that has a lease. */
     @FunctionalInterface
     public interface LeasedKeys {
 

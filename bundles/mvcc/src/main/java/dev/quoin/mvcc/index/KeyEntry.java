@@ -297,7 +297,7 @@ final class KeyEntry {
     /**
      * Forgets what no reader at {@code revision} or later can see.
      *
-     * @param sink told what is forgotten, in order
+     * @param sink receives the dropped revisions, in order
      * @return whether nothing is left, so that the key is to be removed
      */
     boolean compact(long revision, boolean keepTombstone, ForgottenRevisions sink) {

@@ -114,7 +114,7 @@ public final class KeyIndex {
                     return found;
                 }
             } catch (RuntimeException e) {
-                // A writer was at work; whatever was read is worth nothing.
+                // A concurrent write invalidates the optimistic read, and any exception from it.
                 if (lock.validate(stamp)) {
                     throw e;
                 }
@@ -337,7 +337,7 @@ public final class KeyIndex {
      * Forgets what no reader at {@code revision} or later can see, for the keys of one leaf.
      *
      * @param from first key; an empty one to begin with
-     * @param sink told what is forgotten
+     * @param sink receives the dropped revisions
      * @return key to go on with, null at the end
      */
     public byte @Nullable [] compact(byte[] from, long revision, boolean keepTombstone, ForgottenRevisions sink) {

@@ -5,11 +5,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All revisions but the newest of a {@link Leaf}'s keys, one after the other in one array: those of a key ascend, and keys
- * are in the leaf's order. A million keys that were put a few times are no million objects. Each such object would also be
- * one more place in old memory that points to new memory, and a collector stops everybody to look at all of these.
+ * All revisions but the newest of a {@link Leaf}'s keys, one after the other in one array: those of a key ascend, and
+ * keys are in the leaf's order. This avoids an object for each key, each of which would add a reference from the old
+ * generation to the young one that the garbage collector scans in its pauses.
  *
- * <p>Not thread-safe, but reading beside a writer ends, with garbage or an unchecked exception.
+ * <p>Not thread-safe, but a read beside a writer terminates, possibly with garbage or an unchecked exception.
  */
 final class OlderRevisions {
 

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * When to look at which lease next.
  *
- * <p>Invariant: a lease has at most one entry, so the schedule is never larger than the table. An entry may be earlier than
- * what it stands for (renewing a lease does not touch it); whoever takes a due lease looks at the lease itself and puts it
- * back.
+ * <p>Invariant: a lease has at most one entry, so the schedule is never larger than the table. An entry may be earlier
+ * than what it stands for (renewing a lease does not touch it); the caller that takes a due entry checks the lease
+ * itself, and reschedules it if it was renewed.
  */
 final class LeaseSchedule {
 

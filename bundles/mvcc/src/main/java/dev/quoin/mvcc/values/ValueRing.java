@@ -51,7 +51,8 @@ public final class ValueRing {
      *
      * @param bytes the encoded key-value
      * @param tombstone whether it is a deletion
-     * @param last whether it is the last change of its transaction; only told of records that were {@link #seal sealed}
+     * @param last whether it is the last change of its transaction; known only for records that were {@link #seal
+     *     sealed}
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Copy(byte[] bytes, boolean tombstone, boolean last) {}

@@ -26,8 +26,8 @@ final class CatchUp {
     static final int EVENTS_MAX = 1000;
 
     /**
-     * Bytes of events after which a round ends with its revision. A response with what was there before as well stays below
-     * the 4 MiB that gRPC's clients take unless they are told otherwise.
+     * Bytes of events after which a round ends with its revision. A response with what was there before as well stays
+     * below the 4 MiB that gRPC clients accept by default.
      */
     static final long BYTES_MAX = 1 << 20;
 
@@ -146,7 +146,7 @@ final class CatchUp {
                 continue;
             }
             if (selection.batch() != null) {
-                // Before the lock is taken, so that nobody encodes a large batch while it is held.
+                // Encodes before taking the lock, so that no large batch is encoded while it is held.
                 selection.batch().encoded();
             }
             chunk.add(watcher);
@@ -249,7 +249,7 @@ final class CatchUp {
         return run == null || run.upTo() < hub.current() ? null : new Selections(run, hub.current());
     }
 
-    /** Offers a batch and counts the watcher on; false where the listener refused. */
+    /** Offers a batch and advances the watcher. Returns false if the listener refused it. */
     private boolean advance(Watcher watcher, @Nullable WatchEvents batch, long upTo) {
         if (batch != null) {
             if (!watcher.stream.listener.offer(watcher.id, batch)) {

@@ -10,8 +10,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One new revision on its way to the synced watchers. Whoever sees the same events gets the same {@link SharedEvents}, even
- * if the ranges differ.
+ * One new revision on its way to the synced watchers. Watchers that see the same events share the same
+ * {@link SharedEvents}, even if the ranges differ.
  */
 final class Publication {
 

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 
-/** A batch of events that is encoded once, whoever needs it first. */
+/** A batch of events that is encoded once, on first use. */
 final class SharedEvents implements WatchEvents {
 
     /** Number of the field {@code events} in {@code WatchResponse}. */

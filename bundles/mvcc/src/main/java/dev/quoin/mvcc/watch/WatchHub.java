@@ -253,7 +253,7 @@ public final class WatchHub implements AutoCloseable {
         return startRevision != 0 ? startRevision : Math.max(history.revision(), current) + 1;
     }
 
-    /** The lowest revision that a new watcher may be told as progress: its client knows of this one already. */
+    /** The lowest revision that may be reported to a new watcher as progress: its client already knows this one. */
     private long progressFloor(long firstWanted) {
         return Math.max(firstWanted - 1, history.revision());
     }
@@ -313,8 +313,8 @@ public final class WatchHub implements AutoCloseable {
     }
 
     /**
-     * Takes waiting watchers that stand near the one that waits longest, so that one read serves all of them and nobody's
-     * turn depends on who is furthest behind.
+     * Takes waiting watchers that stand near the one that waits longest, so that one read serves all of them and no
+     * watcher has to wait for the one that is furthest behind.
      */
     List<Watcher> take(int limit, long nearRevisions) {
         List<Watcher> taken = new ArrayList<>();

@@ -3,7 +3,7 @@ package dev.quoin.mvcc.watch;
 import dev.quoin.api.metrics.Counter;
 import dev.quoin.api.metrics.Meters;
 
-/** What is counted about watchers, under etcd's names. Written under the hub's lock, read by anybody. */
+/** The watchers' metrics, under etcd's names. Written under the hub's lock, and read on any thread. */
 final class WatchMeters {
 
     private final Counter events;

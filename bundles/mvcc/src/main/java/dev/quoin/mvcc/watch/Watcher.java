@@ -9,7 +9,7 @@ final class Watcher {
         SYNCED,
         /** In the catch-up queue. */
         WAITING,
-        /** In the hands of the catch-up thread: nobody else may change {@link #next}. */
+        /** Owned by the catch-up thread: no other thread may change {@link #next}. */
         TAKEN,
         /** Refused by its listener: waits for the stream to be resumed. */
         STALLED,

@@ -25,7 +25,7 @@ final class WatcherGroup {
         return size == 0;
     }
 
-    /** The watchers of a filter; whoever removes while walking walks backwards. */
+    /** The watchers of a filter. To remove while iterating, iterate backwards. */
     List<Watcher> watchers(int filter) {
         return byFilter.get(filter);
     }
