@@ -153,7 +153,7 @@ public class LocalDisk implements Disk {
     }
 
     private void discardFile(Path file) throws IOException {
-        // Of a link this is the link's own size: what it names is somebody else's.
+        // For a link this is the link's own size, since its target is not ours to free.
         long bytes = Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
                 .size();
         if (bytes <= Deletion.PIECE_BYTES || hasOtherNames(file)) {
@@ -171,7 +171,7 @@ public class LocalDisk implements Disk {
         }
     }
 
-    /** Somebody's copy may be one; true where the file system does not tell. */
+    /** Whether the file has other hard links, such as a user's backup. True if the file system cannot tell. */
     private static boolean hasOtherNames(Path file) throws IOException {
         try {
             return !Integer.valueOf(1).equals(Files.getAttribute(file, "unix:nlink", LinkOption.NOFOLLOW_LINKS));

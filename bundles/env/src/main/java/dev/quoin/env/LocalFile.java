@@ -45,7 +45,7 @@ final class LocalFile implements DiskFile {
 
     /**
      * Sets the length by writing the last byte. The JDK has no fallocate; what lies between is a hole that reads as
-     * zeros and costs no time now. Who wants cheap syncs later writes the zeros himself, off the hot path.
+     * zeros and costs no time now. For cheap syncs later, the caller writes the zeros itself, off the hot path.
      */
     @Override
     public void allocate(long size) throws IOException {

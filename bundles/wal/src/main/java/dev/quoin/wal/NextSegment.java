@@ -100,7 +100,10 @@ final class NextSegment implements AutoCloseable {
         }
     }
 
-    /** Piece by piece, so that a sync of the log never queues behind all of it, and with rests until somebody waits for it. */
+    /**
+     * Writes in pieces, so that a sync of the log never queues behind all of it, and pauses between them unless the log
+     * is already waiting for this segment.
+     */
     private void writeZeros(DiskFile file) throws IOException {
         ByteBuffer zeros = ByteBuffer.allocate((int) Math.min(ZEROS_BYTES, segmentBytes));
         for (long at = 0; at < segmentBytes; at += zeros.capacity()) {

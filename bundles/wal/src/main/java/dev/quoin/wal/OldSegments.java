@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Deletes segments that nobody needs. */
+/** Deletes the segments that are no longer needed. */
 final class OldSegments {
 
     private OldSegments() {}

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds what a log holds after a mark from its records, and refuses what no member can have written.
  *
- * <p>An entry replaces all from its index on, also where it lies before the mark. A mark whose term is not that of the entry
- * at its index is a snapshot that replaced a log of another leader's: nothing of that log counts behind it.
+ * <p>An entry replaces all from its index on, also where it lies before the mark. A mark whose term is not that of the
+ * entry at its index is a snapshot that replaced a log of another leader's: that log's entries after it are dropped.
  */
 final class Replay implements LogScan.Visitor {
 

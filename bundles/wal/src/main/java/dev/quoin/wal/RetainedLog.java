@@ -7,8 +7,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log that its owner left open for the next one: whoever opens its directory from its newest mark goes on with it and reads
- * nothing. At most one is kept. Any thread.
+ * A log that its owner left open for the next one. The next open of its directory from its newest mark continues with
+ * it, and reads nothing. At most one is kept. Thread-safe.
  */
 final class RetainedLog {
 

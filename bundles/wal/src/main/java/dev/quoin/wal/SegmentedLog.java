@@ -31,7 +31,7 @@ final class SegmentedLog implements WriteAheadLog {
     /** Oldest first; the last is written to. */
     private final List<OpenSegment> segments;
 
-    /** What {@link #release} was told last; {@link #purge(int)} reads it on a thread of its own. */
+    /** The last argument of {@link #release}; {@link #purge(int)} reads it on its own thread. */
     private volatile long released;
 
     private @Nullable LogContent content;
@@ -210,7 +210,7 @@ final class SegmentedLog implements WriteAheadLog {
         return writer.appendedBytes();
     }
 
-    /** Another object goes on with the files: whoever still has this one finds it closed. */
+    /** A new object takes over the files, and this one is closed from now on. */
     @Override
     public void leaveOpen(List<Entry> newest) throws IOException {
         // A mark above the commit index is of a snapshot that was never accepted.

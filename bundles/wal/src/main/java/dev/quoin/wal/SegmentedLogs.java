@@ -22,7 +22,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** Write-ahead logs of segments in etcd's format. Immediate: between two members nobody uses it, but it keeps a log open. */
+/** Write-ahead logs in etcd's format. Immediate, because it keeps a log open while no member uses the service. */
 @Component(immediate = true)
 public final class SegmentedLogs implements WriteAheadLogs {
 

@@ -23,7 +23,7 @@
  * <caption>Types</caption>
  * <tr><td>1 metadata</td><td>{@code etcdserverpb.Metadata}; equal in all segments</td></tr>
  * <tr><td>2 entry</td><td>{@code raftpb.Entry}; one whose index is not above the last replaces the tail from there</td></tr>
- * <tr><td>3 state</td><td>{@code raftpb.HardState}; the newest counts</td></tr>
+ * <tr><td>3 state</td><td>{@code raftpb.HardState}; the newest is current</td></tr>
  * <tr><td>4 crc</td><td>no data; carries the running checksum over from the segment before</td></tr>
  * <tr><td>5 mark</td><td>{@code walpb.Snapshot}; a snapshot was made durable at this index and term</td></tr>
  * </table>

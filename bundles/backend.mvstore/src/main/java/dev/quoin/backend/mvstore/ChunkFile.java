@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * MVStore's file, by calls that no interrupt reaches, and without commits of MVStore's own.
  *
- * <p>A write that fails is told to nobody here: MVStore would close itself, and what was committed before could no longer
- * be read. From then on nothing is written any more, and {@link #failure()} says why.
+ * <p>A write that fails is not reported to MVStore, which would close itself, and what was committed before could no
+ * longer be read. From then on nothing is written any more, and {@link #failure()} says why.
  */
 final class ChunkFile extends SingleFileStore {
 

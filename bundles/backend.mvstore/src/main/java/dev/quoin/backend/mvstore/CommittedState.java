@@ -9,8 +9,8 @@ import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 
 /**
- * What a commit left, kept from being overwritten while somebody uses it. Made by the writer's thread right after the
- * commit; used and let go of by any.
+ * The state after a commit, protected from being overwritten while a reader holds it. Created on the writer's thread
+ * right after the commit; used and released on any thread.
  */
 final class CommittedState {
 

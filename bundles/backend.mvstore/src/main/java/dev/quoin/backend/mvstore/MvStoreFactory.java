@@ -19,7 +19,7 @@ public final class MvStoreFactory implements BackendFactory {
 
     private volatile boolean synced = true;
 
-    /** Counts from the next opening on. */
+    /** Takes effect when a store is next opened. */
     @Activate
     @Modified
     void configure(SyncConfig config) {

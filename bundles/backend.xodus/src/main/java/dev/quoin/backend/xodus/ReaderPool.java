@@ -53,7 +53,7 @@ final class ReaderPool {
         idle.add(transaction);
     }
 
-    /** Ends them all; who still reads is told so. */
+    /** Ends all readers; any further read on them fails. */
     synchronized void close() {
         closed = true;
         for (Transaction transaction : all) {

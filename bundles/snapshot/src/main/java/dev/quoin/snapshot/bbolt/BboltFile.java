@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the buckets of a bbolt file that nobody writes. */
+/** Reads the buckets of a bbolt file that is not being written. */
 public final class BboltFile implements StoredImage {
 
     private static final byte[] START = {};
