@@ -72,7 +72,7 @@ final class EventHistory {
         return (int) Math.floorMod(added, (long) EVENTS_MAX);
     }
 
-    /** Recovery: the ring's position, which {@link #add} then counts on from. */
+    /** Restores the ring's position during recovery; {@link #add} continues from there. */
     void continueAt(int ringBack, long newestIndex) {
         added = ringBack;
         lastIndex = newestIndex;

@@ -11,8 +11,8 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * etcd's ring of events while its JSON is read. Where the ring begins is told only after it, and it may hold far more than this
- * member keeps, so the events with the lowest indexes are dropped as others come.
+ * etcd's ring of events while its JSON is read. The ring's start position comes only after its events, and it may hold
+ * far more than this member keeps, so the events with the lowest indexes are dropped as others come.
  */
 final class EventRing {
 

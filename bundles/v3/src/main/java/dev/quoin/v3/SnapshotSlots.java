@@ -46,7 +46,7 @@ final class SnapshotSlots {
         next.run();
     }
 
-    /** Whether somebody waits for a slot. */
+    /** Whether a call is waiting for a slot. */
     synchronized boolean contended() {
         return !waiting.isEmpty();
     }

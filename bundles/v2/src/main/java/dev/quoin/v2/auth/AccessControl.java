@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Decides who may make a v2 request. Users and roles are read again for each one, so a change counts at once. If they cannot
- * be read the future fails, and the request with it.
+ * Decides who may make a v2 request. Users and roles are read again for each one, so a change takes effect at once. If
+ * they cannot be read the future fails, and the request with it.
  */
 public final class AccessControl {
 

@@ -28,7 +28,7 @@ record AuthRecords(KeyStore store) {
                 : read(ROLES, name, Role.FIELDS).thenApply(json -> json.map(Role::parse));
     }
 
-    /** A name is one path element: {@code ../../1/key} must not turn a key that anybody wrote into a user. */
+    /** A name is one path element: {@code ../../1/key} must not turn an ordinary key into a user. */
     private CompletableFuture<Optional<JsonInput>> read(String directory, String name, JsonInput.Fields fields) {
         if (name.isEmpty() || name.contains("/") || name.equals(".") || name.equals("..")) {
             return CompletableFuture.completedFuture(Optional.empty());

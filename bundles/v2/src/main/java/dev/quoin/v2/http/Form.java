@@ -8,8 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request's path and parameters as bytes, because v2 keys and values need not be UTF-8. Each string here holds one byte
- * in each character. Of a repeated parameter the first value counts, and the body comes before the query.
+ * A request's path and parameters as bytes, because v2 keys and values need not be UTF-8. Each string here holds one
+ * byte in each character. Of a repeated parameter the first value wins, and the body comes before the query.
  */
 public final class Form {
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The wanted members of a JSON object, read as Go reads one into a struct: names match in any case, unknown members are
- * skipped, and a member of the wrong type is an error. Of a repeated name the last value counts, except that objects are
+ * skipped, and a member of the wrong type is an error. Of a repeated name the last value wins, except that objects are
  * merged and that null leaves a string as it is. Text after the first value is ignored.
  */
 public final class JsonInput {

@@ -124,7 +124,7 @@ final class Waiters implements AutoCloseable {
             }
         }
 
-        /** The listener counts what is unread, and an event that many wait for only once. */
+        /** The endpoint charges the unread output, and an event that many clients wait for only once. */
         private void behind(HttpResponder.HttpBody out, int bytes) {
             if (backlog.get() > BACKLOG_BYTES_MAX) {
                 exchange.responder().abort();

@@ -83,7 +83,7 @@ final class V3Watch implements WatchListener {
         return true;
     }
 
-    /** The client asks again, and is then told that the history is cleared. */
+    /** The client repeats its request, and then gets the error that the history is cleared. */
     @Override
     public void compacted(long watchId, long compactRevision) {
         end();

@@ -16,6 +16,6 @@ interface Output {
     /** Ends after the last response. */
     void end();
 
-    /** Ends with an error; the status counts only if nothing has been written. */
+    /** Ends with an error. The status is used only if nothing has been written. */
     void fail(int httpStatus, String json);
 }

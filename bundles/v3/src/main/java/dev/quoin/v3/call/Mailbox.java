@@ -20,7 +20,7 @@ public final class Mailbox {
 
     private final Executor executor;
 
-    /** Newest first. Whoever puts a task on an empty list wakes the loop. */
+    /** Newest first. The thread that adds a task to an empty list wakes the loop. */
     private final AtomicReference<@Nullable Node> tasks = new AtomicReference<>();
 
     public Mailbox(Executor executor) {

@@ -18,7 +18,7 @@ public final class MemberSlot {
 
     private volatile @Nullable Member member;
 
-    /** Who knows what a member lacks. */
+    /** Names the bundles that the member lacks. */
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable Absence absence;
 

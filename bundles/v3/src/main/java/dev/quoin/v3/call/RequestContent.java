@@ -6,7 +6,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import java.util.List;
 
-/** A request as etcd logs it: of a value, which is nobody's business, its size is told. */
+/** A request as etcd logs it: with the size of a value instead of its content. */
 final class RequestContent {
 
     private final StringBuilder text = new StringBuilder();

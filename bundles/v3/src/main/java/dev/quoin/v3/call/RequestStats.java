@@ -32,7 +32,7 @@ final class RequestStats {
     private static final Logger LOG = LoggerFactory.getLogger(RequestStats.class);
 
     /**
-     * What is told of a call.
+     * The figures that are logged for a call.
      *
      * @param requestCount keys written, as far as etcd counts them; -1 where it does not count
      */

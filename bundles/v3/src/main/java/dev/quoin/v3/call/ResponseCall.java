@@ -128,7 +128,7 @@ abstract class ResponseCall<Q, R> extends ServerCall.Listener<Q> {
         memory.release();
     }
 
-    /** As {@link Reply#nanosLeft}; nobody waits for a call that is gone. */
+    /** As {@link Reply#nanosLeft}, except that a call that has ended has no time left. */
     public final synchronized long nanosLeft() {
         if (gone) {
             return 0;

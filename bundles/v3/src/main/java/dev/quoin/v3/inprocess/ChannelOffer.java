@@ -77,7 +77,7 @@ final class ChannelOffer implements AutoCloseable {
         }
     }
 
-    /** Takes the channel away, and returns when who used it has let go of it. After {@link #close} there is none. */
+    /** Unregisters the channel, and returns when its users have released it. Does nothing after {@link #close}. */
     void end() {
         Future<?> done;
         synchronized (this) {

@@ -9,7 +9,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerStreamTracer;
 import org.jspecify.annotations.Nullable;
 
-/** A channel to the services, which connects with the first call: most members have nobody who asks them this way. */
+/** A channel to the services. It connects on the first call, since most members have no in-process callers. */
 final class InProcessApi extends Channel implements AutoCloseable {
     private final HandlerRegistry services;
     private final ServerStreamTracer.Factory tracer;

@@ -97,7 +97,7 @@ public final class InProcessComponent {
         services.remove(service, scopes.absence(reference));
     }
 
-    /** Calls are counted as those of the port are, by whoever counts those. */
+    /** The endpoint's tracer, which records these calls in the same metrics as those from the network. */
     @Reference(
             target = "(quoin.role=" + ServiceRoles.METERING + ")",
             cardinality = ReferenceCardinality.OPTIONAL,

@@ -14,8 +14,8 @@ import dev.quoin.rpc.etcdserverpb.TxnRequest;
 import java.util.List;
 
 /**
- * etcd's checks at the gRPC edge. Whoever applies an entry relies on them, on this member and on others, so nothing that
- * they refuse may be proposed.
+ * etcd's checks at the gRPC edge. The apply path of every member relies on them, so nothing that they refuse may be
+ * proposed.
  */
 public final class KeyValueChecks {
 

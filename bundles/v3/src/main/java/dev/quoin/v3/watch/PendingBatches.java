@@ -24,14 +24,14 @@ final class PendingBatches {
     /** Waiting batches from which on a stream is behind: those of one watcher then share a response, as in a catch-up. */
     static final int BEHIND = 8;
 
-    /** Bytes above which batches share no response: clients take 4 MiB of one unless they are told otherwise. */
+    /** Batches above this size are not merged into one response: by default clients accept at most 4 MiB. */
     static final int SHARED_BYTES_MAX = 1 << 20;
 
     /** Batches of up to so many events are measured without encoding them, which is left to the event loop. */
     private static final int FEW = 4;
 
     /**
-     * Something for a watcher, told in one response.
+     * The content of one response to a watcher.
      *
      * @param events in order; none where the watcher was ended because its revisions are compacted
      * @param bytes about as many as the events take
@@ -89,7 +89,7 @@ final class PendingBatches {
         }
     }
 
-    /** Whether the loop has to be told: true once until {@link #poll()} has found the queue empty or was held up. */
+    /** Whether the loop has to be woken: true once, until {@link #poll()} has found the queue empty or was held up. */
     synchronized boolean announce() {
         if (announced || closed || (queue.isEmpty() && !refused)) {
             return false;
@@ -98,7 +98,7 @@ final class PendingBatches {
         return true;
     }
 
-    /** The loop has looked: whatever comes from now on has to be announced again. */
+    /** Called when the loop has polled, so that the next batch wakes it again. */
     synchronized void looked() {
         announced = false;
     }

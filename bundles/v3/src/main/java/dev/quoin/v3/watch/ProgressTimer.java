@@ -8,8 +8,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which watchers of a stream are due to be told of progress: those that asked for it and were sent no event for an
- * interval. Used on the stream's loop only; one timer for a stream, and none where nobody asked.
+ * Finds the watchers of a stream that are due a progress notification: those that asked for them and got no event for
+ * an interval. Confined to the stream's loop. A stream has one timer, and only if a watcher asked.
  */
 final class ProgressTimer {
 

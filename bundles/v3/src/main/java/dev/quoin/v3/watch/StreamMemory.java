@@ -53,7 +53,7 @@ final class StreamMemory {
         return events.hasRoom() || pending.bytes() + unwritten + PendingBatches.size(batch) <= SMALL_BYTES_MAX;
     }
 
-    /** Counts what waits now. A stream that keeps up with small batches holds nothing. Any thread. */
+    /** Charges the bytes that are queued now. A stream that keeps up with small batches holds nothing. Any thread. */
     synchronized void count() {
         long bytes = pending.bytes() + unwritten;
         // A caller in this process gets a copy of its own.

@@ -89,7 +89,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
         readOn();
     }
 
-    /** A member ends its streams when it stops and when it is fenced. They are told what a new stream would be. */
+    /** A member ends its streams when it stops or is fenced. They get the status that a new stream would get. */
     private Status whyStopped(Member present) {
         try {
             present.watches().open(this, () -> {}).close();

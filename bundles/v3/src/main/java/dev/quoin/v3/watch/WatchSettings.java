@@ -3,7 +3,7 @@ package dev.quoin.v3.watch;
 /**
  * Settings of watch streams.
  *
- * @param progressMillis time after which an idle watcher that asked for it is told of progress
+ * @param progressMillis time after which an idle watcher that asked for it gets a progress notification
  * @param fragmentBytes size below which the pieces of a large batch stay where the watcher allows pieces
  */
 public record WatchSettings(long progressMillis, int fragmentBytes) {
