@@ -93,7 +93,7 @@ public final class QuoinContainer implements TestContainer, AutoCloseable {
                 ? new KarafLaunch(quoin, work, data, has(KarafDistributionBaseConfigurationOption.class))
                 : new NativeLaunch(quoin, data);
         launch = current;
-        // Of two options of one kind the last counts, so the test's own follow ours.
+        // Of two options of one kind the last wins, so the test's own follow ours.
         List<Option> options = new ArrayList<>(current.options());
         if (probed && !has(OverrideJUnitBundlesOption.class)) {
             options.add(CoreOptions.junitBundles());

@@ -17,9 +17,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
- * A data directory as a process that dies leaves it: a copy of what was written, while the member still has it open. The store
- * is copied first and the log, which an acknowledgement rests on, last. The copy counts once nothing but the log changed
- * meanwhile; the end of the log may be half written, as it may be after a crash.
+ * A data directory as a process that dies leaves it: a copy of what was written, while the member still has it open.
+ * The store is copied first and the log, which an acknowledgement rests on, last. The copy is repeated until nothing
+ * but the log changed meanwhile; the end of the log may be half written, as it may be after a crash.
  */
 final class DataImage {
     private static final int ATTEMPTS_MAX = 100;

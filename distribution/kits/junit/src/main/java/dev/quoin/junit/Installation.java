@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The distribution that this jar carries, unpacked once for all clusters of the JVM, with a class loader that sees the
- * launcher, its framework and the JDK: nothing of the test's class path, and the test nothing of it. It goes with the last
- * one who holds it. Any thread.
+ * launcher, its framework and the JDK: nothing of the test's class path, and the test nothing of it. It is deleted when
+ * its last holder releases it. Thread-safe.
  */
 final class Installation {
     private static final String RESOURCE = "distribution.zip";
@@ -60,7 +60,7 @@ final class Installation {
         return known;
     }
 
-    /** Gives up one hold. */
+    /** Releases one reference. */
     static synchronized void release() {
         holders--;
         Installation known = current;

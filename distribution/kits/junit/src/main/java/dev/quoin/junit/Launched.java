@@ -32,7 +32,7 @@ final class Launched {
         invoke("start");
     }
 
-    /** Done when the member serves, failed when it gives up before. */
+    /** Completes when the member serves, or exceptionally if it fails first. */
     CompletableFuture<?> serving() throws Exception {
         return (CompletableFuture<?>) invoke("serving");
     }

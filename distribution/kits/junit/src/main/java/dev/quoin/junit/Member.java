@@ -185,7 +185,7 @@ public final class Member {
         Path left = place.data();
         Path image = place.nextData();
         DataImage.take(left, image);
-        // What it does from here on counts for nothing.
+        // From here on, whatever the old run does is ignored.
         run = null;
         ending.close();
         place.data(image);

@@ -86,7 +86,7 @@ final class MemberPlace {
         return shared.bundles();
     }
 
-    /** The last of two flags of one name counts: so the user's come last. */
+    /** The last of two flags of one name wins, so the user's come last. */
     List<String> flags() {
         Shared common = shared;
         List<String> flags = new ArrayList<>(List.of(

@@ -30,7 +30,7 @@ final class OwnThread {
     }
 
     /**
-     * Waits for the end, whatever interrupts: work that has begun is never left to itself.
+     * Waits uninterruptibly, so that work that has begun is never abandoned.
      *
      * @throws ClusterException with the work's reason if it failed
      */

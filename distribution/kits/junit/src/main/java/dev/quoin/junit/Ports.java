@@ -10,10 +10,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ports on loopback that nobody takes before a member does, nor while it is stopped. They lie below those from which systems
- * serve outgoing connections and listeners on port 0. A block of them is claimed against other JVMs by listening on its first
- * port, and within this one no port is given twice. Whatever else claims blocks must cut them alike: Quoin's own tests do. Any
- * thread.
+ * Loopback ports that stay free until a member binds them, and while it is stopped. They lie below those from which
+ * systems serve outgoing connections and listeners on port 0. A block of them is claimed against other JVMs by
+ * listening on its first port, and within this one no port is given twice. Other code that claims blocks, such as
+ * Quoin's own tests, must use the same block boundaries. Thread-safe.
  */
 final class Ports implements AutoCloseable {
     private static final int LOWEST = 10_000;

@@ -17,7 +17,7 @@ public final class Commands {
     private Commands() {}
 
     /**
-     * The command line of a picocli command. As with etcd's tools, the last of a repeated option counts and {@code @} has
+     * The command line of a picocli command. As with etcd's tools, the last of a repeated option wins and {@code @} has
      * no special meaning. A failure is printed without a stack trace.
      */
     public static CommandLine parser(Object command) {

@@ -19,7 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Runs common commands against a stand-in server on loopback, so that the JVM can archive the classes that they load. */
+/**
+ * Runs common commands against a stand-in server on loopback, so that the JVM can put the classes that they load into
+ * its class cache.
+ */
 public final class Training {
     private Training() {}
 

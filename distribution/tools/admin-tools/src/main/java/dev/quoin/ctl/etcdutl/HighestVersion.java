@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The highest cluster version that a directory speaks of: in the v2 tree, in the database, or in an entry of the log. An
- * entry counts whether it is known to be committed or not, since whoever starts on the log may find that it is.
+ * The highest cluster version that occurs in a directory: in the v2 tree, in the database, or in an entry of the log.
+ * Entries not known to be committed are included, since a member that starts on the log may commit them.
  */
 final class HighestVersion {
 

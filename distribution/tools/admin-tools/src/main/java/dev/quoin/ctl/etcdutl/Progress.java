@@ -25,7 +25,7 @@ public final class Progress {
     }
 
     /**
-     * Begins a step; the result is told how much is done.
+     * Begins a step; the returned consumer takes its progress.
      *
      * @param total 0 where it is not known: then a count is shown in place of a bar
      */

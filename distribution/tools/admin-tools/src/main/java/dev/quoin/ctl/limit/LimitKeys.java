@@ -76,7 +76,9 @@ record LimitKeys(Client client) {
         throw new CommandException("somebody else keeps changing this limit; try again");
     }
 
-    /** Makes the keys root's alone. What lies there by then may be anybody's, and must not become a limit. */
+    /**
+     * Reserves the keys for root. Any user may have written those that exist already, so they must not become limits.
+     */
     private void reserve() throws CommandException {
         // Counted first: a command that runs beside this one adds the role before its key.
         long found = count(RequestFilter.SETTINGS_PREFIX);

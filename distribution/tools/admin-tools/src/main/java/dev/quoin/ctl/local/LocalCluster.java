@@ -80,7 +80,7 @@ final class LocalCluster {
         return new StateTable(rows);
     }
 
-    /** A terminal's Ctrl-C has reached the members too; whoever sends a signal to this process alone has not told them. */
+    /** A terminal's Ctrl-C reaches the members too, but a signal sent to this process alone does not. */
     private void stop() {
         stopping = true;
         members.forEach(LocalMember::stop);

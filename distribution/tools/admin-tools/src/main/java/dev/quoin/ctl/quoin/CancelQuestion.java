@@ -12,8 +12,8 @@ import java.util.Locale;
 import java.util.function.Supplier;
 
 /**
- * On Ctrl-C, asks whether the operation is to be given up. Ctrl-C at the question ends this command, and the operation goes
- * on; so does the first one without a terminal, where nobody can be asked.
+ * On Ctrl-C, asks whether to cancel the operation. A second Ctrl-C at the question ends this command and leaves the
+ * operation running; so does the first one if there is no terminal.
  */
 final class CancelQuestion {
     private static final String QUESTION = "Press Ctrl-C again to detach and leave the operation"

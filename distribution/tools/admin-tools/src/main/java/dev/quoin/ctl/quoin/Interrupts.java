@@ -19,7 +19,7 @@ final class Interrupts {
             Object interrupt = signal.getConstructor(String.class).newInstance("INT");
             signal.getMethod("handle", signal, handler).invoke(null, interrupt, handling);
         } catch (ReflectiveOperationException e) {
-            // A JVM without signals, or one that is told to leave them alone (-Xrs): Ctrl-C ends it, and harms nothing.
+            // The JVM has no signals, or runs with -Xrs. Ctrl-C then ends it, which is harmless.
             return;
         }
     }

@@ -130,7 +130,7 @@ final class MemberSocket {
         } catch (ConnectException e) {
             return false;
         } catch (IOException e) {
-            // Only a refused connection says that nobody is there: one that is not allowed does not.
+            // Only a refused connection proves that no process listens; a denied one does not.
             return true;
         }
     }

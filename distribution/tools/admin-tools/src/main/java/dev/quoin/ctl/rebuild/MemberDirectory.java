@@ -81,12 +81,12 @@ final class MemberDirectory {
         return disk.exists(snap.resolve(REFUSED));
     }
 
-    /** Takes a database back that nobody has taken. */
+    /** Deletes a staged database that was not installed. */
     void discard() throws IOException {
         disk.delete(snap.resolve(PART));
     }
 
-    /** Puts what is there beside, and makes room for a log. */
+    /** Renames the existing member directory aside, to make room for a new log. */
     Path setAside(String suffix) throws IOException {
         Path member = data.resolve("member");
         Path aside = data.resolve("member." + suffix);

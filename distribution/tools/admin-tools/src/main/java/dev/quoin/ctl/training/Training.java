@@ -28,7 +28,7 @@ public final class Training {
 
     private Training() {}
 
-    /** Takes an empty directory, the archive to write (.aot in its name: an ahead-of-time cache), the features, and the number of members. */
+    /** Takes an empty directory, the class cache to write (.aot in its name: an ahead-of-time cache), the features, and the number of members. */
     public static void main(String[] arguments) throws InterruptedException {
         Path work = Path.of(arguments[0]).toAbsolutePath();
         try {
@@ -62,14 +62,14 @@ public final class Training {
         TrainingRequests.send(work, recorded.clientUrl(), aot ? 200 : 2);
         recorded.stop();
         if (!Files.exists(work.resolve(RECORDED))) {
-            throw new IOException("this JVM wrote no archive:\n" + recorded.lastLines());
+            throw new IOException("this JVM wrote no class cache:\n" + recorded.lastLines());
         }
     }
 
-    /** A JVM maps the archive unchecked, so it must be on the disk before it gets its name. */
-    private static void keep(Path recorded, Path archive) throws IOException {
-        Files.move(recorded, archive, StandardCopyOption.REPLACE_EXISTING);
-        try (FileChannel file = FileChannel.open(archive, StandardOpenOption.READ)) {
+    /** A JVM maps the class cache unchecked, so it must be on the disk before it gets its name. */
+    private static void keep(Path recorded, Path cache) throws IOException {
+        Files.move(recorded, cache, StandardCopyOption.REPLACE_EXISTING);
+        try (FileChannel file = FileChannel.open(cache, StandardOpenOption.READ)) {
             file.force(true);
         }
     }

@@ -126,7 +126,7 @@ final class TrainingMember {
         }
     }
 
-    /** Ends it in order, which is when its JVM writes the archive. */
+    /** Ends it in order, which is when its JVM writes the class cache. */
     void stop() throws IOException, InterruptedException {
         Process started = process;
         if (started != null) {

@@ -30,7 +30,7 @@ final class TrainingRequests {
 
     private TrainingRequests() {}
 
-    /** A failure is only reported: a distribution may lack the v3 API, and the archive is of use all the same. */
+    /** A failure is only reported: a distribution may lack the v3 API, and the class cache is of use all the same. */
     static void send(Path work, String url, int rounds) throws IOException {
         Path certificate = work.resolve(TrainingMember.CERTIFICATE);
         try (Client client = Client.builder()

@@ -1,5 +1,5 @@
 /**
- * The training run of {@code bin/share-classes}: a temporary cluster on loopback, one of whose JVMs archives the classes that it
+ * The training run of {@code bin/share-classes}: a temporary cluster on loopback, one of whose JVMs caches the classes that it
  * loaded.
  */
 @NullMarked

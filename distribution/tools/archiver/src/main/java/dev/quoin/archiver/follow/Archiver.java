@@ -44,7 +44,7 @@ public final class Archiver {
      */
     public record State(@Nullable Point newest, long baseTime, long gaps, long failures, String problem) {}
 
-    /** @param log is told what happens, on any thread */
+    /** @param log receives progress messages, on any thread */
     public Archiver(Client client, Destination destination, Settings settings, Consumer<String> log) {
         this.client = client;
         this.destination = destination;

@@ -156,7 +156,7 @@ final class Bases implements AutoCloseable {
         if (newest == null) {
             return true;
         }
-        // The second counts if the base's time is from a clock that was ahead.
+        // The second term applies if the base's time is from a clock that was ahead.
         long age = Math.max(stored.time() - newest.time(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - newestAt));
         return stored.index() > newest.last() && age >= settings.baseInterval().toMillis();
     }

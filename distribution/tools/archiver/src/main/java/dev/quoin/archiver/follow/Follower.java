@@ -190,7 +190,7 @@ final class Follower {
         expiry.ifPresent(bases::prune);
     }
 
-    /** Has a new base taken if somebody has deleted the newest, or a segment after it. */
+    /** Requests a new base if the newest one, or a segment after it, has been deleted. */
     private void checkIfDue() throws IOException {
         ArchiveFile base = bases.newest();
         if (base == null || System.nanoTime() - checkAt < 0) {

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A private directory for a replay. It is deleted when it is closed, and when the process is told to end. */
+/** A private directory for a replay. It is deleted when it is closed, and when the process is terminated. */
 public final class Scratch implements AutoCloseable {
 
     private final Path directory;

@@ -76,7 +76,7 @@ public final class Catalog {
         return Optional.ofNullable(manifest);
     }
 
-    /** The files of other archives. No other method counts them. */
+    /** The files of other archives, which all other methods ignore. */
     public List<ArchiveFile> foreign() {
         return foreign;
     }

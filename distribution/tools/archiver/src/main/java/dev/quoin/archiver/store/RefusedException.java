@@ -2,7 +2,7 @@ package dev.quoin.archiver.store;
 
 import java.io.IOException;
 
-/** A failure that another attempt does not mend. The message says what to do. */
+/** A failure that a retry cannot fix. The message says what to do. */
 public final class RefusedException extends IOException {
 
     private static final long serialVersionUID = 1L;

@@ -7,7 +7,7 @@ import java.util.function.LongConsumer;
 public interface Steps {
 
     /**
-     * Begins a step. The result is told how much of it is done.
+     * Begins a step. The returned consumer takes its progress.
      *
      * @param total 0 if it is not known
      */

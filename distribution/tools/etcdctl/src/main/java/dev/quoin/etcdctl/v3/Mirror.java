@@ -120,7 +120,7 @@ final class Mirror {
         throw Exit.plain(Exit.SIGNALED, "");
     }
 
-    /** The revision to resume after, or 0. A position counts only for the cluster that it was written for. */
+    /** The revision to resume after, or 0. A position is valid only for the cluster that it was written for. */
     private long position(String source) {
         return resumeKey.isEmpty()
                 ? 0

@@ -212,7 +212,7 @@ final class ClusterController {
             return IDLE;
         }
         if (state.quorum()) {
-            // A learner counts, so that the budget is already right when it is promoted.
+            // Learners are included, so that the budget is already right when one is promoted.
             objects.ensureBudget(
                     seen.spec().disruptionBudget(),
                     ClusterState.majority(state.members().size()));

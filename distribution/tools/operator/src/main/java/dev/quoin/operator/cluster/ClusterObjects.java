@@ -47,7 +47,7 @@ public final class ClusterObjects {
         this.namespace = cluster.getMetadata().getNamespace();
     }
 
-    /** The objects with the cluster's labels, whoever owns them. */
+    /** The objects with the cluster's labels, regardless of their owner. */
     <T extends HasMetadata> List<T> labeled(Class<T> type) {
         return kubernetes
                 .resources(type)

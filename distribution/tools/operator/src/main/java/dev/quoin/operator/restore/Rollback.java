@@ -43,7 +43,7 @@ public record Rollback(KubernetesClient kubernetes, Events events) implements Re
         return "the restore was rolled back";
     }
 
-    /** One that has no plan yet counts too: it has to see the request before that is cleared. */
+    /** Includes a restore that has no plan yet: it has to see the request before that is cleared. */
     private static boolean restores(EtcdRestore restore, String cluster) {
         try {
             return RestoreRun.clusterName(restore).equals(cluster);
