@@ -214,9 +214,9 @@ public final class Client implements AutoCloseable {
     /**
      * Follows the keys with a prefix until it is closed, through outages, compactions and restores.
      *
-     * @param listener receives all of them, in key order, at first and after changes. It runs on the mirror's own thread and
-     *     may block; changes made meanwhile arrive as one. If it throws, the keys are listed again.
-     * @param failures is told when the mirror falls out of step, and when the status code changes. It must not throw.
+     * @param listener receives all of them, in key order, at first and after changes. It runs on the mirror's own
+     *     thread and may block; changes made meanwhile arrive as one. If it throws, the keys are listed again.
+     * @param failures is called when the mirror falls out of step, and when the status code changes. It must not throw.
      */
     public Mirror mirror(ByteString prefix, Consumer<List<KeyValue>> listener, Consumer<Status> failures) {
         Mirror mirror = new Mirror(this, prefix, Mirror.CHECK_INTERVAL, listener, failures);

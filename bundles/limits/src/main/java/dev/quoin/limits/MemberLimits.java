@@ -168,7 +168,7 @@ final class MemberLimits implements RequestFilter, AutoCloseable {
     private void readLimits() throws MemberException {
         List<KeyValue> now = new ArrayList<>();
         if (!member().filterSettingsReserved()) {
-            // Anybody may have written the keys, so they are no limits.
+            // Any user may have written these keys, so they are not trusted as limits.
             readRevision = UNREAD;
         } else if (keys.revision() == readRevision) {
             return;

@@ -39,7 +39,7 @@ final class PrefixUsage implements AutoCloseable {
         return published.size;
     }
 
-    /** Counts the prefix unless its watcher is in order. To be called regularly. */
+    /** Recomputes the prefix's usage unless its watcher is keeping it current. To be called regularly. */
     void refresh(BooleanSupplier canceled) throws MemberException {
         if (stream != null && !published.lost) {
             return;

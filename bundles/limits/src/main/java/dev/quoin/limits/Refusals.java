@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 
-/** Words and counts the refusals. Anybody may read the metrics, so they name no user and no prefix. */
+/** Words and counts the refusals. The metrics need no authentication, so they name no user and no prefix. */
 final class Refusals {
     private static final int QUOTED_BYTES_MAX = 200;
 

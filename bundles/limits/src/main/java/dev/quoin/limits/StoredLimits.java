@@ -41,7 +41,7 @@ record StoredLimits(Map<ByteString, Size> prefixes, Map<String, OfUser> users) {
                 whole.substring(0, Math.min(whole.size(), BYTES_MAX + 1)).toByteArray());
     }
 
-    /** @param ignored is told of each key that is no valid limit, and why */
+    /** @param ignored receives a message for each key that is not a valid limit */
     static StoredLimits of(List<KeyValue> stored, Consumer<String> ignored) {
         Map<ByteString, Size> prefixes = new LinkedHashMap<>();
         Map<String, OfUser> users = new LinkedHashMap<>();

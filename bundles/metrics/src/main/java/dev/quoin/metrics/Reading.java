@@ -5,7 +5,7 @@ import java.util.function.DoubleSupplier;
 /**
  * A value that is read when the page is printed; a supplier that fails reads as NaN and does not spoil the page.
  *
- * @param owner who registered it
+ * @param owner the object that registered it
  */
 record Reading(DoubleSupplier value, Object owner) implements Series {
 

@@ -62,7 +62,7 @@ public final class PprofComponent implements HttpHandler {
             return;
         }
         if (present == null) {
-            // Without a member, nobody knows whether authentication is on.
+            // Without a member, it is unknown whether authentication is on.
             Pprof.error(responder, 503, EtcdError.STOPPED.text());
             return;
         }

@@ -75,7 +75,7 @@ final class CheckedConfiguration {
         if (text.isBlank() && key.isUnsetWhenEmpty()) {
             return;
         }
-        // The older name of a flag counts only where the newer one is not given.
+        // A deprecated name of a flag applies only if the current name is not given.
         boolean counts = name.equals(key.property()) || !given.containsKey(key.property());
         try {
             Object value = key.parse(text);

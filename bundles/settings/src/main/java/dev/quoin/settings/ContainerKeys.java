@@ -25,7 +25,7 @@ final class ContainerKeys {
         return FOR_COMPONENTS.matcher(key).matches();
     }
 
-    /** The properties without those that describe the configuration itself, or are somebody else's. */
+    /** The properties without those that Config Admin or the container adds. */
     static Map<String, Object> without(Dictionary<String, ?> properties) {
         Map<String, Object> own = new TreeMap<>();
         for (String key : Collections.list(properties.keys())) {

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.apache.felix.service.command.Descriptor;
 
 /**
- * The commands of the scope {@code quoin}; Gogo finds the methods by name. They print their output, because Karaf does not show
- * a returned value to someone who runs one command over SSH.
+ * The commands of the scope {@code quoin}; Gogo finds the methods by name. They print their output, because Karaf does
+ * not show a returned value when a single command is run over SSH.
  */
 public final class GogoCommands {
     static final List<String> NAMES = List.of(

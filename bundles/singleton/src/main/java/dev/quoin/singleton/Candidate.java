@@ -151,7 +151,7 @@ final class Candidate {
         return !stopped && spareNanos(lease) > 0;
     }
 
-    /** The lease counts from when its last acknowledged renewal was sent. */
+    /** The lease's TTL runs from when its last acknowledged renewal was sent. */
     private long spareNanos(Lease lease) {
         return lease.remaining().minus(ttl.dividedBy(MARGINS_PER_TTL)).toNanos();
     }

@@ -53,7 +53,7 @@ public final class Gate {
         return open.stream().map(Channel::close).toList();
     }
 
-    /** At once, whatever its handlers would wait for: an answer that never ends, calls that go on. */
+    /** Closes the socket at once, bypassing handlers that would wait for a response or for calls to end. */
     private static ChannelFuture end(Channel channel) {
         ChannelHandlerContext first = channel.pipeline().firstContext();
         return first == null ? channel.close() : first.close();

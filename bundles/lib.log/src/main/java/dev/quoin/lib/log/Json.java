@@ -44,7 +44,7 @@ final class Json {
                     ? text.substring(0, CHARS_MAX) + "... (" + text.length() + " characters)"
                     : text;
         } catch (RuntimeException e) {
-            // Whoever logs is not to fail because a value cannot say what it is.
+            // A log call must not fail because a value's toString throws.
             return value.getClass().getName();
         }
     }

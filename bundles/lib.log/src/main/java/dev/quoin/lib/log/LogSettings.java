@@ -51,7 +51,7 @@ public record LogSettings(
         this(level, form, outputs, null);
     }
 
-    /** Reads the properties; a name that is not known counts as absent, since there is no log to say so in. */
+    /** Reads the properties. An unknown name is silently treated as absent, since there is no log yet. */
     public static LogSettings from(Properties properties) {
         LogLevel level = LogLevel.named(properties.getProperty(LEVEL, "")).orElse(DEFAULT.level);
         String form = properties.getProperty(FORM, "").toUpperCase(Locale.ROOT);

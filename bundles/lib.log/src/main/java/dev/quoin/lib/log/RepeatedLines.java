@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Admits a message once in ten seconds. SCR logs a failed component each time that somebody asks for its service. */
+/** Admits a message once in ten seconds. SCR logs a failed component each time its service is requested. */
 final class RepeatedLines {
     private static final int MESSAGES_MAX = 256;
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(10);

@@ -98,7 +98,7 @@ public final class ProxyRun implements AutoCloseable {
         publish(HttpHandler.class, handler, Map.of(HttpHandler.PATHS, path, HttpHandler.LISTENERS, listeners));
     }
 
-    /** For a proxy behind the endpoint: once its ports are open, the action runs and the launcher is told. */
+    /** For a proxy behind the endpoint: once its ports are open, the action runs and the launcher is notified. */
     public void whenListening(ProxyReady action) {
         String[] types = {ProxyReady.class.getName(), Runnable.class.getName()};
         Map<String, String> role = Map.of(ServiceRoles.PROPERTY, ServiceRoles.PROXY_READY);

@@ -13,7 +13,7 @@ import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds a proxy's endpoints in DNS. Unless told otherwise, it keeps those whose certificate is valid for the domain. */
+/** Finds a proxy's endpoints in DNS. By default it keeps those whose certificate is valid for the domain. */
 public final class SrvEndpoints {
     private static final Logger LOG = LoggerFactory.getLogger(SrvEndpoints.class);
     private static final int HANDSHAKE_MILLIS_MAX = 5_000;

@@ -3,8 +3,8 @@ package dev.quoin.rpc.wire;
 import java.io.IOException;
 
 /**
- * Bytes are not the message that they should be. Has no stack trace, because whoever looks for messages among damaged bytes
- * meets many.
+ * Bytes are not the message that they should be. Has no stack trace, because scanning damaged bytes for messages throws
+ * many.
  */
 public final class MalformedMessageException extends IOException {
 

@@ -15,7 +15,7 @@ import org.osgi.service.remoteserviceadmin.EndpointEventListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The other frameworks' endpoints, and the listeners that are told of them, on one thread and under no lock. */
+/** The other frameworks' endpoints, and the listeners that are notified of them, on one thread and under no lock. */
 final class RemoteEndpoints {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteEndpoints.class);
 
@@ -31,7 +31,7 @@ final class RemoteEndpoints {
         this.framework = framework;
     }
 
-    /** A restarted framework may announce an endpoint ID before its former key has expired; the newer key counts. */
+    /** A restarted framework may announce an endpoint ID before its former key has expired; the newer key wins. */
     void stored(List<KeyValue> entries) {
         Map<KeyValue, Optional<EndpointDescription>> next = new HashMap<>();
         Map<String, EndpointDescription> byId = new HashMap<>();
@@ -72,7 +72,7 @@ final class RemoteEndpoints {
         subscriptions.values().forEach(subscription -> subscription.report(endpoints));
     }
 
-    /** Reports all endpoints as removed, since nobody would later. */
+    /** Reports all endpoints as removed, since no later event will. */
     void close() throws InterruptedException {
         endpoints = Map.of();
         worker.request(0);

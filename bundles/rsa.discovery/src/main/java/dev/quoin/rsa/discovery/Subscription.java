@@ -17,7 +17,10 @@ import org.osgi.service.remoteserviceadmin.EndpointEventListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What one listener has been told. All events of an endpoint name the same filter: Aries keeps its imports by filter. */
+/**
+ * The endpoints that have been reported to one listener. All events of an endpoint name the same filter: Aries keeps
+ * its imports by filter.
+ */
 final class Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(Subscription.class);
 

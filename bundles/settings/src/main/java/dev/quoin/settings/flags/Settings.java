@@ -12,7 +12,7 @@ import java.util.Set;
 public final class Settings {
     private final FlagTable table;
     private final Map<String, Object> given = new LinkedHashMap<>();
-    /** Given by someone, as against {@link #replace filled in} from other values. */
+    /** The flags that the user set, as opposed to those {@link #replace derived} from other values. */
     private final Set<String> explicit = new LinkedHashSet<>();
 
     private boolean readsAs33;
@@ -25,7 +25,7 @@ public final class Settings {
         return table;
     }
 
-    /** Takes a value that someone gave; the last one counts. */
+    /** Takes a value from the user. The last one wins. */
     public void give(Flag flag, String text) throws FlagValueException {
         give(flag, parse(flag, text));
     }

@@ -59,7 +59,7 @@ public final class ProgressView {
         last = event.getStep();
     }
 
-    /** Tells a person, between the steps, what is no event; who reads JSON gets events only. */
+    /** Prints a remark between the steps. JSON output has only events, so it leaves remarks out. */
     void remark(String text) {
         if (!json) {
             say("  " + text);

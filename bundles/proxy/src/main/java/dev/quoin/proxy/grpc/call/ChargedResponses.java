@@ -15,10 +15,10 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 
 /**
- * Charges the cluster's responses to the memory budget while they arrive, and cancels a call whose response does not fit. The
- * charge ends when the response has been handed on: the endpoint then charges it until the client has read it.
+ * Charges the cluster's responses to the memory budget while they arrive, and cancels a call whose response does not
+ * fit. The charge ends when the response has been handed on: the endpoint then charges it until the client has read it.
  *
- * <p>A response counts once: it is on the heap once and in direct memory once, and the budget is a part of each.
+ * <p>A response is charged once: it is on the heap once and in direct memory once, and the budget is a part of each.
  */
 public final class ChargedResponses implements ClientInterceptor {
     /** The memory of the client's call, for which a call to the cluster is made. */

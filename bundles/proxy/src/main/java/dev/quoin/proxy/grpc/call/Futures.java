@@ -27,7 +27,7 @@ public final class Futures {
         var unused = future.whenCompleteAsync(logged(action), executor);
     }
 
-    /** Nobody reads the future in which an exception of the action would end. */
+    /** Logs an exception of the action, which would otherwise end in a future that is never read. */
     private static <T> BiConsumer<T, Throwable> logged(BiConsumer<T, Throwable> action) {
         return (result, failure) -> {
             try {

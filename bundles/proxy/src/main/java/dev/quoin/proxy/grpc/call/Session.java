@@ -73,7 +73,7 @@ public final class Session implements AutoCloseable {
         return current == null ? CompletableFuture.completedFuture(null) : current.revoke();
     }
 
-    /** Revokes the lease, so that nobody waits for it to expire. */
+    /** Revokes the lease, so that other clients need not wait for it to expire. */
     @Override
     public void close() {
         closed = true;
