@@ -2,6 +2,7 @@ package dev.quoin.v2store;
 
 import dev.quoin.api.env.ByteSource;
 import dev.quoin.api.v2store.V2Event;
+import dev.quoin.gocompat.json.JsonOutput;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayDeque;
@@ -56,9 +57,7 @@ record FrozenTree(
 
     @Override
     public void writeTo(OutputStream target) throws IOException {
-        JsonWriter json = new JsonWriter(target);
-        TreeEncoder.encode(json, this);
-        json.flush();
+        JsonOutput.stream(target, json -> TreeEncoder.encode(json, this));
     }
 
     /** A tree that can change again. */

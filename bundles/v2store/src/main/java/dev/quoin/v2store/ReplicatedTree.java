@@ -8,6 +8,10 @@ import dev.quoin.api.v2store.V2Node;
 import dev.quoin.api.v2store.V2Store;
 import dev.quoin.api.v2store.V2Watch;
 import dev.quoin.api.v2store.V2Watcher;
+import dev.quoin.gocompat.json.JsonOutput;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -268,7 +272,13 @@ final class ReplicatedTree implements V2Store {
 
     @Override
     public byte[] save() {
-        return JsonWriter.toBytes(json -> TreeEncoder.encode(json, snapshot()));
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try {
+            snapshot().writeTo(bytes);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
     }
 
     @Override
@@ -279,7 +289,7 @@ final class ReplicatedTree implements V2Store {
     @Override
     public byte[] statistics() {
         statistics.set(Statistic.WATCHERS, watches.count());
-        return JsonWriter.toBytes(json -> TreeEncoder.statistics(json, statistics));
+        return TreeEncoder.statistics(new JsonOutput(), statistics).take();
     }
 
     @Override

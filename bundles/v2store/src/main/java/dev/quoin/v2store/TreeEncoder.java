@@ -2,7 +2,7 @@ package dev.quoin.v2store;
 
 import dev.quoin.api.v2store.V2Event;
 import dev.quoin.api.v2store.V2Node;
-import java.io.IOException;
+import dev.quoin.gocompat.json.JsonOutput;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -16,35 +16,31 @@ final class TreeEncoder {
 
     private TreeEncoder() {}
 
-    static void encode(JsonWriter json, FrozenTree saved) throws IOException {
+    static void encode(JsonOutput json, FrozenTree saved) {
         json.begin('{').name("Root");
         nodes(json, saved.nodes());
         json.name("WatcherHub").begin('{').name("EventHistory").begin('{');
         queue(json, saved);
-        json.name("StartIndex")
-                .number(
-                        saved.events().isEmpty()
-                                ? 0
-                                : saved.events().get(0).node().modifiedIndex());
-        json.name("LastIndex").number(saved.lastIndex());
+        json.field("StartIndex", saved.events().isEmpty() ? 0 : saved.events().get(0).node().modifiedIndex());
+        json.field("LastIndex", saved.lastIndex());
         json.end('}').end('}');
-        json.name("CurrentIndex").number(saved.index());
+        json.field("CurrentIndex", saved.index());
         json.name("Stats");
         statistics(json, saved.statistics());
-        json.name("CurrentVersion").number(VERSION);
+        json.field("CurrentVersion", VERSION);
         json.end('}');
     }
 
-    static void statistics(JsonWriter json, Statistics statistics) throws IOException {
+    static JsonOutput statistics(JsonOutput json, Statistics statistics) {
         json.begin('{');
         for (Statistic statistic : Statistic.values()) {
-            json.name(statistic.jsonName()).number(statistics.get(statistic));
+            json.field(statistic.jsonName(), statistics.get(statistic));
         }
-        json.end('}');
+        return json.end('}');
     }
 
     /** Depth first, with a stack of its own: see {@link NodeTree}. */
-    private static void nodes(JsonWriter json, List<FrozenTree.Node> nodes) throws IOException {
+    private static void nodes(JsonOutput json, List<FrozenTree.Node> nodes) {
         // For each directory that has begun, the children still to come.
         Deque<Integer> open = new ArrayDeque<>();
         for (FrozenTree.Node node : nodes) {
@@ -52,11 +48,11 @@ final class TreeEncoder {
                 open.push(open.pop() - 1);
                 json.name(NodePath.name(node.path()));
             }
-            json.begin('{').name("Path").text(node.path());
-            json.name("CreatedIndex").number(node.createdIndex());
-            json.name("ModifiedIndex").number(node.modifiedIndex());
-            json.name("ExpireTime").text(Rfc3339.format(node.expirationNanos()));
-            json.name("Value").text(node.value());
+            json.begin('{').field("Path", node.path());
+            json.field("CreatedIndex", node.createdIndex());
+            json.field("ModifiedIndex", node.modifiedIndex());
+            json.field("ExpireTime", Rfc3339.format(node.expirationNanos()));
+            json.field("Value", node.value());
             json.name("Children");
             if (node.children() == FrozenTree.FILE) {
                 json.literal("null").end('}');
@@ -72,7 +68,7 @@ final class TreeEncoder {
     }
 
     /** A ring of fixed size, with null where there is no event yet. */
-    private static void queue(JsonWriter json, FrozenTree saved) throws IOException {
+    private static void queue(JsonOutput json, FrozenTree saved) {
         int size = saved.events().size();
         int back = saved.ringBack();
         @Nullable V2Event[] ring = new @Nullable V2Event[EventHistory.EVENTS_MAX];
@@ -90,13 +86,13 @@ final class TreeEncoder {
                 event(json, event);
             }
         }
-        json.end(']').name("Size").number(size);
-        json.name("Front").number(front).name("Back").number(back);
-        json.name("Capacity").number(EventHistory.EVENTS_MAX).end('}');
+        json.end(']').field("Size", size);
+        json.field("Front", front).field("Back", back);
+        json.field("Capacity", EventHistory.EVENTS_MAX).end('}');
     }
 
-    private static void event(JsonWriter json, V2Event event) throws IOException {
-        json.begin('{').name("action").text(event.action());
+    private static void event(JsonOutput json, V2Event event) {
+        json.begin('{').field("action", event.action());
         json.name("node");
         node(json, event.node());
         V2Node previous = event.previous();
@@ -110,20 +106,20 @@ final class TreeEncoder {
         json.end('}');
     }
 
-    private static void node(JsonWriter json, V2Node node) throws IOException {
-        json.begin('{').name("key").text(node.key());
+    private static void node(JsonOutput json, V2Node node) {
+        json.begin('{').field("key", node.key());
         String value = node.value();
         if (value != null) {
-            json.name("value").text(value);
+            json.field("value", value);
         }
         if (node.directory()) {
             json.name("dir").literal("true");
         }
         if (node.expirationNanos() != 0) {
-            json.name("expiration").text(Rfc3339.format(node.expirationNanos()));
+            json.field("expiration", Rfc3339.format(node.expirationNanos()));
         }
         if (node.ttlSeconds() != 0) {
-            json.name("ttl").signed(node.ttlSeconds());
+            json.name("ttl").literal(Long.toString(node.ttlSeconds()));
         }
         if (!node.nodes().isEmpty()) {
             json.name("nodes").begin('[');
@@ -133,10 +129,10 @@ final class TreeEncoder {
             json.end(']');
         }
         if (node.modifiedIndex() != 0) {
-            json.name("modifiedIndex").number(node.modifiedIndex());
+            json.field("modifiedIndex", node.modifiedIndex());
         }
         if (node.createdIndex() != 0) {
-            json.name("createdIndex").number(node.createdIndex());
+            json.field("createdIndex", node.createdIndex());
         }
         json.end('}');
     }

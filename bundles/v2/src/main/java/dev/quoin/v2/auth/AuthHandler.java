@@ -2,10 +2,10 @@ package dev.quoin.v2.auth;
 
 import com.google.gson.JsonParseException;
 import dev.quoin.api.endpoint.HttpRequest;
+import dev.quoin.gocompat.json.JsonOutput;
 import dev.quoin.v2.http.Exchange;
 import dev.quoin.v2.http.HttpError;
 import dev.quoin.v2.http.JsonInput;
-import dev.quoin.v2.http.JsonOutput;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

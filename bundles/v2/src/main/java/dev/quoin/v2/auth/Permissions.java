@@ -1,8 +1,8 @@
 package dev.quoin.v2.auth;
 
+import dev.quoin.gocompat.json.JsonOutput;
 import dev.quoin.v2.http.HttpError;
 import dev.quoin.v2.http.JsonInput;
-import dev.quoin.v2.http.JsonOutput;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package dev.quoin.v2.auth;
 
+import dev.quoin.gocompat.json.JsonOutput;
 import dev.quoin.v2.http.JsonInput;
-import dev.quoin.v2.http.JsonOutput;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

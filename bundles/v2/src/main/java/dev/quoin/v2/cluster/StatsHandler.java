@@ -2,9 +2,9 @@ package dev.quoin.v2.cluster;
 
 import dev.quoin.api.server.RaftStatistics;
 import dev.quoin.api.server.V2Requests;
+import dev.quoin.gocompat.json.JsonOutput;
 import dev.quoin.v2.http.Exchange;
 import dev.quoin.v2.http.HttpError;
-import dev.quoin.v2.http.JsonOutput;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,7 +2,7 @@ package dev.quoin.v2.keys;
 
 import dev.quoin.api.v2store.V2Event;
 import dev.quoin.api.v2store.V2Node;
-import dev.quoin.v2.http.JsonOutput;
+import dev.quoin.gocompat.json.JsonOutput;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;

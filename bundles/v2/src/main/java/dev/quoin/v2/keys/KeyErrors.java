@@ -1,9 +1,9 @@
 package dev.quoin.v2.keys;
 
 import dev.quoin.api.v2store.V2Exception;
+import dev.quoin.gocompat.json.JsonOutput;
 import dev.quoin.v2.http.Exchange;
 import dev.quoin.v2.http.HttpError;
-import dev.quoin.v2.http.JsonOutput;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,6 +1,8 @@
-package dev.quoin.v2.http;
+package dev.quoin.gocompat.json;
 
-import dev.quoin.gocompat.json.GoJson;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -10,6 +12,7 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.ChronoField;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Writes JSON byte for byte as Go's {@code encoding/json} does. */
@@ -22,8 +25,24 @@ public final class JsonOutput {
             .toFormatter(Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
+    /** {@link #stream} writes pieces of about this length, so that not even one value is held whole. */
+    private static final int PIECE_CHARS = 16 << 10;
+
     private final StringBuilder out = new StringBuilder(256);
+    private @Nullable OutputStream target;
     private boolean afterValue;
+
+    /** Sends what {@code content} writes to a stream, piece by piece. */
+    public static void stream(OutputStream target, Consumer<JsonOutput> content) throws IOException {
+        JsonOutput json = new JsonOutput();
+        json.target = target;
+        try {
+            content.accept(json);
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+        target.write(json.take());
+    }
 
     public JsonOutput begin(char bracket) {
         separate();
@@ -38,10 +57,8 @@ public final class JsonOutput {
         return this;
     }
 
-    /** A member's name, which needs no escapes. */
     public JsonOutput name(String name) {
-        separate();
-        out.append('"').append(name).append("\":");
+        text(name).out.append(':');
         afterValue = false;
         return this;
     }
@@ -82,7 +99,17 @@ public final class JsonOutput {
 
     public JsonOutput text(String value) {
         separate();
-        GoJson.escape(out.append('"'), value, 0, value.length(), true);
+        out.append('"');
+        for (int from = 0; from < value.length(); ) {
+            flushPiece();
+            int to = target == null ? value.length() : Math.min(value.length(), from + PIECE_CHARS / 8);
+            // A piece is encoded by itself, so it must not end within a surrogate pair.
+            if (to < value.length() && Character.isHighSurrogate(value.charAt(to - 1))) {
+                to--;
+            }
+            GoJson.escape(out, value, from, to, true);
+            from = to;
+        }
         out.append('"');
         afterValue = true;
         return this;
@@ -106,7 +133,18 @@ public final class JsonOutput {
         return bytes;
     }
 
+    private void flushPiece() {
+        try {
+            if (target != null && out.length() >= PIECE_CHARS) {
+                target.write(take());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private void separate() {
+        flushPiece();
         if (afterValue) {
             out.append(',');
         }
