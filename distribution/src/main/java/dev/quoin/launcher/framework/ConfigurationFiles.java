@@ -54,14 +54,17 @@ public final class ConfigurationFiles {
         return all;
     }
 
+    /** Reads UTF-8 or UTF-16: Windows editors write a byte order mark, and PowerShell writes UTF-16. */
+    static String text(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        boolean utf16 = bytes.length > 1 && (bytes[0] == (byte) 0xff || bytes[0] == (byte) 0xfe);
+        return new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8).replace("\uFEFF", "");
+    }
+
     private static Map<String, Object> read(Path file) throws Refusal {
         Properties properties = new Properties();
         try {
-            byte[] bytes = Files.readAllBytes(file);
-            // Windows editors write a byte order mark, and PowerShell writes UTF-16.
-            boolean utf16 = bytes.length > 1 && (bytes[0] == (byte) 0xff || bytes[0] == (byte) 0xfe);
-            String text = new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
-            properties.load(new StringReader(text.replace("\uFEFF", "")));
+            properties.load(new StringReader(text(file)));
         } catch (IOException | IllegalArgumentException e) {
             throw new Refusal(Form.FATAL, "cannot read " + file + ": " + e);
         }

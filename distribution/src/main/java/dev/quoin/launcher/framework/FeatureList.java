@@ -54,11 +54,8 @@ public final class FeatureList {
         }
         StringBuilder content = new StringBuilder();
         try {
-            byte[] bytes = Files.readAllBytes(home.resolve(CHOICE_FILE));
-            // Windows editors write a byte order mark, and PowerShell writes UTF-16.
-            boolean utf16 = bytes.length > 1 && (bytes[0] == (byte) 0xff || bytes[0] == (byte) 0xfe);
-            String text = new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
-            for (String line : text.replace("\uFEFF", "").lines().toList()) {
+            String text = ConfigurationFiles.text(home.resolve(CHOICE_FILE));
+            for (String line : text.lines().toList()) {
                 content.append(line.strip().startsWith("#") ? "" : line).append(' ');
             }
         } catch (IOException e) {

@@ -2,11 +2,15 @@ package dev.quoin.launcher.proxy;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.quoin.gocompat.flags.FlagSet;
+import dev.quoin.gocompat.flags.FlagSet.Flag;
 import dev.quoin.gocompat.flags.FlagValueException;
+import dev.quoin.gocompat.flags.ParsedLine;
 import dev.quoin.gocompat.flags.Quoted;
 import dev.quoin.launcher.flags.Refusal;
 import dev.quoin.settings.flags.CommandFlag;
 import dev.quoin.settings.flags.Kind;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -27,31 +31,26 @@ final class CommandFlags {
 
     /** Returns false if help was asked for. */
     boolean parse(List<String> arguments) throws Refusal {
-        for (Iterator<String> rest = arguments.iterator(); rest.hasNext(); ) {
-            String argument = rest.next();
-            if (argument.equals("--help") || argument.equals("-h")) {
-                return false;
-            } else if (argument.equals("--")) {
-                break;
-            } else if (argument.startsWith("--")) {
-                flag(argument.substring(2), rest);
-            } else if (argument.startsWith("-") && argument.length() > 1) {
-                throw usage("unknown shorthand flag: '" + argument.charAt(1) + "' in " + argument);
+        List<Flag> flags = new ArrayList<>(List.of(new Flag(List.of("--help", "-h"), true)));
+        definitions.forEach((name, flag) -> flags.add(new Flag(List.of("--" + name), flag.kind() == Kind.BOOL)));
+        Map<String, List<String>> values;
+        try {
+            values = ParsedLine.posix(new FlagSet(flags), arguments).values();
+        } catch (FlagValueException e) {
+            throw usage(String.valueOf(e.getMessage()));
+        }
+        if (values.getOrDefault("--help", List.of()).contains("true")) {
+            return false;
+        }
+        for (CommandFlag flag : definitions.values()) {
+            for (String value : values.getOrDefault("--" + flag.name(), List.of())) {
+                give(flag, value);
             }
         }
         return true;
     }
 
-    private void flag(String text, Iterator<String> rest) throws Refusal {
-        String[] parts = text.split("=", 2);
-        CommandFlag flag = definitions.get(parts[0]);
-        if (flag == null) {
-            throw usage("unknown flag: --" + parts[0]);
-        }
-        if (parts.length == 1 && flag.kind() != Kind.BOOL && !rest.hasNext()) {
-            throw usage("flag needs an argument: --" + flag.name());
-        }
-        String value = parts.length == 2 ? parts[1] : flag.kind() == Kind.BOOL ? "true" : rest.next();
+    private void give(CommandFlag flag, String value) throws Refusal {
         try {
             flag.kind().parse(value, List.of());
         } catch (FlagValueException e) {
