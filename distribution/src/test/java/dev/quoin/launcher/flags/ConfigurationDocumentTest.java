@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quoin.settings.flags.Flag;
 import dev.quoin.settings.flags.FlagTable;
+import dev.quoin.settings.flags.Kind;
 import dev.quoin.settings.flags.Level;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,7 +55,7 @@ class ConfigurationDocumentTest {
         out.append(String.join(
                         " | ",
                         "| `" + flag.name() + "`",
-                        flag.kind().name().toLowerCase(java.util.Locale.ROOT),
+                        flag.kind() == Kind.BOOLS ? "obsolete" : flag.kind().name().toLowerCase(java.util.Locale.ROOT),
                         flag.first() + (flag.last() == Level.V3_7 ? "–" : "–" + flag.last()),
                         defaults,
                         places,
