@@ -2,6 +2,7 @@ package dev.quoin.shell;
 
 import dev.quoin.api.snapshot.DatabaseImage;
 import dev.quoin.api.snapshot.DigestChannel;
+import dev.quoin.gocompat.file.AtomicFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -15,17 +16,11 @@ final class SnapshotWriter {
 
     /** Returns the file's size. */
     static long write(DatabaseImage image, Path file) throws IOException {
-        Path part = file.resolveSibling(file.getFileName() + ".part");
-        long size;
-        try (FileChannel channel = FileChannel.open(
-                part, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+        AtomicFile.write(file, file.resolveSibling(file.getFileName() + ".part"), channel -> {
             var digested = new DigestChannel(channel);
             image.writeTo(digested, written -> {});
             digested.finish();
-            channel.force(true);
-            size = channel.size();
-        }
-        Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        return size;
+        });
+        return Files.size(file);
     }
 }

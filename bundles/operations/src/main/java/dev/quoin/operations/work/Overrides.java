@@ -51,9 +51,7 @@ public final class Overrides {
         try {
             Files.createDirectories(directory);
             Files.copy(jar, staged, StandardCopyOption.REPLACE_EXISTING);
-            try (FileChannel channel = FileChannel.open(staged, StandardOpenOption.WRITE)) {
-                channel.force(true);
-            }
+            AddedBundles.sync(staged);
             return staged;
         } catch (IOException e) {
             throw new OperationException(
@@ -108,9 +106,7 @@ public final class Overrides {
 
     private void sync() throws IOException {
         if (directory != null && Files.isDirectory(directory)) {
-            try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-                channel.force(true);
-            }
+            AddedBundles.sync(directory);
         }
     }
 }

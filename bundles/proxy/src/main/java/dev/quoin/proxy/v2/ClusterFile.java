@@ -6,8 +6,10 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.quoin.gocompat.file.AtomicFile;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -58,12 +60,8 @@ final class ClusterFile {
     }
 
     void write(List<String> peerUrls) throws IOException {
-        Path next = file.resolveSibling("cluster.bak");
-        Files.writeString(next, json(FIELD, peerUrls));
-        try (FileChannel channel = FileChannel.open(next, StandardOpenOption.WRITE)) {
-            channel.force(true);
-        }
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        byte[] content = json(FIELD, peerUrls).getBytes(UTF_8);
+        AtomicFile.write(file, file.resolveSibling("cluster.bak"), out -> Channels.newOutputStream(out).write(content));
     }
 
     /** An object with one list of strings. */

@@ -28,6 +28,7 @@ final class ClassesTest {
             "dev.quoin.calls",
             "dev.quoin.calls.member",
             "dev.quoin.gocompat.asn1",
+            "dev.quoin.gocompat.file",
             "dev.quoin.gocompat.flags",
             "dev.quoin.gocompat.json",
             "dev.quoin.gocompat.net",

@@ -8,6 +8,7 @@ import dev.quoin.etcdctl.cli.Etcdutl;
 import dev.quoin.etcdctl.cli.Exit;
 import dev.quoin.etcdctl.cli.GoText;
 import dev.quoin.etcdctl.cli.Option;
+import dev.quoin.gocompat.file.AtomicFile;
 import dev.quoin.rpc.etcdserverpb.SnapshotRequest;
 import dev.quoin.rpc.etcdserverpb.SnapshotResponse;
 import dev.quoin.rpc.grpc.etcdserverpb.MaintenanceGrpc;
@@ -92,18 +93,11 @@ final class SnapshotCommands {
         }
         Path file = Path.of(session.arguments.get(0)).toAbsolutePath();
         Path part = Path.of(file + ".part");
-        String version;
+        StringBuilder version = new StringBuilder();
         try {
-            try {
-                Files.deleteIfExists(part);
-                version = download(session, part);
-                Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-                try (FileChannel directory = FileChannel.open(Objects.requireNonNull(file.getParent()))) {
-                    directory.force(true);
-                }
-            } finally {
-                Files.deleteIfExists(part);
-            }
+            AtomicFile.write(file, part, out -> version.append(download(session, out)),
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            AtomicFile.syncDirectory(Objects.requireNonNull(file.getParent()));
         } catch (IOException e) {
             throw Exit.error(Exit.INTERRUPTED, "could not write " + part + " (" + e + ")");
         } catch (StatusRuntimeException e) {
@@ -116,7 +110,7 @@ final class SnapshotCommands {
         }
     }
 
-    private static String download(Session session, Path part) throws IOException {
+    private static String download(Session session, FileChannel out) throws IOException {
         CallOptions options = session.arguments.has("command-timeout") ? session.deadline() : CallOptions.DEFAULT;
         Iterator<SnapshotResponse> pieces = ClientCalls.blockingServerStreamingCall(
                 session.client().channel(),
@@ -128,10 +122,6 @@ final class SnapshotCommands {
         Hasher digest = Hashing.sha256().newHasher();
         ByteString tail = ByteString.EMPTY;
         String version = "";
-        try (FileChannel out = FileChannel.open(
-                part,
-                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
             while (pieces.hasNext()) {
                 SnapshotResponse piece = pieces.next();
                 version = version.isEmpty() ? piece.getVersion() : version;
@@ -148,8 +138,6 @@ final class SnapshotCommands {
                 throw Exit.error(
                         Exit.INTERRUPTED, "the snapshot's sha256 checksum is missing or wrong; nothing was saved");
             }
-            out.force(true);
-        }
         return version;
     }
 }

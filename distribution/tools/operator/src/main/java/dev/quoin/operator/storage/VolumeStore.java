@@ -1,5 +1,6 @@
 package dev.quoin.operator.storage;
 
+import dev.quoin.gocompat.file.AtomicFile;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,30 +34,14 @@ final class VolumeStore implements BackupStore {
     public void put(String key, InputStream content, long size) throws IOException {
         Path file = root.resolve(key);
         Path directory = Files.createDirectories(Objects.requireNonNull(file.getParent()));
-        Path part = directory.resolve(PART);
         synchronized (WRITING) {
-            Files.deleteIfExists(part);
-            try (FileChannel out = FileChannel.open(
-                    part,
-                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----")))) {
-                content.transferTo(Channels.newOutputStream(out));
-                out.force(true);
-                Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-            } finally {
-                Files.deleteIfExists(part);
-            }
+            AtomicFile.write(file, directory.resolve(PART), out -> content.transferTo(Channels.newOutputStream(out)),
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----")));
         }
         for (Path above = directory; above != null && above.startsWith(root); above = above.getParent()) {
-            sync(above);
+            AtomicFile.syncDirectory(above);
         }
-        sync(root.resolve(".."));
-    }
-
-    private static void sync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory)) {
-            channel.force(true);
-        }
+        AtomicFile.syncDirectory(root.resolve(".."));
     }
 
     @Override

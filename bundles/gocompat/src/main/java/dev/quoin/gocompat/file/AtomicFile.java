@@ -1,0 +1,41 @@
+package dev.quoin.gocompat.file;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.util.Set;
+
+/** Writes a file that appears complete or not at all. A member's own data goes through the {@code Disk} service instead. */
+public final class AtomicFile {
+    private AtomicFile() {}
+
+    public interface Content {
+        void writeTo(FileChannel channel) throws IOException;
+    }
+
+    /** Writes and syncs {@code part}, then renames it to {@code file}. A failure leaves no {@code part} behind. */
+    public static void write(Path file, Path part, Content content, FileAttribute<?>... attributes) throws IOException {
+        Files.deleteIfExists(part);
+        try {
+            try (FileChannel channel = FileChannel.open(
+                    part, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), attributes)) {
+                content.writeTo(channel);
+                channel.force(true);
+            }
+            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(part);
+        }
+    }
+
+    /** Makes the renames in a directory durable. */
+    public static void syncDirectory(Path directory) throws IOException {
+        try (FileChannel channel = FileChannel.open(directory)) {
+            channel.force(true);
+        }
+    }
+}
