@@ -158,7 +158,8 @@ final class BundleOperations implements Operations {
     }
 
     Optional<String> dataWarning() {
-        return KarafData.warning(tools.context.getProperty(KarafData.PROPERTY), Path.of(OperationsWiring.directory(config)));
+        return KarafData.warning(
+                tools.context.getProperty(KarafData.PROPERTY), Path.of(OperationsWiring.directory(config)));
     }
 
     @Override

@@ -4,11 +4,8 @@ import dev.quoin.api.snapshot.DatabaseImage;
 import dev.quoin.api.snapshot.DigestChannel;
 import dev.quoin.gocompat.file.AtomicFile;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 
 /** A snapshot file as etcdctl saves it: the database, then the SHA-256 of it. It has its name only when it is whole. */
 final class SnapshotWriter {

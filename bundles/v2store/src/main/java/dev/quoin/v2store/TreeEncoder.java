@@ -21,7 +21,9 @@ final class TreeEncoder {
         nodes(json, saved.nodes());
         json.name("WatcherHub").begin('{').name("EventHistory").begin('{');
         queue(json, saved);
-        json.field("StartIndex", saved.events().isEmpty() ? 0 : saved.events().get(0).node().modifiedIndex());
+        json.field(
+                "StartIndex",
+                saved.events().isEmpty() ? 0 : saved.events().get(0).node().modifiedIndex());
         json.field("LastIndex", saved.lastIndex());
         json.end('}').end('}');
         json.field("CurrentIndex", saved.index());

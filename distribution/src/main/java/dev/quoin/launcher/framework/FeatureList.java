@@ -6,7 +6,6 @@ import dev.quoin.launcher.flags.Refusal.Form;
 import dev.quoin.launcher.framework.FeatureFile.BundleEntry;
 import dev.quoin.launcher.framework.FeatureFile.Feature;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

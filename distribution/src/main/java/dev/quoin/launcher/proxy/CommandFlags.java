@@ -12,7 +12,6 @@ import dev.quoin.settings.flags.CommandFlag;
 import dev.quoin.settings.flags.Kind;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

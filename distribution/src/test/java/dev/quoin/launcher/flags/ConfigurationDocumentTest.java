@@ -55,7 +55,9 @@ class ConfigurationDocumentTest {
         out.append(String.join(
                         " | ",
                         "| `" + flag.name() + "`",
-                        flag.kind() == Kind.BOOLS ? "obsolete" : flag.kind().name().toLowerCase(java.util.Locale.ROOT),
+                        flag.kind() == Kind.BOOLS
+                                ? "obsolete"
+                                : flag.kind().name().toLowerCase(java.util.Locale.ROOT),
                         flag.first() + (flag.last() == Level.V3_7 ? "–" : "–" + flag.last()),
                         defaults,
                         places,

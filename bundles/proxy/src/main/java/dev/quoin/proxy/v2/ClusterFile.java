@@ -10,12 +10,9 @@ import dev.quoin.gocompat.file.AtomicFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
@@ -61,7 +58,10 @@ final class ClusterFile {
 
     void write(List<String> peerUrls) throws IOException {
         byte[] content = json(FIELD, peerUrls).getBytes(UTF_8);
-        AtomicFile.write(file, file.resolveSibling("cluster.bak"), out -> Channels.newOutputStream(out).write(content));
+        AtomicFile.write(
+                file,
+                file.resolveSibling("cluster.bak"),
+                out -> Channels.newOutputStream(out).write(content));
     }
 
     /** An object with one list of strings. */

@@ -18,16 +18,12 @@ import io.grpc.stub.ClientCalls;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** {@code snapshot}, and {@code migrate}. All but {@code snapshot save} work on files, and are {@code etcdutl}'s. */
@@ -95,7 +91,10 @@ final class SnapshotCommands {
         Path part = Path.of(file + ".part");
         StringBuilder version = new StringBuilder();
         try {
-            AtomicFile.write(file, part, out -> version.append(download(session, out)),
+            AtomicFile.write(
+                    file,
+                    part,
+                    out -> version.append(download(session, out)),
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
             AtomicFile.syncDirectory(Objects.requireNonNull(file.getParent()));
         } catch (IOException e) {
@@ -122,22 +121,21 @@ final class SnapshotCommands {
         Hasher digest = Hashing.sha256().newHasher();
         ByteString tail = ByteString.EMPTY;
         String version = "";
-            while (pieces.hasNext()) {
-                SnapshotResponse piece = pieces.next();
-                version = version.isEmpty() ? piece.getVersion() : version;
-                piece.getBlob().writeTo(Channels.newOutputStream(out));
-                ByteString unhashed = tail.concat(piece.getBlob());
-                int body = Math.max(0, unhashed.size() - DIGEST_BYTES);
-                digest.putBytes(unhashed.substring(0, body).toByteArray());
-                tail = unhashed.substring(body);
-                session.terminal.progress(
-                        GoText.size(out.position()), out.position(), out.position() + piece.getRemainingBytes());
-            }
-            if (out.position() % PAGE_BYTES != DIGEST_BYTES
-                    || !Arrays.equals(digest.hash().asBytes(), tail.toByteArray())) {
-                throw Exit.error(
-                        Exit.INTERRUPTED, "the snapshot's sha256 checksum is missing or wrong; nothing was saved");
-            }
+        while (pieces.hasNext()) {
+            SnapshotResponse piece = pieces.next();
+            version = version.isEmpty() ? piece.getVersion() : version;
+            piece.getBlob().writeTo(Channels.newOutputStream(out));
+            ByteString unhashed = tail.concat(piece.getBlob());
+            int body = Math.max(0, unhashed.size() - DIGEST_BYTES);
+            digest.putBytes(unhashed.substring(0, body).toByteArray());
+            tail = unhashed.substring(body);
+            session.terminal.progress(
+                    GoText.size(out.position()), out.position(), out.position() + piece.getRemainingBytes());
+        }
+        if (out.position() % PAGE_BYTES != DIGEST_BYTES
+                || !Arrays.equals(digest.hash().asBytes(), tail.toByteArray())) {
+            throw Exit.error(Exit.INTERRUPTED, "the snapshot's sha256 checksum is missing or wrong; nothing was saved");
+        }
         return version;
     }
 }

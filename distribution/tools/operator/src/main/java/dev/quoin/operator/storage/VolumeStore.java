@@ -5,17 +5,13 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 
 /** Files below a directory. {@link Location} keeps keys from leaving it. */
 final class VolumeStore implements BackupStore {
@@ -35,7 +31,10 @@ final class VolumeStore implements BackupStore {
         Path file = root.resolve(key);
         Path directory = Files.createDirectories(Objects.requireNonNull(file.getParent()));
         synchronized (WRITING) {
-            AtomicFile.write(file, directory.resolve(PART), out -> content.transferTo(Channels.newOutputStream(out)),
+            AtomicFile.write(
+                    file,
+                    directory.resolve(PART),
+                    out -> content.transferTo(Channels.newOutputStream(out)),
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----")));
         }
         for (Path above = directory; above != null && above.startsWith(root); above = above.getParent()) {
