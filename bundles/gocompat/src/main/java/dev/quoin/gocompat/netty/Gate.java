@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Connections that can be cut: those that are open are closed, and new ones too, until it is opened again. Any thread.
+ * A set of connections that can be cut: all are closed, and so is each new one until {@link #open}. Thread-safe.
  */
 public final class Gate {
     private static final int CLOSE_MILLIS_MAX = 1_000;
@@ -18,23 +18,22 @@ public final class Gate {
     private final Set<Channel> open = ConcurrentHashMap.newKeySet();
     private volatile boolean cut;
 
-    /** Takes a new connection in, or closes it. */
+    /** Adds a new connection, or closes it if the gate is cut. */
     public void admit(Channel channel) {
         open.add(channel);
         ChannelFuture unusedRemoval =
                 channel.closeFuture().addListener((ChannelFutureListener) closed -> open.remove(closed.channel()));
-        // Looked at after it was added: a cut meanwhile has seen it, or is seen here.
+        // Checked after the add, so that a concurrent cut either sees the channel or is seen here.
         if (cut) {
             ChannelFuture unusedClose = end(channel);
         }
     }
 
-    /** Whether nothing is let through. */
     public boolean isCut() {
         return cut;
     }
 
-    /** Closes all connections, and every one that comes. Waits until nothing leaves any more; not for event loops. */
+    /** Closes all connections and refuses new ones. Blocks until they are closed, so not for event loops. */
     public void cut() {
         long latest = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_MILLIS_MAX);
         for (ChannelFuture ended : endAll()) {
@@ -48,7 +47,7 @@ public final class Gate {
         return open.stream().map(Gate::end).toList();
     }
 
-    /** Closes those that are open, through their handlers, and admits new ones. Does not wait. */
+    /** Closes the open connections through their handlers, and still admits new ones. Does not wait. */
     public List<ChannelFuture> closeAll() {
         return open.stream().map(Channel::close).toList();
     }
