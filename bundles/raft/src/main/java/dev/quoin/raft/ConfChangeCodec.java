@@ -58,7 +58,7 @@ final class ConfChangeCodec {
                 case CONF_CHANGE_V2 -> decodeSecond(new FieldReader(entry.data()));
                 case NORMAL -> throw new IllegalArgumentException("not a configuration change");
             };
-        } catch (MalformedMessageException e) {
+        } catch (MalformedMessageException | ArithmeticException e) {
             throw new IllegalArgumentException("malformed configuration change", e);
         }
     }

@@ -9,8 +9,11 @@ import dev.quoin.api.raft.ConfChangeTransition;
 import dev.quoin.api.raft.ConfChangeType;
 import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.EntryType;
+import dev.quoin.itests.support.Fuzz;
+import dev.quoin.itests.support.Seeded;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class ConfChangeCodecTest {
@@ -60,6 +63,26 @@ class ConfChangeCodecTest {
             assertThatThrownBy(() -> ConfChangeCodec.decode(entry))
                     .as(data)
                     .isInstanceOf(IllegalArgumentException.class);
+        }
+    }
+
+    @Seeded(regressions = 18408364081975L)
+    void aDamagedChangeIsReadOrRefused(long seed) {
+        Random random = new Random(seed);
+        byte[] context = Fuzz.bytes(random, 8);
+        ConfChangeSingle single = new ConfChangeSingle(ConfChangeType.ofNumber(1), random.nextLong());
+        for (ConfChange change : List.of(
+                ConfChange.single(random.nextLong(), single.type(), single.nodeId(), context),
+                new ConfChange(0, ConfChangeTransition.ofNumber(1), List.of(single, single), context))) {
+            byte[] valid = ConfChangeCodec.encode(change);
+            assertThat(ConfChangeCodec.decode(new Entry(change.entryType(), 1, 1, valid)))
+                    .isEqualTo(change);
+            for (int round = 0; round < 500; round++) {
+                Fuzz.accepts(
+                        Fuzz.mutate(random, valid),
+                        IllegalArgumentException.class,
+                        input -> ConfChangeCodec.decode(new Entry(change.entryType(), 1, 1, input)));
+            }
         }
     }
 
