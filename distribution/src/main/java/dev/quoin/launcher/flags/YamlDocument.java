@@ -48,6 +48,9 @@ final class YamlDocument {
                 if (runs == TAB_RUNS_MAX || indentingTabs.contains(e) || !replaceTabs(text, e, indentingTabs)) {
                     throw e;
                 }
+            } catch (NumberFormatException e) {
+                // SnakeYAML's, for an escape that the file's end cuts off, or that exceeds an int.
+                throw new YAMLException("found an invalid hexadecimal escape in quoted text", e);
             }
         }
     }
