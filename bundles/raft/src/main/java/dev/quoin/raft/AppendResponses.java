@@ -5,7 +5,7 @@ import dev.quoin.api.raft.MessageType;
 import dev.quoin.api.raft.Status.ProgressState;
 import dev.quoin.raft.tracker.Progress;
 
-/** APP_RESP at a leader: a follower's log position (paper §5.3). */
+/** APP_RESP at a leader: updates the follower's {@link Progress} (paper §5.3). */
 final class AppendResponses {
 
     private final Node node;
@@ -28,8 +28,9 @@ final class AppendResponses {
     }
 
     /**
-     * Chooses the next index to probe. The follower told its term at the hint; its terms below are no higher, so the
-     * leader's entries with a later term cannot agree and are skipped. Peers up to etcd 3.4 tell no term.
+     * Chooses the next index to probe. The rejection holds the follower's term at the hinted index. Its earlier entries
+     * have no higher term, so the leader's entries with a higher term cannot match and are skipped. Peers up to etcd
+     * 3.4 send no term.
      */
     private void rejected(Message answer, Progress progress) {
         long probe = answer.rejectHint();
@@ -54,7 +55,7 @@ final class AppendResponses {
             case PROBE -> progress.becomeReplicate();
             case REPLICATE -> progress.freeInflightsTo(answer.index());
             case SNAPSHOT -> {
-                // Whichever snapshot it got, and from whom: it counts that the log reaches back to it.
+                // The snapshot may have come from another leader. Any will do that the leader's log continues.
                 if (progress.match() + 1 >= node.log.firstIndex()) {
                     progress.becomeReplicate();
                 }

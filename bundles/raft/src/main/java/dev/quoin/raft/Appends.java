@@ -16,7 +16,7 @@ final class Appends {
     void handle(Message append) {
         RaftLog log = node.log;
         if (append.index() < log.committed()) {
-            // An old or repeated append. What is committed agrees for certain.
+            // An old or repeated append. Committed entries always match the leader's.
             node.send(node.message(MessageType.APP_RESP, append.from()).index(log.committed()));
             return;
         }
@@ -30,8 +30,8 @@ final class Appends {
     }
 
     /**
-     * Hints where the logs may agree: the leader's terms up to the rejected index are at most {@code logTerm}, so all own
-     * entries with a later term can be skipped at once.
+     * Rejects an append with a hint where the logs may match. The leader's terms up to the rejected index are at most
+     * {@code logTerm}, so all of this member's entries with a higher term are skipped at once.
      */
     private void reject(Message append) {
         RaftLog log = node.log;

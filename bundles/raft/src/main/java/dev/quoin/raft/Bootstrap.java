@@ -16,7 +16,7 @@ import dev.quoin.raft.confchange.Membership;
 import dev.quoin.raft.log.RaftLog;
 import java.util.List;
 
-/** Puts a member's state together when it starts. */
+/** Builds a member's initial state. */
 final class Bootstrap {
 
     private Bootstrap() {}
@@ -31,8 +31,8 @@ final class Bootstrap {
     }
 
     /**
-     * The changes are in force at once, so that the members can elect a leader, and are handed out for apply all the same,
-     * so that the application learns of the members; applying them again changes nothing.
+     * Starts a new cluster. Its ADD_NODE entries take effect at once, so that the members can elect a leader. They are
+     * also handed out as committed, so that the application learns the members; applying them again changes nothing.
      */
     static RaftCore bootstrap(RaftConfig config, List<BootstrapPeer> peers, SnapshotSource snapshots) {
         if (peers.isEmpty()) {

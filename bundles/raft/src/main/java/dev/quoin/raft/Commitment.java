@@ -16,8 +16,8 @@ final class Commitment {
     }
 
     /**
-     * Commits what a quorum has, if it is of this term: entries of earlier terms only count when one of this term does
-     * (paper Figure 8). The next Ready sends the new commit index to the followers.
+     * Commits the highest index that a quorum has stored, if its entry is of the current term. Entries of earlier terms
+     * are only committed along with it (paper Figure 8). The next Ready sends the new commit index to the followers.
      */
     boolean maybeCommit() {
         long index = node.tracker.committed();
@@ -30,7 +30,7 @@ final class Commitment {
         return true;
     }
 
-    /** The leader's own disk has everything up to the stable index. */
+    /** Records that the leader's own disk holds the log up to the stable index. */
     void acknowledgeSelf() {
         Progress self = node.tracker.progress(node.id);
         if (self != null && self.maybeUpdate(node.log.stable())) {

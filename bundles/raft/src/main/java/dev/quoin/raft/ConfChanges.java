@@ -6,7 +6,7 @@ import dev.quoin.api.raft.Raft;
 import dev.quoin.raft.confchange.Membership;
 import dev.quoin.raft.tracker.Progress;
 
-/** Puts committed configuration changes into force (paper §6, thesis §4). */
+/** Applies committed configuration changes (paper §6, thesis §4). */
 final class ConfChanges {
 
     private final Node node;
@@ -41,13 +41,13 @@ final class ConfChanges {
         Membership membership = node.tracker.membership();
         Progress self = node.tracker.progress(node.id);
         if ((self == null || self.isLearner()) && node.config.stepDownOnRemoval()) {
-            replication.broadcastAppend(); // the others are on their own now
+            replication.broadcastAppend(); // the followers get the last commit index before this leader steps down
             replication.flush();
             node.becomeFollower(node.term, Raft.NONE);
             return;
         }
         if (!commitment.maybeCommit()) {
-            replication.broadcastAppend(); // who is new is probed without waiting for a heartbeat
+            replication.broadcastAppend(); // probes a new member without waiting for a heartbeat
         }
         reads.answerConfirmed();
         if (!membership.quorum().contains(node.leadership.transferee)) {

@@ -8,11 +8,11 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration as far as the owner has applied it, and what was handed out and is not applied yet, in order. Handing
- * out is not applying: until the owner has answered, the old configuration is in force.
+ * The configuration that the owner has applied, and the queue of changes and snapshots that a Ready has handed out
+ * since. A change takes effect only when the owner "answers" it by calling {@code applyConfChange}.
  *
- * <p>A received snapshot brings its configuration into force at once, ahead of changes that were handed out before it. Their
- * answers still come, and must not be applied on top of it.
+ * <p>A received snapshot's configuration takes effect at once, ahead of the changes that were handed out before it. The
+ * owner still answers those, and they must not be applied on top of the snapshot's configuration.
  */
 final class ConfLedger {
 
@@ -21,7 +21,7 @@ final class ConfLedger {
 
     private final ArrayDeque<Item> handedOut = new ArrayDeque<>();
     private Membership applied = Membership.EMPTY;
-    private ConfState appliedState = ConfState.EMPTY; // owners ask for it often
+    private ConfState appliedState = ConfState.EMPTY; // cached, because the owner reads it often
     private int changes;
 
     /** Sets the configuration that a member starts with. */
@@ -48,7 +48,7 @@ final class ConfLedger {
         return applied;
     }
 
-    /** Takes over the configurations of restored snapshots, once what came before them is answered. */
+    /** Adopts the configuration of each restored snapshot, once the changes before it are answered. */
     void settle(long appliedIndex) {
         Item head = handedOut.peek();
         while (head != null && head.snapshot() != null && head.index() <= appliedIndex) {

@@ -17,7 +17,9 @@ final class Elections {
         this.proposals = proposals;
     }
 
-    /** The election timeout passed, or the owner wants this member to lead. */
+    /**
+     * Campaigns, with a pre-vote if configured: the election timeout has passed, or the owner called {@code campaign}.
+     */
     void campaign() {
         if (mayCampaign()) {
             if (node.config.preVote()) {
@@ -28,14 +30,14 @@ final class Elections {
         }
     }
 
-    /** The owner has reason to believe that there is no leader. */
+    /** Begins a pre-vote, whether or not pre-vote is configured. */
     void preCampaignIfAllowed() {
         if (mayCampaign()) {
             preCampaign();
         }
     }
 
-    /** The leader transfers leadership: nothing is broken, so neither pre-vote nor leases apply (thesis §3.10). */
+    /** Campaigns after TIMEOUT_NOW. Neither pre-vote nor the leader's lease applies to a transfer (thesis §3.10). */
     void campaignByTransfer() {
         if (mayCampaign()) {
             campaignFor(VoteRequests.TRANSFER_CONTEXT);
@@ -43,8 +45,8 @@ final class Elections {
     }
 
     /**
-     * A member with a committed change that is not in force yet would count the wrong majority; one that lost entries which
-     * it had acknowledged could win without them.
+     * A member with a committed but unapplied configuration change would count the wrong majority. A member that lost
+     * acknowledged entries could win without them.
      */
     private boolean mayCampaign() {
         return !node.isLeader()
@@ -56,7 +58,7 @@ final class Elections {
 
     private void preCampaign() {
         node.becomePreCandidate();
-        // Nothing was promised, so the own ballot need not wait for the disk.
+        // A pre-vote is not persisted, so this member's own need not wait for the disk.
         count(node.id, true);
         if (node.role == RaftRole.PRE_CANDIDATE) {
             requestVotes(MessageType.PRE_VOTE, node.term + 1, VoteRequests.NO_CONTEXT);
@@ -81,7 +83,7 @@ final class Elections {
         }
     }
 
-    /** VOTE_RESP or PRE_VOTE_RESP; one that belongs to the other kind of candidacy is stale. */
+    /** VOTE_RESP or PRE_VOTE_RESP. A response that does not fit the role, candidate or pre-candidate, is stale. */
     void handleAnswer(Message answer) {
         boolean preVote = answer.type() == MessageType.PRE_VOTE_RESP;
         if (node.role == (preVote ? RaftRole.PRE_CANDIDATE : RaftRole.CANDIDATE)) {
@@ -89,7 +91,7 @@ final class Elections {
         }
     }
 
-    /** The candidate's own vote is durable. */
+    /** Counts the candidate's own vote, which is durable now. */
     void acknowledgeSelf() {
         if (node.role == RaftRole.CANDIDATE) {
             count(node.id, true);

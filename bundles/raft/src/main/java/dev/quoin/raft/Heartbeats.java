@@ -6,7 +6,7 @@ import dev.quoin.api.raft.Raft;
 import dev.quoin.api.raft.Status.ProgressState;
 import dev.quoin.raft.tracker.Progress;
 
-/** HEARTBEAT at a follower, its answer at the leader, and the leader's check that it is still heard. */
+/** HEARTBEAT at a follower, HEARTBEAT_RESP at the leader, and the leader's quorum check. */
 final class Heartbeats {
 
     private final Node node;
@@ -22,9 +22,8 @@ final class Heartbeats {
     void handle(Message heartbeat) {
         long commit = heartbeat.commit();
         if (node.lostEntries.lasts()) {
-            // The leader may still take the lost entries for acknowledged. Only an entry of its own term shows that
-            // this log
-            // matches its log.
+            // The leader's match index may still include the entries that this member lost. Only an entry of the
+            // leader's term proves that the two logs match up to it.
             commit = Math.min(commit, node.log.lastIndex());
             commit = node.log.matches(commit, heartbeat.term()) ? commit : node.log.committed();
         }
@@ -33,8 +32,8 @@ final class Heartbeats {
     }
 
     /**
-     * The follower lives: whatever it misses is sent once more, and if its window is full, an empty append, whose answer
-     * tells what arrived.
+     * The follower is alive, so it is sent what it lacks. If its in-flight window is full, it gets an empty append,
+     * whose response shows which entries arrived.
      */
     void handleAnswer(Message answer, Progress progress) {
         progress.recentActive(true);
@@ -45,7 +44,7 @@ final class Heartbeats {
         reads.acknowledge(answer.from(), answer.context());
     }
 
-    /** A leader without a majority steps down, so that its clients and its lease do not outlive it (thesis §6.2). */
+    /** Steps down if no quorum has responded within an election timeout (thesis §6.2). */
     void checkQuorum() {
         if (!node.tracker.quorumActive()) {
             node.becomeFollower(node.term, Raft.NONE);

@@ -6,7 +6,7 @@ import dev.quoin.api.raft.RaftRole;
 import dev.quoin.api.raft.SnapshotSource;
 import dev.quoin.raft.tracker.Progress;
 
-/** Hands each message to the class for its type, and wires these classes. */
+/** Creates the message handlers, and dispatches each message to the handler for its type. */
 final class Inbox {
 
     final Replication replication;
@@ -60,10 +60,10 @@ final class Inbox {
         }
     }
 
-    /** Whoever sends this in the current term is its leader: candidates give up (paper §5.2). */
+    /** APP, HEARTBEAT or SNAP of the current term: the sender is its leader, so a candidate steps down (paper §5.2). */
     private void fromLeader(Message message) {
         if (node.isLeader()) {
-            return; // there is one leader a term, so this is not from a sane member
+            return; // a term has one leader, so the sender is faulty
         }
         if (node.role != RaftRole.FOLLOWER) {
             node.becomeFollower(message.term(), message.from());
@@ -94,7 +94,7 @@ final class Inbox {
                 proposals.proposeEntries(message.entries());
             }
         } catch (ProposalDroppedException e) {
-            // A forwarded proposal may be lost like any message; its proposer waits for it to be applied.
+            // A forwarded proposal may be lost like any message: the client's request then times out.
             return;
         }
     }

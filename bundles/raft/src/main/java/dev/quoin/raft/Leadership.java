@@ -5,7 +5,7 @@ import dev.quoin.api.raft.Raft;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What only a leader keeps beside the progress of its followers; begun again at each change of role. */
+/** A leader's state, apart from the progress of its followers. Reset at each change of role. */
 final class Leadership {
 
     /** Reads waiting for confirmation. */
@@ -18,8 +18,8 @@ final class Leadership {
     long pendingConfIndex;
     /** Estimated bytes of this leader's entries that no Ready has handed out as committed; never too high. */
     long uncommittedBytes;
-    /** Whether everybody is due an append: entries were appended or the commit index rose. */
+    /** Whether appends are scheduled: entries were appended, or the commit index rose. */
     boolean appendDue;
-    /** Whether everybody is due a heartbeat. */
+    /** Whether a heartbeat to all followers is scheduled. */
     boolean heartbeatDue;
 }

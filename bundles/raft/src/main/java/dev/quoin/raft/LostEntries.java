@@ -4,30 +4,30 @@ import dev.quoin.api.raft.LogPosition;
 import dev.quoin.raft.log.RaftLog;
 
 /**
- * Entries that this member acknowledged and then lost, the disk having damaged its log. A leader may have counted them for
- * its commit index, so elections go on as if they were still here: this member does not stand, and votes only for logs that
- * have them. Everything else is truthful: it rejects what does not continue the log that it has, and acknowledges what does.
+ * Entries that this member acknowledged and then lost to disk damage. A leader may have committed them on that
+ * acknowledgement, so elections proceed as if they were still here: this member does not campaign, and votes only for
+ * logs that have them. Replication uses the log as it is.
  *
- * <p>It ends when the durable log is as up-to-date again. A log that ends in a later term is: its leader had been elected by
- * a majority, and had what was committed before its own first entry.
+ * <p>The restriction ends when the durable log is as up-to-date as the acknowledged one. A log that ends in a later
+ * term qualifies: the leader of that term had every entry that was committed before it.
  */
 final class LostEntries {
 
     private final LogPosition acknowledged;
     private final RaftLog log;
-    private boolean paid;
+    private boolean recovered;
 
     LostEntries(LogPosition acknowledged, RaftLog log) {
         this.acknowledged = acknowledged;
         this.log = log;
     }
 
-    /** Whether it lasts. */
+    /** Whether the durable log is still behind the acknowledged position. */
     boolean lasts() {
-        if (!paid && log.pendingSnapshot() == null) {
-            paid = new LogPosition(log.term(log.stable()), log.stable()).isAtLeast(acknowledged);
+        if (!recovered && log.pendingSnapshot() == null) {
+            recovered = new LogPosition(log.term(log.stable()), log.stable()).isAtLeast(acknowledged);
         }
-        return !paid;
+        return !recovered;
     }
 
     /** Whether a candidate's log has what this member acknowledged. */

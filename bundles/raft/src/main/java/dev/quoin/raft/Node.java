@@ -23,7 +23,7 @@ import java.util.List;
  *   from           to             when
  *   any            FOLLOWER       a higher term was seen, or the leader of the term was heard
  *   FOLLOWER       PRE_CANDIDATE  election timeout, with preVote
- *   FOLLOWER       CANDIDATE      election timeout without preVote, or told to take over
+ *   FOLLOWER       CANDIDATE      election timeout without preVote, or TIMEOUT_NOW
  *   PRE_CANDIDATE  CANDIDATE      a majority would vote
  *   (PRE_)CANDIDATE FOLLOWER      a majority refused
  *   CANDIDATE      LEADER         a majority voted
@@ -90,7 +90,7 @@ final class Node {
             self.becomeReplicate();
             self.recentActive(true);
         }
-        // Whether the tail holds a configuration change is not looked up: waiting for all of it is safe and cheap.
+        // The uncommitted tail may hold a configuration change. Waiting for all of it is safe, and saves a scan.
         leadership.pendingConfIndex = log.lastIndex();
     }
 
@@ -129,7 +129,7 @@ final class Node {
         return new SoftState(leader, role);
     }
 
-    /** A message from this member in its term. */
+    /** Begins a message from this member, in its current term. */
     Message.Builder message(MessageType type, long to) {
         return Message.builder(type).to(to).from(id).term(term);
     }

@@ -6,11 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Messages for the next Ready, in two lists. A vote, a request for votes and the response to an append promise something that
- * must survive a crash (thesis §3.8), so they wait for the write; refusals wait too, because they may rest on unwritten
+ * Messages for the next Ready, in two lists. A vote, a vote request and an append response state something that must
+ * survive a crash (thesis §3.8), so they wait for the write. Rejections wait too, because they may depend on unwritten
  * state.
  *
- * <p>Bounded: while a disk stalls nothing drains it, and any message may be lost anyway.
+ * <p>The lists are bounded, because nothing drains them while the disk stalls. Raft tolerates the loss of any message.
  */
 final class Outbox {
 

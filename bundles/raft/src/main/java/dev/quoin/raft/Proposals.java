@@ -11,9 +11,7 @@ import dev.quoin.api.raft.RaftRole;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * PROP: a leader appends, a follower forwards, a candidate drops (paper §5.3, §8).
- */
+/** PROP: a leader appends, a follower forwards, a candidate drops (paper §5.3, §8). */
 final class Proposals {
 
     private final Node node;
@@ -24,7 +22,7 @@ final class Proposals {
         this.replication = replication;
     }
 
-    /** One normal entry: on a leader the only garbage is the entry itself. */
+    /** Proposes one normal entry. A leader allocates nothing but the entry. */
     void propose(byte[] data) throws ProposalDroppedException {
         if (node.isLeader()) {
             checkMayAppend();
@@ -36,7 +34,7 @@ final class Proposals {
         }
     }
 
-    /** Normal entries, all or none. */
+    /** Proposes normal entries, all or none. */
     void proposeAll(List<byte[]> data) throws ProposalDroppedException {
         if (data.isEmpty()) {
             return;
@@ -52,7 +50,7 @@ final class Proposals {
         return new Entry(EntryType.NORMAL, 0, 0, data);
     }
 
-    /** Entries of any type whose term and index are not set yet, all or none. */
+    /** Proposes entries of any type, all or none. Their term and index are not set yet. */
     void proposeEntries(List<Entry> entries) throws ProposalDroppedException {
         if (!node.isLeader()) {
             forward(entries);
@@ -93,7 +91,7 @@ final class Proposals {
         }
     }
 
-    /** One proposal is always admitted when nothing is uncommitted, and empty ones always. */
+    /** Enforces the limit on uncommitted bytes. It never refuses an empty proposal, or the only uncommitted one. */
     private void admit(long bytes) throws ProposalDroppedException {
         Leadership leadership = node.leadership;
         long total = leadership.uncommittedBytes + bytes;
@@ -115,13 +113,16 @@ final class Proposals {
         }
     }
 
-    /** One change at a time, and only one that fits (thesis §4.1). */
+    /**
+     * Admits a change only if no other is pending, and if it leaves the configuration exactly when that is joint
+     * (thesis §4.1).
+     */
     private boolean admitsConfChange(Entry proposed) {
         ConfChange change;
         try {
             change = ConfChangeCodec.decode(proposed);
         } catch (IllegalArgumentException e) {
-            return false; // a peer's defect must not end up in the log
+            return false; // a malformed change from a peer must not enter the log
         }
         boolean pending = node.leadership.pendingConfIndex > node.confLedger.answeredTo(node.log.applied());
         boolean joint = node.tracker.membership().quorum().isJoint();
@@ -129,7 +130,7 @@ final class Proposals {
         return !pending && joint == leaves;
     }
 
-    /** The entry that a new leader appends, so that it can commit what its predecessors left (paper §8). */
+    /** Appends a new leader's empty entry, which commits the entries of earlier terms (paper §8). */
     void appendEmpty() {
         node.log.append(Entry.empty(node.term, node.log.lastIndex() + 1));
         replication.broadcastAppend();

@@ -16,7 +16,7 @@ import dev.quoin.api.raft.Urgent;
 import java.util.List;
 import java.util.Map;
 
-/** The door to one member's state machine. Not thread-safe. */
+/** One member's Raft state machine: delegates each call to the handlers in {@link Inbox}. Not thread-safe. */
 final class RaftCore implements Raft {
 
     private final Node node;
@@ -47,7 +47,7 @@ final class RaftCore implements Raft {
             if (node.config.checkQuorum()) {
                 inbox.heartbeats.checkQuorum();
             }
-            node.leadership.transferee = NONE; // it had its election timeout
+            node.leadership.transferee = NONE; // a transfer is abandoned after one election timeout
             if (node.isLeader()) {
                 inbox.proposals.leaveJointIfDue();
             }

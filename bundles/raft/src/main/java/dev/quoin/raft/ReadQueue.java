@@ -7,13 +7,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads that wait for a leader's confirmation (thesis §6.4). Reads are numbered in the order of arrival; a heartbeat
- * carries the number of the newest one as its context, and an answer to it confirms that one and all before. So many reads
- * share one round, and contexts need not be unique beyond the term: answers of other terms are ignored anyway.
+ * Reads that wait for a quorum to confirm the leader (thesis §6.4). Reads are numbered in order of arrival. A
+ * heartbeat's context is the newest number, and a response confirms that read and all before it, so many reads share
+ * one round. The numbers need only be unique within a term, because responses of other terms are ignored.
  */
 final class ReadQueue {
 
-    /** One waiting read: who asked (0 for this member), the commit index when it came, and its context. */
+    /**
+     * A waiting read: the member that asked (this one's id, or 0), the commit index at its arrival, and its context.
+     */
     @SuppressWarnings("ArrayRecordComponent") // the context is opaque and handed through
     record Waiting(long from, long index, byte[] context) {}
 
@@ -56,7 +58,7 @@ final class ReadQueue {
         }
     }
 
-    /** The leader confirms its own leadership to itself. */
+    /** Records the leader's own confirmation of all waiting reads. */
     void acknowledgeSelf(long id) {
         acknowledged.put(id, newest());
     }

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Linearizable reads without log entries (thesis §6.4): READ_INDEX and its answer. */
+/** READ_INDEX and READ_INDEX_RESP: linearizable reads without log entries (thesis §6.4). */
 final class Reads {
 
     private final Node node;
@@ -47,8 +47,8 @@ final class Reads {
     }
 
     /**
-     * A new leader does not know yet how far its predecessor committed: it postpones reads until an entry of its own term
-     * is committed.
+     * Handles a request at the leader. A new leader does not know its predecessor's commit index, so it postpones reads
+     * until an entry of its own term is committed.
      */
     private void lead(Message request) {
         Leadership leadership = node.leadership;
@@ -78,7 +78,7 @@ final class Reads {
         released.forEach(this::lead);
     }
 
-    /** A follower answered a heartbeat. */
+    /** Takes the context of a follower's HEARTBEAT_RESP. */
     void acknowledge(long from, byte[] context) {
         if (context.length == 0) {
             return;
@@ -87,7 +87,7 @@ final class Reads {
         answerConfirmed();
     }
 
-    /** Answers what a quorum confirmed; also after the quorum itself changed. */
+    /** Answers the reads that a quorum has confirmed. Also called after a configuration change. */
     void answerConfirmed() {
         ReadQueue reads = node.leadership.reads;
         ReadQueue.@Nullable Waiting read =

@@ -15,11 +15,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gathers what the owner has to do, and takes note when it is done. At most one Ready is outstanding.
+ * Builds each {@link Ready}, and updates the state when the owner advances it. At most one Ready is outstanding.
  *
- * <p>A snapshot goes alone, with a hard state that commits just what it covers: a write that is torn then leaves either the
- * old log or the snapshot, never entries without what they follow. Responses, which may acknowledge later entries, wait for the
- * Ready after it.
+ * <p>A snapshot has a Ready of its own, whose hard state commits just the snapshot's index. A torn write then leaves
+ * the old log or the snapshot, never entries without the snapshot before them. Responses may acknowledge later entries,
+ * so they wait for the next Ready.
  */
 final class ReadyBuilder {
 
@@ -84,8 +84,9 @@ final class ReadyBuilder {
     }
 
     /**
-     * None of these acknowledges what is not durable yet: see {@link Outbox}. A leader that could keep its followers quiet
-     * without being able to write would stop the group.
+     * Takes the messages that need no write (see {@link Outbox}) and the confirmed reads. Returns nothing once a Ready
+     * has been outstanding for an election timeout: the heartbeats of a leader that cannot write would prevent an
+     * election.
      */
     Urgent takeUrgent() {
         if (outstanding != null && ticksOutstanding >= node.config.electionTicks()) {

@@ -10,8 +10,8 @@ import dev.quoin.raft.tracker.Progress;
 import java.util.List;
 
 /**
- * What a leader sends: appends, snapshots, heartbeats. Broadcasts are only noted and made when the next Ready is asked
- * for, so that all proposals that gathered meanwhile share one append, and all reads one heartbeat.
+ * Sends a leader's appends, snapshots and heartbeats. A broadcast is only scheduled, and {@link #flush} builds its
+ * messages for the next Ready. So all proposals since the last Ready share one append, and all reads one heartbeat.
  */
 final class Replication {
 
@@ -46,7 +46,7 @@ final class Replication {
         node.leadership.heartbeatDue = true;
     }
 
-    /** Makes the broadcasts that are due. */
+    /** Sends the scheduled broadcasts. */
     void flush() {
         if (!node.isLeader()) {
             return;
@@ -67,7 +67,7 @@ final class Replication {
             long to = node.tracker.idAt(i);
             if (to != node.id) {
                 Progress progress = node.tracker.progressAt(i);
-                // Never a commit index that the follower is not known to have: its log may still differ there.
+                // Never beyond the follower's match index: its log may still differ there.
                 long commit = Math.min(progress.match(), node.log.committed());
                 node.send(node.message(MessageType.HEARTBEAT, to).commit(commit).context(context));
                 progress.sentCommit(commit);
@@ -86,7 +86,7 @@ final class Replication {
         }
     }
 
-    /** Sends appends with entries as long as there are entries and room. */
+    /** Sends appends until the follower has been sent all entries, or is paused. */
     void sendAll(long to, Progress progress) {
         while (maybeSendAppend(to, progress, false)) {}
     }
@@ -96,7 +96,7 @@ final class Replication {
         maybeSendAppend(to, progress, true);
     }
 
-    /** Sends what the follower needs next; true if something was sent. */
+    /** Sends the follower its next entries, or a snapshot if they are compacted. Returns whether a message was sent. */
     boolean maybeSendAppend(long to, Progress progress, boolean evenIfEmpty) {
         if (progress.paused()) {
             return false;
@@ -107,7 +107,8 @@ final class Replication {
         if (previousTerm == RaftLog.UNKNOWN_TERM) {
             return maybeSendSnapshot(to, progress);
         }
-        // Beside a full window only empty appends go: if all in it were lost, the answer to one gets things moving.
+        // While the in-flight window is full, only empty appends are sent. If all appends in the window were lost, the
+        // response to an empty one restarts replication.
         boolean nothing = previous >= log.lastIndex() || !progress.admitsEntries();
         if (nothing && !evenIfEmpty) {
             return false;
@@ -128,7 +129,7 @@ final class Replication {
 
     private boolean maybeSendSnapshot(long to, Progress progress) {
         if (!progress.recentActive()) {
-            return false; // it would probably be lost, and it is large
+            return false; // a snapshot is large, and the follower is probably down
         }
         Snapshot snapshot = snapshots.latest();
         if (snapshot == null || snapshot.index() == 0) {

@@ -9,7 +9,7 @@ import dev.quoin.raft.confchange.Membership;
 import dev.quoin.raft.log.RaftLog;
 import dev.quoin.raft.tracker.Progress;
 
-/** SNAP at a follower (paper §7), and the sender's report about one at the leader. */
+/** SNAP at a follower (paper §7), and at the leader the transport's reports of snapshots and lost messages. */
 final class Snapshots {
 
     private final Node node;
@@ -38,7 +38,7 @@ final class Snapshots {
             return false;
         }
         if (log.matches(snapshot.index(), snapshot.term())) {
-            log.commitTo(snapshot.index()); // the log has it all: keep it, and what comes after
+            log.commitTo(snapshot.index()); // the log already covers the snapshot: keep it, with its later entries
             return false;
         }
         log.restore(snapshot);
@@ -47,7 +47,7 @@ final class Snapshots {
         return true;
     }
 
-    /** How sending ended. Either way nothing more goes until an answer or heartbeat comes. */
+    /** Takes the outcome of sending a snapshot. Either way, appends pause until the follower's next response. */
     void report(long from, boolean received) {
         Progress progress = node.isLeader() ? node.tracker.progress(from) : null;
         if (progress == null || progress.state() != ProgressState.SNAPSHOT) {
@@ -61,7 +61,7 @@ final class Snapshots {
         progress.pause();
     }
 
-    /** A message was lost: the ones after it in the pipeline probably too. */
+    /** A message to the follower was lost, and probably the pipelined appends after it, so it is probed again. */
     void reportUnreachable(long from) {
         Progress progress = node.isLeader() ? node.tracker.progress(from) : null;
         if (progress != null && progress.state() == ProgressState.REPLICATE) {

@@ -4,7 +4,7 @@ import dev.quoin.api.raft.Message;
 import dev.quoin.api.raft.MessageType;
 import dev.quoin.api.raft.Raft;
 
-/** Compares a message's term with this member's (paper §5.1) and says whether the message is to be handled. */
+/** Compares a message's term with this member's (paper §5.1), and decides whether the message is handled. */
 final class TermGate {
 
     private final Node node;
@@ -15,7 +15,7 @@ final class TermGate {
 
     boolean admits(Message message) {
         if (message.term() == 0) {
-            return true; // forwarded inputs carry none
+            return true; // forwarded proposals and reads have no term
         }
         if (message.term() > node.term) {
             return admitsLater(message);
@@ -27,11 +27,11 @@ final class TermGate {
         MessageType type = message.type();
         boolean asksForVote = type == MessageType.VOTE || type == MessageType.PRE_VOTE;
         if (asksForVote && inLease() && !VoteRequests.isForced(message)) {
-            return false; // a leader was just heard: nobody needs another (thesis §4.2.3)
+            return false; // the leader was heard within the election timeout (thesis §4.2.3)
         }
         boolean preVoteGranted = type == MessageType.PRE_VOTE_RESP && !message.reject();
         if (type == MessageType.PRE_VOTE || preVoteGranted) {
-            return true; // speaks about a term that nobody has entered yet
+            return true; // a pre-vote names a future term, and changes no member's term
         }
         boolean fromLeader = type == MessageType.APP || type == MessageType.HEARTBEAT || type == MessageType.SNAP;
         node.becomeFollower(message.term(), fromLeader ? message.from() : Raft.NONE);
@@ -43,9 +43,9 @@ final class TermGate {
     }
 
     /**
-     * An old leader that still sends must learn of the later term, or a member that campaigned in vain could neither win
-     * nor rejoin while votes are refused within leases. An old pre-candidate must hear a refusal, or a cluster in which
-     * pre-vote is being turned on could deadlock.
+     * Answers two kinds of message of an earlier term. An old leader must learn the later term: otherwise a member that
+     * lost an election could neither win one nor rejoin, since votes are refused within the leader's lease. An old
+     * pre-candidate must get a rejection: otherwise a cluster in which pre-vote is being enabled could deadlock.
      */
     private boolean rejectEarlier(Message message) {
         MessageType type = message.type();

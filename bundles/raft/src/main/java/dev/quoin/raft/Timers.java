@@ -27,7 +27,7 @@ final class Timers {
         electionTimeout = electionTicks + random.nextInt(electionTicks);
     }
 
-    /** The leader was heard, a vote was granted, or an election begins. */
+    /** Called when the leader is heard, a vote is granted, or an election begins. */
     void restartElection() {
         electionElapsed = 0;
     }
@@ -41,7 +41,7 @@ final class Timers {
         return electionElapsed >= electionTimeout;
     }
 
-    /** True once in an election timeout, for a leader's checks. */
+    /** True once in each election timeout: the leader then checks its quorum and abandons a transfer. */
     boolean leaderCheckDue() {
         if (electionElapsed < electionTicks) {
             return false;
@@ -50,7 +50,7 @@ final class Timers {
         return true;
     }
 
-    /** Within the minimum election timeout of hearing a leader (paper §6, thesis §4.2.3). */
+    /** Whether the leader was heard within the minimum election timeout (paper §6, thesis §4.2.3). */
     boolean inLease() {
         return electionElapsed < electionTicks;
     }

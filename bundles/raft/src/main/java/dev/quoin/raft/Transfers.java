@@ -42,7 +42,7 @@ final class Transfers {
         if (transferee == node.id) {
             return;
         }
-        node.timers.restartElection(); // it has one election timeout
+        node.timers.restartElection(); // the transfer may take one election timeout
         leadership.transferee = transferee;
         if (progress.match() == node.log.lastIndex()) {
             node.send(node.message(MessageType.TIMEOUT_NOW, transferee));

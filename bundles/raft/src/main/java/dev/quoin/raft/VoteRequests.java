@@ -6,13 +6,13 @@ import dev.quoin.api.raft.Raft;
 import java.util.Arrays;
 
 /**
- * VOTE and PRE_VOTE (paper §5.2, §5.4.1): grants the first candidate of a term whose log is at least as up-to-date. A
- * learner votes too: it may have been promoted without having heard of it, and its vote may be needed.
+ * VOTE and PRE_VOTE (paper §5.2, §5.4.1): votes for the first candidate of a term whose log is at least as up-to-date.
+ * A learner votes too: it may have been promoted in an entry that it has not applied yet, and its vote may be needed.
  */
 final class VoteRequests {
 
     static final byte[] NO_CONTEXT = {};
-    /** Marks the campaign of a member that the leader told to take over; etcd's peers look for these very bytes. */
+    /** The context of a campaign that TIMEOUT_NOW began. etcd's members compare these exact bytes. */
     static final byte[] TRANSFER_CONTEXT = ascii("CampaignTransfer");
 
     private final Node node;
@@ -45,7 +45,7 @@ final class VoteRequests {
             node.send(node.message(answer, request.from()).reject(true));
             return;
         }
-        // The asked term, not this member's: a pre-candidate ignores answers of a term below the one it asks about.
+        // The request's term, not this member's: a pre-candidate ignores responses of a lower term than it asked about.
         node.send(node.message(answer, request.from()).term(request.term()));
         if (!preVote) {
             node.timers.restartElection();

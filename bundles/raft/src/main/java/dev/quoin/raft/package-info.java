@@ -1,9 +1,9 @@
 /**
  * Raft as a pure function from messages and ticks to {@link dev.quoin.api.raft.Ready}.
  *
- * <p>{@link dev.quoin.raft.RaftCore} is the thread-unsafe door; {@code Node} is the state with its transitions; beside it
- * there is one class for each kind of input. Nothing here reads a clock, draws its own random numbers, blocks or does
- * I/O.
+ * <p>{@code RaftCore} implements the API and is not thread-safe. {@code Node} holds the state and its transitions, and
+ * each kind of input has a class of its own. The "owner" is the caller that drives a {@code Raft} and does its I/O.
+ * Nothing here reads a clock, draws its own random numbers, blocks or does I/O.
  */
 @NullMarked
 package dev.quoin.raft;

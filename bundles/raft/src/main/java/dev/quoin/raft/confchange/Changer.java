@@ -42,7 +42,7 @@ public final class Changer {
         return enterJoint(from, change.changes(), change.transition() != ConfChangeTransition.JOINT_EXPLICIT);
     }
 
-    /** At most one voter comes or goes. */
+    /** Applies changes that add or remove at most one voter. */
     public static Membership simple(Membership from, List<ConfChangeSingle> changes) {
         require(!from.quorum().isJoint(), "simple change in a joint configuration");
         Changer changer = new Changer(from, IdSet.EMPTY);
@@ -53,7 +53,9 @@ public final class Changer {
         return changer.membership(false);
     }
 
-    /** The voters become the outgoing ones, the changes make the incoming ones. */
+    /**
+     * Enters a joint configuration: the present voters become the outgoing set, and the changes yield the incoming set.
+     */
     public static Membership enterJoint(Membership from, List<ConfChangeSingle> changes, boolean autoLeave) {
         require(!from.quorum().isJoint(), "configuration is already joint");
         IdSet voters = from.quorum().incoming().voters();
@@ -63,7 +65,7 @@ public final class Changer {
         return changer.membership(autoLeave);
     }
 
-    /** The outgoing voters go; demoted ones become learners. */
+    /** Leaves a joint configuration: drops the outgoing set, and makes its demoted voters learners. */
     public static Membership leaveJoint(Membership from) {
         require(from.quorum().isJoint(), "configuration is not joint");
         return new Membership(
@@ -99,7 +101,7 @@ public final class Changer {
         learnersNext = learnersNext.without(id);
     }
 
-    /** A voter that is still needed in the outgoing set becomes a learner only when that set goes. */
+    /** A voter of the outgoing set becomes a learner only when the joint configuration is left. */
     private void makeLearner(long id) {
         if (learners.contains(id)) {
             return;

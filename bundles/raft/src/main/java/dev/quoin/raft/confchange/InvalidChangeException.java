@@ -5,7 +5,6 @@ public final class InvalidChangeException extends IllegalStateException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Says what does not fit. */
     public InvalidChangeException(String what) {
         super(what);
     }

@@ -5,19 +5,19 @@ import dev.quoin.raft.quorum.IdSet;
 import dev.quoin.raft.quorum.JointQuorum;
 
 /**
- * The configuration in force.
+ * The active configuration.
  *
- * <p>Invariants: a learner is in neither voter set; whoever is in {@code learnersNext} is an outgoing voter and no learner
- * yet; {@code learnersNext} and {@code autoLeave} are empty and false unless joint.
+ * <p>Invariants: a learner is in neither voter set; each id in {@code learnersNext} is an outgoing voter and not yet a
+ * learner; {@code learnersNext} is empty and {@code autoLeave} false unless the configuration is joint.
  *
- * @param quorum who votes
- * @param learners who only receives the log
+ * @param quorum the voters
+ * @param learners the members that receive the log but do not vote
  * @param learnersNext outgoing voters that become learners when the joint configuration is left
  * @param autoLeave whether the leader leaves the joint configuration by itself
  */
 public record Membership(JointQuorum quorum, IdSet learners, IdSet learnersNext, boolean autoLeave) {
 
-    /** Nobody. */
+    /** The configuration without members. */
     public static final Membership EMPTY = new Membership(JointQuorum.NONE, IdSet.EMPTY, IdSet.EMPTY, false);
 
     /** The configuration that a stored state describes. */
@@ -48,7 +48,7 @@ public record Membership(JointQuorum quorum, IdSet learners, IdSet learnersNext,
         return quorum.ids().union(learners);
     }
 
-    /** The form to store. */
+    /** This configuration as snapshots store it. */
     public ConfState confState() {
         return new ConfState(
                 quorum.incoming().voters().toList(),

@@ -1,6 +1,6 @@
 package dev.quoin.raft.invariant;
 
-/** Assertions that stay on: a violated one means corrupted state, and going on would spread it. */
+/** Assertions that are always enabled: a violation means corrupt state, which must not be replicated. */
 public final class Invariant {
 
     private Invariant() {}

@@ -20,7 +20,7 @@ final class EntryRing {
         next = firstIndex;
     }
 
-    /** The index of the first entry, or of the one to come. */
+    /** The index of the first entry, or of the next one if there is none. */
     long first() {
         return first;
     }

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The entries of the log. Those that are applied are kept for followers that lag, by the ten thousand and for minutes, and are
- * seldom read: they are packed into a few long arrays, so that a garbage collector does not move and mark each of them.
+ * The entries of the log. Tens of thousands of applied entries are kept for lagging followers, and are seldom read.
+ * They are packed into {@link Slab}s, so that the garbage collector does not mark and move each of them.
  */
 final class LogEntries {
 
@@ -21,7 +21,7 @@ final class LogEntries {
         recent = new EntryRing(firstIndex);
     }
 
-    /** The index of the first entry, or of the one to come. */
+    /** The index of the first entry, or of the next one if there is none. */
     long first() {
         return first;
     }

@@ -54,7 +54,7 @@ public final class RaftLog {
         for (Entry entry : start.entries()) {
             require(entry.index() == held.last() + 1, "entries are not consecutive");
             if (entry.term() < lastTerm) {
-                break; // a tail from before a received snapshot, which a write-ahead log replays after it
+                break; // entries from before a received snapshot, which the write-ahead log replays after it
             }
             lastTerm = entry.term();
             held.append(entry);
@@ -110,8 +110,8 @@ public final class RaftLog {
     }
 
     /**
-     * The highest index, at or below the given one, whose term is at most the given one: the first place at which a log
-     * that has this term there can agree. May end at an index before the log.
+     * The highest index at or below {@code index} whose term is at most {@code term}: the last place at which another
+     * log with that term at that index can match this one. The result may lie before the first index.
      */
     public long findConflictByTerm(long index, long term) {
         long at = Math.min(index, lastIndex());
@@ -185,7 +185,7 @@ public final class RaftLog {
         held.dropTo(index);
     }
 
-    /** Compacts the least that leaves at most so many bytes, and not beyond an index. */
+    /** Drops the fewest entries that leave at most {@code bytesMax} bytes, and none after {@code index}. */
     public void compactToSize(long index, long bytesMax) {
         long last = held.first() - 1;
         long left = held.bytes();
@@ -253,7 +253,10 @@ public final class RaftLog {
         return false;
     }
 
-    /** Notes that a Ready with the snapshot or all unwritten entries, and committed entries up to an index, was handed out. */
+    /**
+     * Records that a Ready was handed out, with the snapshot or all unwritten entries, and committed entries up to an
+     * index.
+     */
     public void handedOut(long applyingTo) {
         if (snapshot == null) {
             writing = lastIndex();
@@ -264,13 +267,15 @@ public final class RaftLog {
         applying = Math.max(applying, applyingTo);
     }
 
-    /** Notes that what was handed out is durable, and handed to the state machine. */
+    /**
+     * Records that the outstanding Ready is durable, and that its committed entries were handed to the state machine.
+     */
     public void persisted(long appliedTo) {
         stable = Math.max(stable, writing);
         applied = Math.max(applied, appliedTo);
         held.packTo(applied);
         if (snapshot != null && snapshot.index() == writingSnapshot) {
-            snapshot = null; // a newer one that came meanwhile stays
+            snapshot = null; // a newer snapshot that arrived meanwhile stays pending
         }
     }
 

@@ -4,12 +4,12 @@ import dev.quoin.api.raft.Entry;
 import dev.quoin.api.raft.EntryType;
 import java.util.Arrays;
 
-/** Consecutive entries of one type and one term: their data in one array, and in another where each ends. */
+/** Consecutive entries of one type and term. One array holds their data, another the offset at which each ends. */
 final class Slab {
 
     private static final int BYTES_MIN = 4 << 10;
 
-    /** Some hundred entries. One that is longer has a slab of its own, which shares its array. */
+    /** Room for some hundred entries. A larger entry gets a slab of its own, which shares the entry's array. */
     private static final int BYTES_MAX = 256 << 10;
 
     private static final int ENDS_MIN = 16;
@@ -21,7 +21,7 @@ final class Slab {
     private int[] ends = new int[ENDS_MIN];
     private int count;
 
-    /** Holds this entry. */
+    /** A slab that begins with this entry. */
     Slab(Entry entry) {
         type = entry.type();
         term = entry.term();
@@ -47,7 +47,7 @@ final class Slab {
         return term;
     }
 
-    /** Adds the entry after the last one, or returns false where it does not belong here or finds no room. */
+    /** Appends the next entry; false if its type or term differs, or the slab is full. */
     boolean add(Entry entry) {
         int needed = end(count) + entry.size();
         if (entry.term() != term || entry.type() != type || needed > BYTES_MAX) {
@@ -81,7 +81,7 @@ final class Slab {
         return ends[position] - end(position);
     }
 
-    /** Where the entries before this position end. */
+    /** The offset at which the data of the entries before this position ends. */
     private int end(int position) {
         return position == 0 ? 0 : ends[position - 1];
     }

@@ -8,7 +8,6 @@ import java.util.stream.LongStream;
 /** An immutable set of member ids in ascending unsigned order. Small: a linear scan beats hashing. */
 public final class IdSet {
 
-    /** No ids. */
     public static final IdSet EMPTY = new IdSet(new long[0]);
 
     private final long[] ids;
@@ -26,17 +25,14 @@ public final class IdSet {
         return set;
     }
 
-    /** The set of the given ids. */
     public static IdSet of(List<Long> ids) {
         return of(ids.stream().mapToLong(Long::longValue).toArray());
     }
 
-    /** How many ids there are. */
     public int size() {
         return ids.length;
     }
 
-    /** True if there are none. */
     public boolean isEmpty() {
         return ids.length == 0;
     }
@@ -46,7 +42,6 @@ public final class IdSet {
         return ids[position];
     }
 
-    /** Whether an id is in the set. */
     public boolean contains(long id) {
         for (long each : ids) {
             if (each == id) {

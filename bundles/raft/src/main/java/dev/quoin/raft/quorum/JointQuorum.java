@@ -33,7 +33,7 @@ public record JointQuorum(Majority incoming, Majority outgoing) {
         return incoming.voters().union(outgoing.voters());
     }
 
-    /** True if one member decides alone. */
+    /** Whether this id is the only voter. */
     public boolean isOnly(long id) {
         return !isJoint() && incoming.voters().size() == 1 && incoming.voters().at(0) == id;
     }
@@ -43,7 +43,7 @@ public record JointQuorum(Majority incoming, Majority outgoing) {
         return Math.min(incoming.committed(acknowledged), outgoing.committed(acknowledged));
     }
 
-    /** How a vote stands: won if won in both sets, lost if lost in either. */
+    /** An election is won if won in both sets, and lost if lost in either. */
     public VoteResult vote(Ballots ballots) {
         VoteResult one = incoming.vote(ballots);
         VoteResult two = outgoing.vote(ballots);

@@ -3,10 +3,8 @@ package dev.quoin.raft.quorum;
 import java.util.function.LongUnaryOperator;
 
 /**
- * A set of voters of which more than half decide. The empty set agrees to everything, so that it is the neutral half of
- * a {@link JointQuorum}.
- *
- * @param voters the voters
+ * A set of voters that decides by majority. The empty set agrees to everything, so it is the neutral half of a
+ * {@link JointQuorum}.
  */
 public record Majority(IdSet voters) {
 
@@ -39,7 +37,7 @@ public record Majority(IdSet voters) {
         return ascending[count - (count / 2 + 1)];
     }
 
-    /** How a vote among these voters stands. */
+    /** The result of an election among these voters so far. */
     public VoteResult vote(Ballots ballots) {
         int granted = 0;
         int refused = 0;

@@ -1,10 +1,10 @@
 package dev.quoin.raft.quorum;
 
-/** How a vote stands. */
+/** The result of an election so far. */
 public enum VoteResult {
-    /** Undecided: enough voters have not answered yet. */
+    /** Too few voters have responded. */
     PENDING,
-    /** So many refused that it cannot be won any more. */
+    /** Too many voters refused for a majority to remain. */
     LOST,
     /** A majority granted. */
     WON

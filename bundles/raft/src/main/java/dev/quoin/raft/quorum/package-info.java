@@ -1,4 +1,4 @@
-/** Counting: which index a majority has, and how a vote stands. Pure arithmetic on immutable sets of ids. */
+/** Quorum arithmetic on immutable sets of ids: the index that a majority has stored, and the result of an election. */
 @NullMarked
 package dev.quoin.raft.quorum;
 

@@ -19,7 +19,6 @@ public final class Inflights {
     private int count;
     private long bytes;
 
-    /** An empty window. */
     public Inflights(int countMax, long bytesMax) {
         this.countMax = countMax;
         this.bytesMax = bytesMax;

@@ -6,8 +6,9 @@ import dev.quoin.raft.invariant.Invariant;
 /**
  * A leader's view of one follower.
  *
- * <p>Invariant: {@code match < next}. Entries up to {@code match} are on the follower's disk; those in between are under
- * way in REPLICATE state, and a guess in PROBE state. In SNAPSHOT state {@code next == pendingSnapshot + 1}.
+ * <p>Invariant: {@code match < next}. Entries up to {@code match} are on the follower's disk. In REPLICATE state those
+ * before {@code next} are in flight; in PROBE state {@code next} is a guess. In SNAPSHOT state
+ * {@code next == pendingSnapshot + 1}.
  */
 public final class Progress {
 
@@ -16,14 +17,14 @@ public final class Progress {
     private long match;
     private long next;
     private long pendingSnapshot;
-    /** The highest commit index sent; may fall back when messages are likely lost. */
+    /** The highest commit index sent. Lowered when the appends that carried it are probably lost. */
     private long sentCommit;
 
     private boolean recentActive;
     private boolean flowPaused;
     private boolean learner;
 
-    /** A follower about which only a guess is known. */
+    /** A follower in PROBE state, for which {@code next} is a guess. */
     public Progress(long next, boolean learner, boolean recentActive, Inflights inflights) {
         this.next = next;
         this.learner = learner;
@@ -31,7 +32,7 @@ public final class Progress {
         this.inflights = inflights;
     }
 
-    /** One message a heartbeat, until the follower's position is known. */
+    /** Enters PROBE state: one append for each heartbeat, until the follower's last matching index is known. */
     public void becomeProbe() {
         long delivered = state == ProgressState.SNAPSHOT ? pendingSnapshot : 0;
         enter(ProgressState.PROBE);
@@ -39,13 +40,13 @@ public final class Progress {
         sentCommit = Math.min(sentCommit, next - 1);
     }
 
-    /** Pipelined from the first index not acknowledged. */
+    /** Enters REPLICATE state: appends are pipelined from the first unacknowledged index. */
     public void becomeReplicate() {
         enter(ProgressState.REPLICATE);
         next = match + 1;
     }
 
-    /** Nothing but a snapshot is sent. */
+    /** Enters SNAPSHOT state: no append is sent until the snapshot has arrived or failed. */
     public void becomeSnapshot(long index) {
         enter(ProgressState.SNAPSHOT);
         pendingSnapshot = index;
@@ -66,14 +67,14 @@ public final class Progress {
         inflights.reset();
     }
 
-    /** Notes an append of entries on its way. */
+    /** Records that an append with {@code count} entries was sent. */
     public void sentEntries(int count, long bytes) {
         if (state == ProgressState.REPLICATE) {
             if (count > 0) {
                 next += count;
                 inflights.add(next - 1, bytes);
             }
-            // An append beside a full window is a probe: wait for an answer before the next one.
+            // While the window is full, each append waits for a response to the one before.
             flowPaused = inflights.full();
             return;
         }
@@ -83,7 +84,7 @@ public final class Progress {
         }
     }
 
-    /** Notes a commit index on its way. */
+    /** Records that a commit index was sent. */
     public void sentCommit(long commit) {
         sentCommit = Math.max(sentCommit, commit);
     }
@@ -93,7 +94,7 @@ public final class Progress {
         return commit > sentCommit && sentCommit < next - 1;
     }
 
-    /** Takes an acknowledgement; false if it says nothing new. */
+    /** Raises {@code match} to an acknowledged index; false if it is that high already. */
     public boolean maybeUpdate(long index) {
         if (index <= match) {
             return false;
@@ -105,10 +106,11 @@ public final class Progress {
     }
 
     /**
-     * Takes a rejection of an append after {@code rejected}; the logs may agree at {@code hint}. False if it is stale.
+     * Lowers {@code next} after the follower rejected the append after index {@code rejected}; the logs may match at
+     * {@code hint}. Returns false if the rejection is stale.
      *
-     * <p>A follower that is probed and has not got what it acknowledged has lost it: it counts for nothing until it tells
-     * again what it has. A rejection from long ago that says so does no harm: the next acknowledgement puts it right.
+     * <p>A probed follower that rejects an index it had acknowledged has lost entries, so {@code match} is reset to 0.
+     * If that rejection was merely delayed, the next acknowledgement restores {@code match}.
      */
     public boolean maybeDecreaseTo(long rejected, long hint) {
         if (state == ProgressState.REPLICATE) {
@@ -151,12 +153,11 @@ public final class Progress {
         flowPaused = true;
     }
 
-    /** Lets one more append through. */
+    /** Allows one more append. */
     public void resume() {
         flowPaused = false;
     }
 
-    /** Notes whether the follower was heard. */
     public void recentActive(boolean heard) {
         recentActive = heard;
     }
@@ -175,7 +176,6 @@ public final class Progress {
         return learner;
     }
 
-    /** How it is sent to. */
     public ProgressState state() {
         return state;
     }
@@ -190,7 +190,7 @@ public final class Progress {
         return next;
     }
 
-    /** A copy for operators. */
+    /** A copy for {@code Raft.status()}. */
     public dev.quoin.api.raft.Status.Progress toStatus() {
         return new dev.quoin.api.raft.Status.Progress(
                 state, match, next, pendingSnapshot, recentActive, paused(), inflights.count(), learner);

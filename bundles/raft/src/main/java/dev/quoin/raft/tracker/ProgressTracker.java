@@ -21,15 +21,15 @@ public final class ProgressTracker {
     private IdSet members = IdSet.EMPTY;
     private Progress[] progress = {};
 
-    /** A tracker of nobody. */
+    /** A tracker without members. */
     public ProgressTracker(int inflightsMax, long inflightBytesMax) {
         this.inflightsMax = inflightsMax;
         this.inflightBytesMax = inflightBytesMax;
     }
 
     /**
-     * Changes the membership. Who stays keeps its progress; who comes starts as recently active, so that checking the
-     * quorum leaves it a chance to answer.
+     * Changes the membership. A remaining member keeps its progress. A new member starts as recently active, so that
+     * the next quorum check does not count against it before it could respond.
      */
     public void switchTo(Membership newMembership, long lastIndex) {
         IdSet newMembers = newMembership.members();
@@ -45,7 +45,7 @@ public final class ProgressTracker {
         progress = newProgress;
     }
 
-    /** Forgets all progress, at the begin of a term: everybody is guessed to have the whole log. */
+    /** Resets all progress at the start of a term, with the guess that each follower has the whole log. */
     public void resetProgress(long lastIndex, long self, long selfMatch) {
         for (int i = 0; i < progress.length; i++) {
             boolean isSelf = members.at(i) == self;
@@ -60,7 +60,6 @@ public final class ProgressTracker {
         return new Inflights(inflightsMax, inflightBytesMax);
     }
 
-    /** The membership in force. */
     public Membership membership() {
         return membership;
     }
@@ -110,7 +109,7 @@ public final class ProgressTracker {
         return known != null && known.recentActive() ? 1 : -1;
     }
 
-    /** Marks everybody but one as not heard. */
+    /** Marks all members but one as not recently active. */
     public void forgetActivity(long except) {
         for (int i = 0; i < progress.length; i++) {
             if (members.at(i) != except) {
@@ -119,17 +118,16 @@ public final class ProgressTracker {
         }
     }
 
-    /** Forgets all votes. */
     public void resetVotes() {
         votes.clear();
     }
 
-    /** Notes a vote; the first one counts. */
+    /** Records a member's vote, unless it has voted already. */
     public void recordVote(long id, boolean granted) {
         votes.putIfAbsent(id, granted);
     }
 
-    /** How the election stands. */
+    /** The result of the election so far. */
     public VoteResult tally() {
         return membership.quorum().vote(this::ballot);
     }
@@ -142,7 +140,7 @@ public final class ProgressTracker {
         return granted ? 1 : -1;
     }
 
-    /** A copy of everybody's progress. */
+    /** A copy of each member's progress, by id. */
     public Map<Long, dev.quoin.api.raft.Status.Progress> toStatus() {
         Map<Long, dev.quoin.api.raft.Status.Progress> copy = new TreeMap<>();
         for (int i = 0; i < progress.length; i++) {
