@@ -36,7 +36,7 @@ public enum MessageType {
     READ_INDEX(15, "MsgReadIndex"),
     /** Response to {@link #READ_INDEX}. */
     READ_INDEX_RESP(16, "MsgReadIndexResp"),
-    /** Would you vote for me in this later term? (thesis §9.6). */
+    /** Asks whether the receiver would vote for the sender in this later term (thesis §9.6). */
     PRE_VOTE(17, "MsgPreVote"),
     /** Response to {@link #PRE_VOTE}; granted in the asked term, refused in the responder's. */
     PRE_VOTE_RESP(18, "MsgPreVoteResp"),

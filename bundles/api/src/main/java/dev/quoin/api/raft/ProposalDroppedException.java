@@ -8,7 +8,6 @@ public final class ProposalDroppedException extends Exception {
 
     private static final long serialVersionUID = 1L;
 
-    /** Says why. */
     public ProposalDroppedException(String reason) {
         super("raft proposal dropped: " + reason);
     }

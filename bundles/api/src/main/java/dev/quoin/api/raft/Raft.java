@@ -20,7 +20,7 @@ public interface Raft {
     /** No member. */
     long NONE = 0;
 
-    /** Lets one unit of time pass: elections, heartbeats, leases. */
+    /** Advances Raft's clock by one tick, which drives elections, heartbeats and the leader's lease. */
     void tick();
 
     /** Starts an election now, unless this member may not campaign or a configuration change waits to be applied. */
@@ -57,8 +57,8 @@ public interface Raft {
     void proposeConfChange(ConfChange change) throws ProposalDroppedException;
 
     /**
-     * Takes a message from another member. Stale and unknown ones are ignored; local types, and answers from members
-     * that are not in the configuration, too.
+     * Takes a message from another member. Ignores stale messages, unknown and local types, and responses from members
+     * that are not in the configuration.
      */
     void step(Message message);
 
@@ -172,7 +172,7 @@ public interface Raft {
      */
     ConfState confState();
 
-    /** Whether the durable log does not reach {@link RaftStart#acknowledged} yet. Once it does, that is over for good. */
+    /** Whether the durable log is still behind {@link RaftStart#acknowledged}. Once false, it stays false. */
     boolean owesEntries();
 
     /** The first index in the log; everything before is compacted. */

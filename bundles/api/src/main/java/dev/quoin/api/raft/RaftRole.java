@@ -8,6 +8,6 @@ public enum RaftRole {
     CANDIDATE,
     /** Orders proposals and replicates them. */
     LEADER,
-    /** Asks whether an election could be won, before it disturbs anyone with a new term. */
+    /** Asks whether it could win an election, before it raises its term. */
     PRE_CANDIDATE
 }

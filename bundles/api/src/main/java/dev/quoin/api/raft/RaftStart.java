@@ -17,7 +17,7 @@ import java.util.List;
 public record RaftStart(
         HardState hardState, SnapshotMetadata snapshot, List<Entry> entries, long applied, LogPosition acknowledged) {
 
-    /** With all that was acknowledged. */
+    /** The start of a member that has lost no acknowledged entry. */
     public RaftStart(HardState hardState, SnapshotMetadata snapshot, List<Entry> entries, long applied) {
         this(hardState, snapshot, entries, applied, LogPosition.START);
     }

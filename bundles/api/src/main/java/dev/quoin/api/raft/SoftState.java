@@ -1,7 +1,7 @@
 package dev.quoin.api.raft;
 
 /**
- * Volatile state worth telling the application about.
+ * The volatile state that the application observes.
  *
  * @param leader the leader of the current term as far as known, or {@link Raft#NONE}
  * @param role this member's role

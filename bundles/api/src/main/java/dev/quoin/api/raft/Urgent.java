@@ -3,17 +3,16 @@ package dev.quoin.api.raft;
 import java.util.List;
 
 /**
- * What does not depend on anything that is still to be written, so that it need not wait for the disk.
+ * The part of the next {@link Ready} that depends on no unwritten state, and so need not wait for the disk.
  *
  * @param messages may leave at once
  * @param readStates read indexes confirmed
  */
 public record Urgent(List<Message> messages, List<ReadState> readStates) {
 
-    /** Nothing. */
+    /** No messages and no reads. */
     public static final Urgent NONE = new Urgent(List.of(), List.of());
 
-    /** True if there is nothing. */
     public boolean isEmpty() {
         return messages.isEmpty() && readStates.isEmpty();
     }
