@@ -2,7 +2,6 @@ package dev.quoin.simulation;
 
 import com.google.protobuf.ByteString;
 import dev.quoin.api.server.Caller;
-import dev.quoin.api.server.MemberException;
 import dev.quoin.api.server.Reply;
 import dev.quoin.raft.RaftCores;
 import dev.quoin.rpc.etcdserverpb.PutRequest;
@@ -13,7 +12,6 @@ import dev.quoin.server.OpenedMember;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -145,14 +143,14 @@ final class Hardship {
                         request.accept(member, answer);
                     }
                 });
-                runUntil(() -> answer.result.isDone() || !process.alive(), CALL_MILLIS);
+                runUntil(() -> answer.isDone() || !process.alive(), CALL_MILLIS);
             }
-            if (answer.result.isDone() && !answer.result.isCompletedExceptionally()) {
-                return answer.result.join();
+            if (answer.isDone() && !answer.isCompletedExceptionally()) {
+                return answer.join();
             }
             if (world.scheduler().nowMillis() > end) {
                 throw new AssertionError(
-                        machine.name() + " does not serve " + what + ", as etcd does: " + answer.result + "\n" + world);
+                        machine.name() + " does not serve " + what + ", as etcd does: " + answer + "\n" + world);
             }
             pass(RETRY_MILLIS);
         }
@@ -169,20 +167,5 @@ final class Hardship {
             return done.getAsBoolean() || world.scheduler().nowMillis() >= end;
         };
         world.runUntil(over, millisMax, Violation.NOT_WHOLE_IN_TIME, "time passes");
-    }
-
-    private static final class Answer<T> implements Reply<T> {
-
-        private final CompletableFuture<T> result = new CompletableFuture<>();
-
-        @Override
-        public void done(T response) {
-            result.complete(response);
-        }
-
-        @Override
-        public void failed(MemberException failure) {
-            result.completeExceptionally(failure);
-        }
     }
 }
